@@ -15,31 +15,38 @@ internal sealed class FewThreads : ExecutorService
     /// <summary>While there is work, a thread looks at the source so often.</summary>
     static readonly TimeSpan SourceEvery = TimeSpan.FromMicroseconds(200);
 
-    // In _busySince, for a thread that is not awake.
+    // In BusySince, for a thread that is not awake.
     const long Sleeps = 0;
     const long Stands = -1;
-    const int Nobody = -1;
 
     [ThreadStatic]
-    static (FewThreads Threads, int Place)? t_mine;
+    static Worker? t_me;
 
+    readonly Lock _gate = new();
     readonly Queue<(IRunnable Run, long Since)> _work = new();
+    readonly Queue<(IRunnable Run, long Since)> _last = new();
     readonly TimeSpan _patience;
 
     // After so long in one piece of work a thread is held up.
     readonly TimeSpan _heldUp;
-    readonly long[] _busySince;
+    readonly Worker[] _workers;
+
+    // The thread that worked last is woken first: its caches are warm.
+    readonly Stack<Worker> _asleep = new();
 
     int _busy;
-    int _asleep;
     int _waking;
     bool _ended;
 
     Cancelable? _looking;
 
     IWorkSource? _source;
-    int _atSource = Nobody;
+    Worker? _atSource;
     long _leftSource;
+
+    // It sleeps behind the source, and has the source while all others stand.
+    Worker? _deputy;
+    bool _deputyHasSource;
 
     /// <summary>
     /// <paramref name="patience"/>: how long work waits before another thread is woken; zero wakes one at once.
@@ -49,60 +56,88 @@ internal sealed class FewThreads : ExecutorService
     {
         _patience = patience;
         _heldUp = patience > LookEvery ? patience : LookEvery;
-        _busySince = new long[threads];
-        for (var number = 0; number < threads; number++)
+        _workers = [.. Enumerable.Range(0, threads).Select(_ => new Worker(this))];
+        foreach (var (place, worker) in _workers.Index())
         {
-            var place = number;
             // Unsafe: keeps no execution context of its first caller.
-            new Thread(() => Work(place))
+            new Thread(() => Work(worker))
             {
                 IsBackground = true,
-                Name = string.Create(CultureInfo.InvariantCulture, $"{id}-{number + 1}"),
+                Name = string.Create(CultureInfo.InvariantCulture, $"{id}-{place + 1}"),
             }.UnsafeStart();
         }
     }
 
-    static long Now => TimeProvider.System.GetTimestamp();
-
-    // Threads that are awake look at the source, too.
-    bool IsSourceAlone => _source is not null && _atSource == Nobody;
-
-    /// <summary>This thread may stand now: others do not count on it.</summary>
-    public static void BeginWait()
+    enum Duty
     {
-        if (t_mine is var (threads, place)) threads.Stand(place);
+        Run,
+        LookAtSource,
+        WaitAtSource,
+        Deputize,
+        Sleep,
+        End,
     }
 
+    /// <summary>How many pieces of work wait behind the caller's; 0 on a thread of anybody else.</summary>
+    public static int Backlog => t_me?.Threads._work.Count ?? 0;
+
+    static long Now => TimeProvider.System.GetTimestamp();
+
+    bool HasWork => _work.Count + _last.Count > 0;
+
+    // Threads that are awake look at the source, too.
+    bool IsSourceAlone => _source is not null && _atSource is null;
+
+    /// <summary>This thread may stand now: another one has the source, and nobody counts on this one.</summary>
+    /// <param name="isShort">
+    /// The wait is probably shorter than waking a thread: work that is queued already stays until the next look.
+    /// </param>
+    public static void BeginWait(bool isShort = false) => t_me?.Threads.Stand(t_me, isShort);
+
     /// <summary>It goes on.</summary>
-    public static void EndWait()
+    public static void EndWait() => t_me?.Threads.GoOn(t_me);
+
+    /// <summary>
+    /// For what is cheaper the more has gathered: it runs when no other work is left, or after the patience. On a
+    /// thread of anybody else it runs at once.
+    /// </summary>
+    public static void RunLast(IRunnable run)
     {
-        if (t_mine is var (threads, place)) threads.GoOn(place);
+        if (t_me is not { BusySince: > 0, Threads: var threads } || threads._patience == TimeSpan.Zero)
+        {
+            run.Run();
+            return;
+        }
+
+        lock (threads._gate) threads._last.Enqueue((run, Now));
     }
 
     public override void Execute(IRunnable run)
     {
-        lock (_work)
+        Worker? woken = null;
+        var (now, caller) = (Now, t_me is { } me && me.Threads == this ? me : null);
+        lock (_gate)
         {
             if (_ended) throw new RejectedExecutionException($"The threads of {Id} have ended.");
-            var now = Now;
             _work.Enqueue((run, now));
-            var caller = t_mine is { } mine && mine.Threads == this ? mine.Place : Nobody;
             // It comes from the source with work.
-            if (caller != Nobody && _busySince[caller] == Sleeps) Set(caller, now);
+            if (caller is { BusySince: Sleeps }) Set(caller, now);
             // An awake thread checks the queue before it sleeps.
-            if (IsAnotherNeeded(now, isOneAwake: caller != Nobody)) Wake();
+            if (IsAnotherNeeded(now, isOneAwake: caller is not null)) woken = Call();
         }
+
+        woken?.Wake();
     }
 
     /// <summary>From now on one thread waits there whenever there is no work.</summary>
     /// <returns>False if they have another source already, or have ended.</returns>
     public bool Attach(IWorkSource source)
     {
-        lock (_work)
+        lock (_gate)
         {
             if (_source is not null || _ended) return false;
             _source = source;
-            Wake();
+            Call()?.Wake();
             return true;
         }
     }
@@ -110,12 +145,13 @@ internal sealed class FewThreads : ExecutorService
     /// <summary>A thread may still be there when this returns.</summary>
     public void Detach(IWorkSource source)
     {
-        lock (_work)
+        lock (_gate)
         {
-            if (_source == source) _source = null;
+            if (_source == source) (_source, _deputy, _deputyHasSource) = (null, null, false);
         }
 
         source.Wake();
+        source.WakeDeputy();
     }
 
     /// <summary>Finds out with this scheduler when all threads that are awake are held up.</summary>
@@ -132,117 +168,152 @@ internal sealed class FewThreads : ExecutorService
         }
     }
 
-    void Look()
-    {
-        lock (_work)
-        {
-            if ((_work.Count > 0 || IsSourceAlone) && AreAllHeldUp(Now)) Wake();
-        }
-    }
-
     public override void Shutdown()
     {
         _looking?.Cancel();
-        lock (_work)
+        lock (_gate)
         {
             _ended = true;
-            (_waking, _asleep) = (_waking + _asleep, 0);
-            Monitor.PulseAll(_work);
+            while (_asleep.Count > 0) Call()!.Wake();
         }
     }
 
-    void Stand(int place)
+    static TimeSpan Between(long since, long now) => TimeProvider.System.GetElapsedTime(since, now);
+
+    void Look()
     {
-        lock (_work)
+        lock (_gate)
         {
-            Set(place, Stands);
-            if (_busy + _waking == 0 && (_work.Count > 0 || IsSourceAlone)) Wake();
+            if ((HasWork || (IsSourceAlone && !_deputyHasSource)) && AreAllHeldUp(Now)) Call()?.Wake();
         }
     }
 
-    void GoOn(int place)
+    void Stand(Worker me, bool isShort)
     {
-        lock (_work)
+        Worker? woken = null;
+        lock (_gate)
         {
-            if (_busySince[place] == Stands) Set(place, Now);
+            Set(me, Stands);
+            if (_busy + _waking > 0) return;
+            if ((HasWork && !isShort) || (IsSourceAlone && _deputy is null)) woken = Call();
+            else if (IsSourceAlone) GiveToDeputy(true);
+        }
+
+        woken?.Wake();
+    }
+
+    void GoOn(Worker me)
+    {
+        lock (_gate)
+        {
+            if (me.BusySince == Stands) Set(me, Now);
+            GiveToDeputy(false);
         }
     }
 
-    void Set(int place, long since)
+    void GiveToDeputy(bool has)
     {
-        _busy += (since > 0 ? 1 : 0) - (_busySince[place] > 0 ? 1 : 0);
-        _busySince[place] = since;
+        if (_deputyHasSource != has) _source!.GiveToDeputy(_deputyHasSource = has);
     }
 
-    void Wake()
+    void Set(Worker worker, long since)
     {
-        if (_asleep > 0)
+        _busy += (since > 0 ? 1 : 0) - (worker.BusySince > 0 ? 1 : 0);
+        worker.BusySince = since;
+    }
+
+    /// <summary>The caller wakes the result, best outside the lock: the woken thread needs that at once.</summary>
+    Worker? Call()
+    {
+        if (_asleep.TryPop(out var worker))
         {
-            _asleep--;
             _waking++;
-            Monitor.Pulse(_work);
+            return worker;
         }
-        else if (_atSource != Nobody && _busySince[_atSource] == Sleeps)
-        {
-            _source?.Wake();
-        }
+
+        if (_atSource is { BusySince: Sleeps }) _source?.Wake();
+        if (_deputy is not null) _source!.WakeDeputy();
+        return null;
     }
 
     bool IsAnotherNeeded(long now, bool isOneAwake)
     {
         if (_patience == TimeSpan.Zero || (_busy + _waking == 0 && !isOneAwake)) return true;
-        return _busy + _waking < Environment.ProcessorCount
-            && TimeProvider.System.GetElapsedTime(_work.Peek().Since, now) >= _patience;
+        return _busy + _waking < Environment.ProcessorCount && Between(_work.Peek().Since, now) >= _patience;
     }
 
     // Also true if no thread is awake.
     bool AreAllHeldUp(long now)
     {
         if (_waking > 0) return false;
-        foreach (var since in _busySince)
+        if (_busy == 0) return true;
+        foreach (var worker in _workers)
         {
-            if (since > 0 && TimeProvider.System.GetElapsedTime(since, now) < _heldUp) return false;
+            if (worker.BusySince > 0 && Between(worker.BusySince, now) < _heldUp) return false;
         }
 
         return true;
     }
 
-    void Work(int place)
+    void Work(Worker me)
     {
-        t_mine = (this, place);
-        while (Take(place, out var source, out var waits) is var run && (run is not null || source is not null))
+        t_me = me;
+        using var bell = me.Bell;
+        var duty = Duty.Run;
+        while ((duty = Next(me, duty, out var run, out var source)) != Duty.End)
         {
-            if (source is null) run!.Run();
-            else source.Bring(waits);
+            if (duty == Duty.Run) run!.Run();
+            else if (duty == Duty.Sleep) bell.WaitOne();
+            else if (duty == Duty.Deputize) source!.Deputize();
+            else source!.Bring(waits: duty == Duty.WaitAtSource);
         }
     }
 
     // Queued work is still done after the end, and a source is served until it is detached.
-    IRunnable? Take(int place, out IWorkSource? source, out bool waits)
+    Duty Next(Worker me, Duty done, out IRunnable? run, out IWorkSource? source)
     {
-        lock (_work)
+        var now = Now;
+        lock (_gate)
         {
-            if (_atSource == place) (_atSource, _leftSource) = (Nobody, Now);
-            while (true)
+            (run, source) = (null, _source);
+            if (done == Duty.Sleep) _waking--;
+            if (_atSource == me) (_atSource, _leftSource) = (null, now);
+            if (_deputy == me) _deputy = null;
+            GiveToDeputy(false);
+            Set(me, HasWork ? now : Sleeps);
+            if (IsSourceAlone && (HasWork ? Between(_leftSource, now) >= SourceEvery : AreAllHeldUp(now)))
             {
-                var now = Now;
-                waits = _work.Count == 0;
-                Set(place, waits ? Sleeps : now);
-                source = IsSourceAlone && (waits ? AreAllHeldUp(now)
-                    : TimeProvider.System.GetElapsedTime(_leftSource, now) >= SourceEvery) ? _source : null;
-                if (source is not null)
-                {
-                    _atSource = place;
-                    return null;
-                }
-
-                if (!waits) return _work.Dequeue().Run;
-                if (_ended) return null;
-                _asleep++;
-                Monitor.Wait(_work);
-                // The waking call has reduced _asleep.
-                _waking--;
+                _atSource = me;
+                return HasWork ? Duty.LookAtSource : Duty.WaitAtSource;
             }
+
+            if (HasWork)
+            {
+                var isDue = _last.TryPeek(out var last) && (_work.Count == 0 || Between(last.Since, now) >= _patience);
+                run = (isDue ? _last : _work).Dequeue().Run;
+                return Duty.Run;
+            }
+
+            if (_ended) return Duty.End;
+            if (_source is not null && _deputy is null)
+            {
+                _deputy = me;
+                return Duty.Deputize;
+            }
+
+            _asleep.Push(me);
+            return Duty.Sleep;
         }
+    }
+
+    sealed class Worker(FewThreads threads)
+    {
+        public FewThreads Threads => threads;
+
+        public AutoResetEvent Bell { get; } = new(initialState: false);
+
+        public long BusySince { get; set; }
+
+        public void Wake() => Bell.Set();
     }
 }

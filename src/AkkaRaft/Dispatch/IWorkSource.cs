@@ -10,4 +10,16 @@ internal interface IWorkSource
 
     /// <summary>Ends the wait; if nobody waits, the next one.</summary>
     void Wake();
+
+    /// <summary>
+    /// The deputy, a second thread, sleeps here until it has the source and something comes, or until
+    /// <see cref="WakeDeputy"/>. It takes nothing.
+    /// </summary>
+    void Deputize();
+
+    /// <summary>Gives the source to the deputy, or takes it back, without waking it.</summary>
+    void GiveToDeputy(bool has);
+
+    /// <summary>Ends the deputy's sleep; if it does not sleep, the next one.</summary>
+    void WakeDeputy();
 }

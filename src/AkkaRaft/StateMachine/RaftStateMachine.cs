@@ -30,6 +30,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     readonly MachineHandlers _queries = new("query");
     readonly SnapshotHandlers _snapshots = new();
     readonly CancellationTokenSource _stopped = new();
+    readonly HandlerWait _wait = new();
     IPayloadCodec? _codec;
     INodeObserver? _observer;
     LogIndex _applied = LogIndex.Zero;
@@ -166,14 +167,14 @@ public abstract partial class RaftStateMachine : UntypedActor
     protected sealed override void OnReceive(object message)
     {
         // The handlers are the application's, and may stand: this thread could be the one that reads the sockets.
-        FewThreads.BeginWait();
+        _wait.Begin();
         try
         {
             Handle(message);
         }
         finally
         {
-            FewThreads.EndWait();
+            _wait.End();
         }
     }
 

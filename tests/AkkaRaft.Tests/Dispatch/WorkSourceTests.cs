@@ -46,6 +46,65 @@ public sealed class WorkSourceTests : IDisposable
         (await standing).Done.ShouldNotBe(brought);
     }
 
+    [Fact]
+    public async Task The_deputy_has_the_source_during_a_wait_and_sleeps_on_if_nothing_comes()
+    {
+        // A thread becomes the deputy when it has nothing to do.
+        await Eventually.Holds("a wait that wakes nobody", async () =>
+        {
+            var (during, after) = (false, true);
+            await _source.Add(() =>
+            {
+                DiskWait.Begin();
+                during = _source is { IsWithDeputy: true, HasDeputy: true };
+                DiskWait.End();
+                after = _source.IsWithDeputy;
+            });
+            return during && !after;
+        }, Patience);
+    }
+
+    [Fact]
+    public async Task Work_behind_a_wait_that_was_to_be_short_is_done_meanwhile()
+    {
+        _threads.LookWith(_system.Scheduler.Advanced);
+        using var both = new CountdownEvent(2);
+        var isDone = false;
+
+        await _source.Add(() =>
+        {
+            _threads.Execute(new ActionRunnable(() => both.Signal()));
+            FewThreads.RunLast(new ActionRunnable(() => both.Signal()));
+            FewThreads.BeginWait(isShort: true);
+            isDone = both.Wait(Patience);
+            FewThreads.EndWait();
+        });
+
+        isDone.ShouldBeTrue();
+    }
+
+    [Theory, InlineData(3_600_000, 100), InlineData(1, int.MaxValue)]
+    public async Task What_is_to_run_last_waits_for_other_work_but_no_longer_than_the_patience(int patience, int others)
+    {
+        var one = new FewThreads("one", threads: 1, TimeSpan.FromMilliseconds(patience));
+        var left = others;
+        var last = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        one.Execute(new ActionRunnable(() =>
+        {
+            FewThreads.RunLast(new ActionRunnable(() => last.SetResult(left)));
+            Other();
+        }));
+
+        (await last.Task.WaitAsync(Patience) == 0).ShouldBe(others == 100);
+        one.Shutdown();
+
+        void Other()
+        {
+            if (--left > 0 && !last.Task.IsCompleted) one.Execute(new ActionRunnable(Other));
+        }
+    }
+
     /// <summary>As an application's own actor may on these threads.</summary>
     [Fact]
     public async Task One_that_blocks_without_a_word_is_replaced_too()
@@ -101,12 +160,20 @@ public sealed class WorkSourceTests : IDisposable
     {
         readonly ConcurrentQueue<(Action Work, TaskCompletionSource<(Thread Brought, Thread Done)> End)> _come = new();
         readonly SemaphoreSlim _some = new(0);
+        readonly SemaphoreSlim _deputy = new(0);
+        volatile bool _deputyHas;
+        volatile bool _hasDeputy;
+
+        public bool HasDeputy => _hasDeputy;
+
+        public bool IsWithDeputy => _deputyHas;
 
         public Task<(Thread Brought, Thread Done)> Add(Action work)
         {
             var end = new TaskCompletionSource<(Thread, Thread)>(TaskCreationOptions.RunContinuationsAsynchronously);
             _come.Enqueue((work, end));
             Wake();
+            if (_deputyHas) WakeDeputy();
             return end.Task.WaitAsync(Patience);
         }
 
@@ -125,5 +192,20 @@ public sealed class WorkSourceTests : IDisposable
         }
 
         public void Wake() => _some.Release();
+
+        public void Deputize()
+        {
+            _hasDeputy = true;
+            _deputy.Wait();
+            _hasDeputy = false;
+        }
+
+        public void GiveToDeputy(bool has)
+        {
+            _deputyHas = has;
+            if (has && !_come.IsEmpty) WakeDeputy();
+        }
+
+        public void WakeDeputy() => _deputy.Release();
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Journals;
 
@@ -36,6 +37,7 @@ internal sealed class EventReplay
     public void Run(ActorSystem system, IActorRef journal)
     {
         object outcome = new RecoverySuccess(_highest);
+        DiskWait.Begin();
         try
         {
             var buffer = Array.Empty<byte>();
@@ -53,6 +55,7 @@ internal sealed class EventReplay
         }
         finally
         {
+            DiskWait.End();
             foreach (var segment in Segments) segment.Release();
         }
 

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Dispatch;
 using Akka.Persistence;
+using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Journals;
 
@@ -16,6 +18,7 @@ internal sealed class SegmentJournal : ActorBase
     readonly string _folder;
     readonly EventWriter _writer = new(Context.System);
     readonly bool _publishes;
+    readonly ActionRunnable _askToWrite;
 
     // Requests that wait until the log is open.
     readonly List<(object Request, IActorRef Sender)> _waiting = [];
@@ -28,6 +31,8 @@ internal sealed class SegmentJournal : ActorBase
     // Akka would wait for ever for a plug-in whose constructor has failed.
     public SegmentJournal(Config config)
     {
+        var self = Self;
+        _askToWrite = new ActionRunnable(() => self.Tell(WriteNow.Instance, self));
         _folder = config.GetString("folder", "");
         _publishes = Context.System.Settings.Config.GetBoolean("akka.persistence.publish-plugin-commands", false);
     }
@@ -41,9 +46,9 @@ internal sealed class SegmentJournal : ActorBase
             _store.LetGo();
             if (_store.Log is { HasWork: true } && !_isAsked)
             {
-                // Behind what is in the mailbox already: it shares the sync.
+                // Behind all other work: more writes share the sync, and no thread is woken for what is left.
                 _isAsked = true;
-                Self.Tell(WriteNow.Instance);
+                FewThreads.RunLast(_askToWrite);
             }
         }
 

@@ -20,6 +20,7 @@ internal sealed class Epoll : IDisposable
     const uint HungUp = 0x10;
     const uint SendsNoMore = 0x2000;
     const uint EdgeTriggered = 1u << 31;
+    const uint AnyChange = CanRead | CanWrite | SendsNoMore | EdgeTriggered;
 
     const int CloseOnExec = 0x80000;
     const int NonBlocking = 0x800;
@@ -42,6 +43,12 @@ internal sealed class Epoll : IDisposable
 
     /// <summary>A socket that is closed needs no such call.</summary>
     public void Forget(SafeHandle socket) => Control(Remove, socket, id: WakeId);
+
+    /// <summary>Prepares <see cref="Hear"/>.</summary>
+    public void StandBehind(Epoll other) => Control(Add, other._files, WakeId, events: 0);
+
+    /// <summary>Whether a wait here ends while the other has changes, which stay there.</summary>
+    public void Hear(Epoll other, bool hears) => Control(Change, other._files, WakeId, hears ? CanRead : 0);
 
     /// <summary>Ends a wait, or the next one. Not after <see cref="Dispose"/>.</summary>
     public void Wake() => _files.Wake();
@@ -67,17 +74,17 @@ internal sealed class Epoll : IDisposable
     /// <summary>A thread that waits is to be woken before.</summary>
     public void Dispose() => _files.Dispose();
 
-    static byte[] Wanted(long id)
+    static byte[] Wanted(long id, uint events = AnyChange)
     {
         var wanted = new byte[EventBytes];
-        BitConverter.TryWriteBytes(wanted, CanRead | CanWrite | SendsNoMore | EdgeTriggered);
+        BitConverter.TryWriteBytes(wanted, events);
         BitConverter.TryWriteBytes(wanted.AsSpan(DataAt), id);
         return wanted;
     }
 
-    void Control(int what, SafeHandle socket, long id)
+    void Control(int what, SafeHandle socket, long id, uint events = AnyChange)
     {
-        if (epoll_ctl(_files, what, socket, Wanted(id)) < 0) throw new Win32Exception();
+        if (epoll_ctl(_files, what, socket, Wanted(id, events)) < 0) throw new Win32Exception();
     }
 
     [DllImport("libc", SetLastError = true)]

@@ -13,6 +13,7 @@ namespace AkkaRaft.Sockets;
 internal sealed class EpollIo : ISocketIo, IWorkSource
 {
     readonly Epoll _epoll = new();
+    readonly Epoll _deputy = new();
     readonly ConcurrentDictionary<long, Action<bool>> _changed = new();
     readonly FewThreads _threads;
     readonly bool _ownsThreads;
@@ -25,6 +26,7 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
 
     public EpollIo(ActorSystem system)
     {
+        _deputy.StandBehind(_epoll);
         var remoting = system.Settings.Config.GetString("akka.remote.use-dispatcher", "");
         if (remoting.Length > 0 && RaftDispatcher.ThreadsOf(system.Dispatchers.Lookup(remoting)) is { } shared
             && shared.Attach(this))
@@ -90,15 +92,7 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
     /// <inheritdoc />
     public void Bring(bool waits)
     {
-        try
-        {
-            _epoll.Take(_changes, waits);
-        }
-        catch (ObjectDisposedException)
-        {
-            // This thread came too late.
-        }
-
+        Take(_epoll, _changes, waits);
         foreach (var (id, ended) in _changes)
         {
             if (_changed.TryGetValue(id, out var changed)) changed(ended);
@@ -111,11 +105,33 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
     public void Wake() => _epoll.Wake();
 
     /// <inheritdoc />
+    public void Deputize() => Take(_deputy, [], waits: true);
+
+    /// <inheritdoc />
+    public void GiveToDeputy(bool has) => _deputy.Hear(_epoll, has);
+
+    /// <inheritdoc />
+    public void WakeDeputy() => _deputy.Wake();
+
+    /// <inheritdoc />
     public void Dispose()
     {
         _threads.Detach(this);
         if (_ownsThreads) _threads.Shutdown();
+        _deputy.Dispose();
         _epoll.Dispose();
+    }
+
+    static void Take(Epoll from, List<SocketChange> changes, bool waits)
+    {
+        try
+        {
+            from.Take(changes, waits);
+        }
+        catch (ObjectDisposedException)
+        {
+            // This thread came too late.
+        }
     }
 
     // An asynchronous connect would leave the socket to .NET's own threads: each message would wake one for nothing.

@@ -43,7 +43,9 @@ internal sealed class FrameReader(int largest, bool bigEndian)
                 if (!ReadHead(ref bytes)) return;
                 if (bytes.Length >= _announced)
                 {
-                    Give(ByteString.CopyFrom(bytes[.._announced]), listener);
+                    var whole = GC.AllocateUninitializedArray<byte>(_announced);
+                    bytes[.._announced].CopyTo(whole);
+                    Give(UnsafeByteOperations.UnsafeWrap(whole), listener);
                     bytes = bytes[_announced..];
                     continue;
                 }

@@ -1,23 +1,31 @@
-using System.Buffers;
 using System.Net.Sockets;
 using Akka.Actor;
+using Akka.Dispatch;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaRaft.Dispatch;
 using AkkaRaft.Settings;
 using Google.Protobuf;
 
 namespace AkkaRaft.Sockets;
 
-/// <summary>A connection. Who writes sends at once, on his own thread; what the socket does not take waits.</summary>
+/// <summary>
+/// A connection. Who writes sends at once, on his own thread, unless that has much other work: then small frames are
+/// sent together. What the socket does not take waits.
+/// </summary>
 internal sealed class SocketHandle : AssociationHandle
 {
     /// <summary>Then other connections have their turn.</summary>
     const int MaxReads = 4;
 
+    /// <summary>With so much work behind the writer, more frames are likely to follow.</summary>
+    const int MuchWork = 8;
+
     readonly SocketTransport _transport;
     readonly FrameReader _frames;
     readonly Lock _gate = new();
     readonly WaitingBytes _waiting = new();
+    readonly FrameWriter _gathered;
     long _tookAt;
     bool _isWatched;
 
@@ -32,6 +40,7 @@ internal sealed class SocketHandle : AssociationHandle
     {
         _transport = transport;
         _frames = new FrameReader(transport.Settings.MaxFrame, transport.Settings.IsBigEndian);
+        _gathered = new FrameWriter(transport.Settings.IsBigEndian);
         Socket = socket;
         ReadHandlerSource.Task.ContinueWith(Begin, CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion,
@@ -57,17 +66,16 @@ internal sealed class SocketHandle : AssociationHandle
     /// <inheritdoc />
     public override bool Write(ByteString payload)
     {
-        var length = FrameReader.HeadBytes + payload.Length;
-        var buffer = ArrayPool<byte>.Shared.Rent(length);
-        var frame = buffer.AsSpan(0, length);
-        FrameReader.WriteHead(frame, payload.Length, Settings.IsBigEndian);
-        payload.Span.CopyTo(frame[FrameReader.HeadBytes..]);
         lock (_gate)
         {
-            if (!_closing) Send(frame);
+            if (_closing) return false;
+            if (!_gathered.HasRoomFor(payload.Length)) SendGathered();
+            var isFirst = _gathered.Frames.IsEmpty;
+            _gathered.Add(payload.Span);
+            if (FewThreads.Backlog < MuchWork) SendGathered();
+            else if (isFirst) FewThreads.RunLast(new ActionRunnable(SendGathered));
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
         return !_closing;
     }
 
@@ -80,6 +88,7 @@ internal sealed class SocketHandle : AssociationHandle
     {
         lock (_gate)
         {
+            SendGathered();
             if (_closing) return;
             _closing = true;
             if (_waiting.Length == 0) SayEnd();
@@ -214,6 +223,15 @@ internal sealed class SocketHandle : AssociationHandle
         }
 
         return false;
+    }
+
+    void SendGathered()
+    {
+        lock (_gate)
+        {
+            if (!_closing && !_gathered.Frames.IsEmpty) Send(_gathered.Frames);
+            _gathered.Clear();
+        }
     }
 
     void Send(ReadOnlySpan<byte> frame)

@@ -1,0 +1,34 @@
+using System.Buffers;
+
+namespace AkkaRaft.Sockets;
+
+/// <summary>Frames that are sent with one call. While there are none it holds no memory.</summary>
+internal sealed class FrameWriter(bool bigEndian)
+{
+    const int LeastBytes = 64 * 1024;
+
+    byte[]? _buffer;
+    int _length;
+
+    public ReadOnlySpan<byte> Frames => _buffer.AsSpan(0, _length);
+
+    /// <summary>Always true for the first frame.</summary>
+    public bool HasRoomFor(int payload) =>
+        _buffer is null || FrameReader.HeadBytes + payload <= _buffer.Length - _length;
+
+    public void Add(ReadOnlySpan<byte> payload)
+    {
+        var length = FrameReader.HeadBytes + payload.Length;
+        _buffer ??= ArrayPool<byte>.Shared.Rent(Math.Max(LeastBytes, length));
+        var frame = _buffer.AsSpan(_length, length);
+        FrameReader.WriteHead(frame, payload.Length, bigEndian);
+        payload.CopyTo(frame[FrameReader.HeadBytes..]);
+        _length += length;
+    }
+
+    public void Clear()
+    {
+        if (_buffer is not null) ArrayPool<byte>.Shared.Return(_buffer);
+        (_buffer, _length) = (null, 0);
+    }
+}
