@@ -4,6 +4,7 @@ using AkkaRaft.Client;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Metrics;
 using AkkaRaft.Node;
+using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 
@@ -41,6 +42,10 @@ public sealed partial class RaftClient : IAsyncDisposable
     readonly OpenOperations _intake;
     readonly TimeProvider _time;
     readonly IActorRef _actor;
+
+    // Admitted already: most calls have the types of the call before.
+    Type? _lastSent;
+    Type? _lastRead;
 
     RaftClient(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
         Func<NodeAddress, ICanTell> resolve)
@@ -90,7 +95,13 @@ public sealed partial class RaftClient : IAsyncDisposable
         var provider = ((ExtendedActorSystem)system).Provider;
         var nodes = settings.SystemName.Length > 0 ? settings.SystemName : system.Name;
         var protocol = NodePath.ProtocolOf(system);
-        return address => provider.ResolveActorRef(ActorPath.Parse(address.PathOf(protocol, nodes, settings.GroupId)));
+        (NodeAddress? Address, ActorPath? Path) last = default;
+        return address =>
+        {
+            if (address != last.Address)
+                last = (address, ActorPath.Parse(address.PathOf(protocol, nodes, settings.GroupId)));
+            return provider.ResolveActorRef(last.Path);
+        };
     }
 
     internal static RaftClient Create(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
@@ -112,7 +123,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// </returns>
     public async Task<T> Propose<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await ProposeDetailed<T>(command, timeout, cancellationToken)).Value;
+        Read<T>(await Run(command, timeout, cancellationToken)).Value;
 
     /// <summary>Proposes a command, and ignores its result.</summary>
     /// <inheritdoc cref="Propose{T}" path="/param"/>
@@ -149,7 +160,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     public async Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await QueryDetailed<T>(query, consistency, timeout, cancellationToken)).Value;
+        Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken)).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"
@@ -157,9 +168,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     public Task<RaftResult<T>> QueryDetailed<T>(object query,
         ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        QueryDetailed<T>(query, consistency == ReadConsistency.Linearizable
-            ? ReadOptions.Default
-            : new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
+        QueryDetailed<T>(query, OptionsOf(consistency), timeout, cancellationToken);
 
     /// <summary>
     /// Asks the state machine a query. The options say how new the answer must be, and which node gives it.
@@ -172,26 +181,13 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await QueryDetailed<T>(query, options, timeout, cancellationToken)).Value;
+        Read<T>(await Ask(query, options, timeout, cancellationToken)).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
     public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(query);
-        ArgumentNullException.ThrowIfNull(options);
-        options.Check();
-        cancellationToken.ThrowIfCancellationRequested();
-        var payload = Encode(isCommand: false, query);
-        var (limit, deadline) = LimitOf(timeout);
-        return Read<T>(await Begin(new CommandOrQuery(false, payload, limit, deadline)
-        {
-            Terms = options.ToTerms(limit),
-            From = options.FromOrDefault,
-            Span = OperationMetrics.Trace(Settings, isCommand: false, query),
-        }, cancellationToken));
-    }
+        CancellationToken cancellationToken = default) =>
+        Read<T>(await Ask(query, options, timeout, cancellationToken));
 
     /// <summary>Finds the leader. Completes when a node says, after this call, that it leads.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
@@ -225,6 +221,27 @@ public sealed partial class RaftClient : IAsyncDisposable
         await _intake.WhenClosed;
     }
 
+    static ReadOptions OptionsOf(ReadConsistency consistency) => consistency == ReadConsistency.Linearizable
+        ? ReadOptions.Default
+        : new ReadOptions { Consistency = consistency };
+
+    Task<StateAnswer> Ask(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(options);
+        var isUsual = ReferenceEquals(options, ReadOptions.Default);
+        if (!isUsual) options.Check();
+        cancellationToken.ThrowIfCancellationRequested();
+        var payload = Encode(isCommand: false, query);
+        var (limit, deadline) = LimitOf(timeout);
+        return Begin(new CommandOrQuery(false, payload, limit, deadline)
+        {
+            Terms = isUsual ? QueryTerms.AtLeader : options.ToTerms(limit),
+            From = options.FromOrDefault,
+            Span = OperationMetrics.Trace(Settings, isCommand: false, query),
+        }, cancellationToken);
+    }
+
     Task<StateAnswer> Run(object command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -241,7 +258,7 @@ public sealed partial class RaftClient : IAsyncDisposable
         WrittenObject payload;
         try
         {
-            _codec.Admit([body.GetType()]);
+            Admit(body.GetType(), ref _lastSent);
             payload = _intake.Format >= Formats.Upgrades
                 ? new WrittenObject(_codec.Encode(body, Formats.Newest)) : EncodeTwice(body);
 
@@ -257,6 +274,13 @@ public sealed partial class RaftClient : IAsyncDisposable
         if (payload.Size > Settings.MaxCommandSize)
             throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings.MaxCommandSize);
         return payload;
+    }
+
+    void Admit(Type type, ref Type? last)
+    {
+        if (type == last) return;
+        _codec.Admit([type]);
+        last = type;
     }
 
     [SuppressMessage("Design", "CA1031",
@@ -297,7 +321,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     {
         try
         {
-            if (_intake.Admit(operation)) _actor.Tell(OperationsArrived.Instance, ActorRefs.NoSender);
+            if (_intake.Admit(operation)) AnswerRound.TellOfArrival(_actor);
         }
         catch (Exception refused) when (refused is OverloadedException or ClientClosedException)
         {
@@ -323,8 +347,7 @@ public sealed partial class RaftClient : IAsyncDisposable
         {
             try
             {
-                if (!typeof(T).IsInterface && !typeof(T).IsAbstract && typeof(T) != typeof(object))
-                    _codec.Admit([typeof(T)]);
+                if (!typeof(T).IsAbstract && typeof(T) != typeof(object)) Admit(typeof(T), ref _lastRead);
                 value = _codec.Decode(payload);
             }
             catch (Exception cause)

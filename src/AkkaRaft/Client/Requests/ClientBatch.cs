@@ -49,8 +49,9 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         IEnumerable<CommandOrQuery> waiting, RaftClientSettings settings, Func<CommandOrQuery, bool> mayGo,
         Func<CommandOrQuery, ClientRequest> request)
     {
-        var operations = new List<(CommandOrQuery, long)>();
-        var requests = new List<ClientRequest>();
+        var most = waiting.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, settings.MaxBatchRequests) : 0;
+        var operations = new List<(CommandOrQuery, long)>(most);
+        var requests = new List<ClientRequest>(most);
         var bytes = 0;
         foreach (var operation in waiting)
         {

@@ -5,45 +5,45 @@ internal sealed class DeadlineQueue
 {
     const int Slack = 1024;
 
-    PriorityQueue<Operation, (TimeSpan Deadline, long Sequence)> _queue = new();
-    int _over;
+    // Operations with one time-out come in the order of their deadlines, and need no sorting.
+    Queue<Operation> _inOrder = new();
+    PriorityQueue<Operation, (TimeSpan Deadline, long Sequence)> _others = new();
+    TimeSpan _latest;
+    int _open;
 
     public void Add(Operation operation)
     {
-        if (operation.Deadline != TimeSpan.MaxValue)
-            _queue.Enqueue(operation, (operation.Deadline, operation.Sequence));
+        _open++;
+        if (operation.Deadline == TimeSpan.MaxValue) return;
+        if (_inOrder.Count > 0 && operation.Deadline < _latest)
+        {
+            _others.Enqueue(operation, PlaceOf(operation));
+            return;
+        }
+
+        _inOrder.Enqueue(operation);
+        _latest = operation.Deadline;
     }
 
     public void Ended()
     {
-        if (++_over < Slack || _over < _queue.Count / 2) return;
-
-        var live = new PriorityQueue<Operation, (TimeSpan, long)>();
-        foreach (var (operation, deadline) in _queue.UnorderedItems)
-        {
-            if (!operation.IsOver) live.Enqueue(operation, deadline);
-        }
-
-        _queue = live;
-        _over = 0;
+        if (_inOrder.Count + _others.Count < (2 * --_open) + Slack) return;
+        _inOrder = new(_inOrder.Where(operation => !operation.IsOver));
+        _others = new(_others.UnorderedItems.Where(item => !item.Element.IsOver));
     }
 
-    public TimeSpan? Next()
-    {
-        while (_queue.TryPeek(out var operation, out var at))
-        {
-            if (!operation.IsOver) return at.Deadline;
-            _queue.Dequeue();
-            _over--;
-        }
+    public TimeSpan? Next() => First()?.Deadline;
 
-        return null;
-    }
+    /// <summary>The caller ends it.</summary>
+    public Operation? Due(TimeSpan now) => First() is { } first && first.Deadline <= now ? first : null;
 
-    public Operation? TakeDue(TimeSpan now)
+    static (TimeSpan, long) PlaceOf(Operation operation) => (operation.Deadline, operation.Sequence);
+
+    Operation? First()
     {
-        if (Next() is not { } at || at > now) return null;
-        _over--;    // Ended will count it, and it is not here any more
-        return _queue.Dequeue();
+        Operation? first, other;
+        while (_inOrder.TryPeek(out first) && first.IsOver) _inOrder.Dequeue();
+        while (_others.TryPeek(out other, out _) && other.IsOver) _others.Dequeue();
+        return first is null || (other is not null && PlaceOf(other).CompareTo(PlaceOf(first)) < 0) ? other : first;
     }
 }

@@ -6,8 +6,7 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// Something that a caller awaits. Once the client actor has it, only that actor changes it. It ends once; later
-/// results are ignored.
+/// Something that a caller awaits. Once the client actor has it, only that actor changes it. It ends once.
 /// </summary>
 internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSerializationVerificationNeeded
 {
@@ -34,28 +33,48 @@ internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSeri
     /// <summary>The error if the time is up now; null if no leader was found.</summary>
     public virtual Exception? Late(NodeAddress? at) => null;
 
-    public abstract bool IsOver { get; }
+    /// <summary>The caller may not have heard of it yet.</summary>
+    public bool IsOver { get; protected set; }
 
-    public abstract bool TryFail(Exception error);
+    public abstract void Fail(Exception error);
 
-    public abstract bool TryCancel(CancellationToken token);
+    public abstract void Cancel(CancellationToken token);
 }
 
-/// <inheritdoc cref="Operation" />
-internal abstract class Operation<TAnswer>(TimeSpan timeout, TimeSpan deadline) : Operation(timeout, deadline)
+/// <summary>
+/// The caller's code after its await must not run inside the actor. Its task sees to that, or, with
+/// <paramref name="endsOnPool"/>, is completed by a thread of the pool, which may do so for many.
+/// </summary>
+internal abstract class Operation<TAnswer>(TimeSpan timeout, TimeSpan deadline, bool endsOnPool = false)
+    : Operation(timeout, deadline), IThreadPoolWorkItem
 {
-    // The caller's code after its await must not run inside the actor.
-    readonly TaskCompletionSource<TAnswer> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly TaskCompletionSource<TAnswer> _end =
+        new(endsOnPool ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
+
+    TAnswer? _answer;
 
     public Task<TAnswer> Answer => _end.Task;
 
-    public override bool IsOver => _end.Task.IsCompleted;
+    public void Succeed(TAnswer answer, AnswerDelivery delivery)
+    {
+        (IsOver, _answer) = (true, answer);
+        if (endsOnPool) delivery.Add(this);
+        else Execute();
+    }
 
-    public bool TryAnswer(TAnswer answer) => _end.TrySetResult(answer);
+    /// <summary>Gives the answer to the caller.</summary>
+    public void Execute() => _end.TrySetResult(_answer!);
 
-    public override bool TryFail(Exception error) => _end.TrySetException(error);
+    public override void Fail(Exception error) => EndBy(end => end.TrySetException(error));
 
-    public override bool TryCancel(CancellationToken token) => _end.TrySetCanceled(token);
+    public override void Cancel(CancellationToken token) => EndBy(end => end.TrySetCanceled(token));
+
+    void EndBy(Action<TaskCompletionSource<TAnswer>> tell)
+    {
+        IsOver = true;
+        if (endsOnPool) ThreadPool.UnsafeQueueUserWorkItem(tell, _end, preferLocal: false);
+        else tell(_end);
+    }
 }
 
 internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, NodeId Answerer);
@@ -78,7 +97,7 @@ internal readonly record struct WrittenObject(Payload Newest, Payload? Older = n
 }
 
 internal sealed class CommandOrQuery(bool isCommand, WrittenObject body, TimeSpan timeout, TimeSpan deadline)
-    : Operation<StateAnswer>(timeout, deadline)
+    : Operation<StateAnswer>(timeout, deadline, AnswerDelivery.SuitsCaller)
 {
     /// <summary>The bytes around a payload in a message, rounded up.</summary>
     public const int RequestOverhead = 32;
@@ -118,6 +137,9 @@ internal sealed class CommandOrQuery(bool isCommand, WrittenObject body, TimeSpa
     public TimeSpan RetryAt { get; set; }
 
     public int Retries { get; set; }
+
+    /// <summary>Its place among the <see cref="WaitingOperations"/>; null unless it waits.</summary>
+    public LinkedListNode<CommandOrQuery>? InLine { get; set; }
 
     /// <summary>The sending that is not answered; null while the operation waits here.</summary>
     public Attempt? Attempt { get; set; }

@@ -1,10 +1,12 @@
+using System.Runtime.InteropServices;
+
 namespace AkkaRaft.Client;
 
 /// <summary>Commands and queries for the leader: those that wait, oldest first, and those under way.</summary>
 internal sealed class OperationTable
 {
-    readonly SortedDictionary<long, CommandOrQuery> _waitingCommands = [];
-    readonly SortedDictionary<long, CommandOrQuery> _waitingQueries = [];
+    readonly WaitingOperations _waitingCommands = new();
+    readonly WaitingOperations _waitingQueries = new();
     readonly Dictionary<long, CommandOrQuery> _inFlight = [];
 
     // For each message: how many operations are unanswered, and when it was sent.
@@ -12,18 +14,13 @@ internal sealed class OperationTable
         new(ReferenceEqualityComparer.Instance);
     readonly Dictionary<object, (int Unanswered, TimeSpan SentAt)> _queryMessages =
         new(ReferenceEqualityComparer.Instance);
-    long _commandBytes;
-    long _queryBytes;
     long _requestId;
 
     public bool HasWaiting => _waitingCommands.Count + _waitingQueries.Count > 0;
 
     public bool HasInFlight => _inFlight.Count > 0;
 
-    public SortedDictionary<long, CommandOrQuery> Waiting(bool commands) =>
-        commands ? _waitingCommands : _waitingQueries;
-
-    public long WaitingBytes(bool commands) => commands ? _commandBytes : _queryBytes;
+    public WaitingOperations Waiting(bool commands) => commands ? _waitingCommands : _waitingQueries;
 
     /// <summary>Messages sent after <paramref name="since"/> that are not fully answered.</summary>
     public int MessagesUnderWay(bool commands, TimeSpan since)
@@ -40,8 +37,7 @@ internal sealed class OperationTable
     public void Wait(CommandOrQuery operation)
     {
         Remove(operation);
-        Waiting(operation.IsCommand).Add(operation.Sequence, operation);
-        CountBytes(operation.IsCommand, operation.Size);
+        Waiting(operation.IsCommand).Add(operation);
     }
 
     public long NextRequestId() => ++_requestId;
@@ -77,8 +73,7 @@ internal sealed class OperationTable
     {
         if (operation.Attempt is null)
         {
-            if (Waiting(operation.IsCommand).Remove(operation.Sequence))
-                CountBytes(operation.IsCommand, -operation.Size);
+            Waiting(operation.IsCommand).Remove(operation);
             return;
         }
 
@@ -94,15 +89,9 @@ internal sealed class OperationTable
     {
         var messages = Messages(operation.IsCommand);
         var attempt = operation.Attempt!;
-        var left = messages.GetValueOrDefault(attempt.Message).Unanswered + change;
-        if (left > 0) messages[attempt.Message] = (left, attempt.SentAt);
-        else messages.Remove(attempt.Message);
-    }
-
-    void CountBytes(bool commands, long change)
-    {
-        if (commands) _commandBytes += change;
-        else _queryBytes += change;
+        ref var message = ref CollectionsMarshal.GetValueRefOrAddDefault(messages, attempt.Message, out _);
+        message = (message.Unanswered + change, attempt.SentAt);
+        if (message.Unanswered <= 0) messages.Remove(attempt.Message);
     }
 
     // Sorted only here, because it is seldom needed. The order must be the same in each simulated run.

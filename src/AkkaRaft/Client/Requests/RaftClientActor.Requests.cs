@@ -11,12 +11,12 @@ internal sealed partial class RaftClientActor
 
     public void Answer<T>(Operation<T> operation, T answer)
     {
-        if (End(operation, null)) operation.TryAnswer(answer);
+        if (End(operation, null)) operation.Succeed(answer, _delivery);
     }
 
     public void Fail(Operation operation, Exception error)
     {
-        if (End(operation, error)) operation.TryFail(error);
+        if (End(operation, error)) operation.Fail(error);
     }
 
     public void LeadsNoLonger(Attempt asked)
@@ -33,6 +33,7 @@ internal sealed partial class RaftClientActor
 
     void AskLeader(NodeId leader, NodeAddress address)
     {
+        if (_requests.Count == 0) return;
         foreach (var request in _requests.Where(request => request.MayGoToLeader(_intake.Now))
             .OrderBy(request => request.GoesLast))
         {

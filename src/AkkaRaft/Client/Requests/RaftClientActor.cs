@@ -29,6 +29,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     readonly OperationTable _table = new();
     readonly NodeReads _nodeReads;
     readonly DeadlineQueue _deadlines = new();
+    readonly AnswerDelivery _delivery = new();
     readonly OperationMetrics _metrics;
     TimeSpan? _wakeAt;
     bool _flushing;
@@ -59,12 +60,13 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
+        _delivery.Send();
         CloseSession();
         foreach (var operation in _intake.Close())
         {
             var closed = operation.Closed;
             _metrics.Ended(operation, closed);
-            operation.TryFail(closed);
+            operation.Fail(closed);
         }
 
         _intake.Closed();
@@ -82,7 +84,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case CancelOperation cancel:
                 BeginArrived();   // it may be among them
-                if (End(cancel.Operation, OperationMetrics.Canceled)) cancel.Operation.TryCancel(cancel.Token);
+                if (End(cancel.Operation, OperationMetrics.Canceled)) cancel.Operation.Cancel(cancel.Token);
                 break;
             case Flush:
                 Send();
@@ -118,6 +120,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 return;
         }
 
+        _delivery.Send();
         Settle();
     }
 
@@ -222,7 +225,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     bool MaySend(bool commands) =>
         _table.MessagesUnderWay(commands, since: _intake.Now - _settings.SilenceBeforeProbe) < MaxPartialMessages
         || _table.Waiting(commands).Count >= _settings.MaxBatchRequests
-        || _table.WaitingBytes(commands) >= _settings.MaxBatchBytes / 2;
+        || _table.Waiting(commands).Bytes >= _settings.MaxBatchBytes / 2;
 
     void OnReplies(ClientReplyBatch batch)
     {
@@ -312,7 +315,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             OnNewLeader();
         }
 
-        if (from != _view.Leader || hint.Leader != from || hint.Term != _view.Term) return;
+        if (from != _view.Leader || hint.Leader != from || hint.Term != _view.Term || _requests.Count == 0) return;
         foreach (var waiting in _requests.Where(request => request.AwaitsLeader).ToArray())
             Answer(waiting, _view.LastKnown!);
     }
@@ -387,7 +390,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     void Settle()
     {
         var now = _intake.Now;
-        while (_deadlines.TakeDue(now) is { } late) Fail(late, Late(late));
+        while (_deadlines.Due(now) is { } late) Fail(late, Late(late));
 
         if (MustSearch(now) && now >= _search.NextAskAt)
         {
