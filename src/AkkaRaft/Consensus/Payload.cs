@@ -8,6 +8,8 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>Bytes besides manifest and content, on the wire and in the journal; rounded up.</summary>
     public const int Overhead = 24;
 
+    bool _isChecked;
+
     public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes)
         : this(serializerId, manifest, bytes, ChecksumOf(bytes.Span))
     {
@@ -45,7 +47,8 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>An upper bound of its bytes on the wire.</summary>
     public int Size { get; }
 
-    public bool IsIntact => ChecksumOf(Bytes.Span) == Checksum;
+    /// <summary>Bytes that were found whole are not summed up again.</summary>
+    public bool IsIntact => _isChecked || (_isChecked = ChecksumOf(Bytes.Span) == Checksum);
 
     public bool Equals(Payload? other) =>
         other is not null && SerializerId == other.SerializerId && Manifest == other.Manifest

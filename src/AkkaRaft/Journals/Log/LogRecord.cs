@@ -57,6 +57,10 @@ internal readonly ref struct LogRecord
         return record.RestAt <= length;
     }
 
+    /// <summary>The record that <see cref="TryRead"/> has found whole there.</summary>
+    public static LogRecord ReadAgain(ReadOnlySpan<byte> from) =>
+        new() { Whole = from[..BinaryPrimitives.ReadInt32LittleEndian(from)] };
+
     /// <summary>Writes length and checksum of a record whose other bytes are there.</summary>
     public static void Seal(Span<byte> record)
     {

@@ -204,7 +204,7 @@ internal sealed class LogScan
 
     int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at)
     {
-        LogRecord.TryRead(bytes[at..], out var record);
+        var record = LogRecord.ReadAgain(bytes[at..]);
         Contents.Read(record, segment, at);
         return record.Whole.Length;
     }

@@ -31,15 +31,20 @@ internal sealed class ClientConnections(long most, int largestAnswer, int mostDe
     long _underWay;
     long _questions;
 
+    // Requests come in batches of one client, and the hash of an address is dear.
+    (IActorRef Client, ClientConnection Connection) _last;
+
     public int Delayed { get; private set; }
 
     /// <summary>The same connection while the client's queries run or wait.</summary>
     public ClientConnection Of(IActorRef client)
     {
+        if (ReferenceEquals(client, _last.Client)) return _last.Connection;
         if (client.IsNobody() || client.Path.Address is not { HasGlobalScope: true } address)
             return ClientConnection.Near;
         if (!_far.TryGetValue(address, out var connection))
             _far.Add(address, connection = new ClientConnection($"{address.Host}:{address.Port}"));
+        _last = (client, connection);
         return connection;
     }
 
@@ -143,7 +148,7 @@ internal sealed class ClientConnections(long most, int largestAnswer, int mostDe
         if (!_far.TryGetValue(address, out var connection)) return [];
         while (connection.Questions.Count > 0) Forget(connection);
         connection.Unasked = 0;
-        if (connection.Running == 0) _far.Remove(address);
+        if (connection.Running == 0) Remove(address);
         return GiveUp(connection);
     }
 
@@ -164,16 +169,23 @@ internal sealed class ClientConnections(long most, int largestAnswer, int mostDe
     {
         foreach (var (address, connection) in _far)
         {
-            if (Own(connection) == 0 && connection.Delayed.Count == 0) _far.Remove(address);
+            if (Own(connection) == 0 && connection.Delayed.Count == 0) Remove(address);
         }
     }
 
     public void Clear()
     {
         _far.Clear();
+        _last = default;
         _asked.Clear();
         _waiting.Clear();
         (_underWay, Delayed) = (0, 0);
+    }
+
+    void Remove(Address address)
+    {
+        _far.Remove(address);
+        _last = default;
     }
 
     long Own(ClientConnection connection) => connection.Untaken + ((long)connection.Running * largestAnswer);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaRaft.Metrics;
 using AkkaRaft.Protocol;
@@ -25,6 +26,9 @@ internal sealed class ClientRequests
 
     long _lastRequest;
     long _gatheredBytes;
+
+    // The client that got the last reply mostly gets the next one, and the hash of its path is dear.
+    (IActorRef Client, List<ClientReply> Replies) _answered;
 
     public ClientRequests(NodeId me, RaftSettings settings, IPayloadCodec codec, MachineTypes admitted,
         ClientConnections connections)
@@ -206,7 +210,7 @@ internal sealed class ClientRequests
             refused.Applied);
     }
 
-    bool TakeRefused(long id, out Waiting waiting)
+    bool TakeRefused(long id, [NotNullWhen(true)] out Waiting? waiting)
     {
         if (!_waiting.Remove(id, out waiting)) return false;
         if (waiting.HasRoom) _connections.Ended(_connections.Of(waiting.Client));
@@ -345,6 +349,7 @@ internal sealed class ClientRequests
         }
 
         _replies.Clear();
+        _answered = default;
         return asked;
     }
 
@@ -460,14 +465,19 @@ internal sealed class ClientRequests
 
     void Add(IActorRef client, ClientReply reply)
     {
-        if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
-        replies.Add(reply);
+        if (!ReferenceEquals(client, _answered.Client))
+        {
+            if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
+            _answered = (client, replies);
+        }
+
+        _answered.Replies.Add(reply);
     }
 
     static int SizeOf(ClientReply reply) =>
         32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
 
-    readonly record struct Waiting(long Number, IActorRef Client, long RequestId, Payload Body)
+    sealed record Waiting(long Number, IActorRef Client, long RequestId, Payload Body)
     {
         public bool IsQuery { get; init; }
 

@@ -5,7 +5,10 @@ namespace AkkaRaft.Node;
 /// <summary>Each kind of read becomes one input of the core.</summary>
 internal sealed class ReadBatch
 {
-    readonly SortedDictionary<(bool ByLease, bool Anywhere), List<long>> _confirmed = [];
+    const int Anywhere = 1;
+    const int ByLease = 2;
+
+    readonly List<long>?[] _confirmed = new List<long>?[(Anywhere | ByLease) + 1];
     readonly List<LocalRead> _local = [];
 
     public int Count { get; private set; }
@@ -19,16 +22,20 @@ internal sealed class ReadBatch
             return;
         }
 
-        var kind = (terms.Consistency == ReadConsistency.Lease, terms.AnyNode);
-        if (!_confirmed.TryGetValue(kind, out var ids)) _confirmed.Add(kind, ids = []);
-        ids.Add(id);
+        var kind = (terms.Consistency == ReadConsistency.Lease ? ByLease : 0) | (terms.AnyNode ? Anywhere : 0);
+        (_confirmed[kind] ??= []).Add(id);
     }
 
     public IReadOnlyList<Input> Take()
     {
         if (Count == 0) return [];
-        List<Input> inputs = [.. _confirmed.Select(kind => new Read(kind.Value)
-            { ByLease = kind.Key.ByLease, Anywhere = kind.Key.Anywhere })];
+        List<Input> inputs = [];
+        for (var kind = 0; kind < _confirmed.Length; kind++)
+        {
+            if (_confirmed[kind] is { } ids)
+                inputs.Add(new Read(ids) { ByLease = (kind & ByLease) != 0, Anywhere = (kind & Anywhere) != 0 });
+        }
+
         if (_local.Count > 0) inputs.Add(new ReadLocal([.. _local]));
         Clear();
         return inputs;
@@ -37,7 +44,7 @@ internal sealed class ReadBatch
     public void Clear()
     {
         Count = 0;
-        _confirmed.Clear();
+        Array.Clear(_confirmed);
         _local.Clear();
     }
 }

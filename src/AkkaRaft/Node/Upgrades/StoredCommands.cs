@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
@@ -13,7 +14,8 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     public string? WhyNot(IReadOnlyList<LogEntry> entries, Abilities? agreed)
     {
         // First: an older release may not know the commands either.
-        var agreements = entries.OfType<AgreementEntry>().Select(entry => entry.Gained).ToList();
+        var kinds = Kinds(entries);
+        var agreements = kinds.OfType<AgreementEntry>().Select(entry => entry.Gained).ToList();
         if (agreements.Find(gained => gained.Version > machine.Version) is { } newer)
         {
             return $"the group runs version {newer.Version} of its state machine, and this node has {machine.Version}. "
@@ -21,7 +23,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         }
 
         var areAlike = IsAsBefore(agreements.Aggregate(agreed, (all, gained) => all?.With(gained) ?? gained));
-        return Unfit(entries, areAlike) is var (entry, why)
+        return Unfit(areAlike ? kinds : entries) is var (entry, why)
             ? $"entry {entry.Id} of the log cannot be applied: {why}"
             : null;
     }
@@ -33,18 +35,37 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     public LogIndex LastObsolete(IReadOnlyList<LogEntry> entries, Abilities? agreed) =>
         IsAsBefore(agreed)
         ? LogIndex.Zero
-        : Unfit([.. entries.Reverse()], areAlike: false)?.Entry.Index ?? LogIndex.Zero;
+        : Unfit(entries.Reverse())?.Entry.Index ?? LogIndex.Zero;
 
     // Then members with the same types wrote the entries, and one of each kind is enough: reading all is slow.
     bool IsAsBefore(Abilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
-    (CommandEntry Entry, string Why)? Unfit(IReadOnlyList<LogEntry> entries, bool areAlike)
+    /// <summary>All agreements, and the first command of each kind.</summary>
+    // Runs once, over a million entries perhaps: it would end before the JIT has improved it.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    static List<LogEntry> Kinds(IReadOnlyList<LogEntry> entries)
     {
+        List<LogEntry> kinds = [];
         HashSet<(int, string)> seen = [];
+        (int, string)? last = null;
+        for (var (i, count) = (0, entries.Count); i < count; i++)
+        {
+            var entry = entries[i];
+            if (entry is AgreementEntry) kinds.Add(entry);
+            if (entry is not CommandEntry { Command: var command }) continue;
+            var kind = (command.SerializerId, command.Manifest);
+            if (kind != last && seen.Add(kind)) kinds.Add(entry);
+            last = kind;
+        }
+
+        return kinds;
+    }
+
+    (CommandEntry Entry, string Why)? Unfit(IEnumerable<LogEntry> entries)
+    {
         foreach (var entry in entries.OfType<CommandEntry>())
         {
-            if (areAlike && !seen.Add((entry.Command.SerializerId, entry.Command.Manifest))) continue;
             if (WhyNot(entry.Command) is { } why) return (entry, why);
         }
 

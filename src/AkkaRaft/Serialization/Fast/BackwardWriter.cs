@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
@@ -26,6 +27,7 @@ internal ref struct BackwardWriter(Span<byte> target)
 
     public void Message(IMessage message) => message.WriteTo(Take(message.CalculateSize()));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Int64(uint tag, long value)
     {
         if (value == 0) return;
@@ -56,13 +58,22 @@ internal ref struct BackwardWriter(Span<byte> target)
         Frame(tag, end);
     }
 
+    // Most are tags and short lengths of one byte.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     void Varint(ulong value)
+    {
+        if (value < 0x80) _target[--Start] = (byte)value;
+        else LongVarint(value);
+    }
+
+    void LongVarint(ulong value)
     {
         var bytes = Take((BitOperations.Log2(value | 1) / BitsOfAByte) + 1);
         for (var i = 0; i < bytes.Length - 1; i++, value >>= BitsOfAByte) bytes[i] = (byte)(value | 0x80);
         bytes[^1] = (byte)value;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     Span<byte> Take(int count)
     {
         Start -= count;

@@ -59,7 +59,9 @@ internal static class ElementsWriter
             }
 
             writer.Message(before);
-            return writer.Written.ToArray();
+            var message = GC.AllocateUninitializedArray<byte>(writer.Written.Length);
+            writer.Written.CopyTo(message);
+            return message;
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
@@ -32,7 +33,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
         if (_next == _bytes.Length) return false;
         Start = _next;
         var tag = Varint();
-        if (tag > uint.MaxValue || tag < 1 << 3) throw WireChecks.Bad($"it has a field of number {tag >> 3}");
+        if (tag > uint.MaxValue || tag < 1 << 3) throw NoField(tag);
         AreInOrder &= tag >> 3 > Tag >> 3;
         Tag = (uint)tag;
         _isRead = false;
@@ -90,27 +91,35 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
     }
 
     // Most are tags and short lengths of one byte.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     ulong Varint() => _next < _bytes.Length && _bytes[_next] < 0x80 ? _bytes[_next++] : LongVarint();
 
     ulong LongVarint()
     {
         var value = 0UL;
+        var rest = _bytes[_next..];
         for (var count = 0; count < LongestVarint; count++)
         {
-            var part = _bytes[Take(1)];
+            if (count >= rest.Length) throw Cut();
+            var part = rest[count];
             value |= (ulong)(part & 0x7f) << (count * BitsOfAByte);
-            if (part < 0x80) return value;
+            if (part >= 0x80) continue;
+            _next += count + 1;
+            return value;
         }
 
         throw WireChecks.Bad("it has a number of more than ten bytes");
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     int Take(int count)
     {
         if (_bytes.Length - _next < count) throw Cut();
         _next += count;
         return _next - count;
     }
+
+    static Exception NoField(ulong tag) => WireChecks.Bad($"it has a field of number {tag >> 3}");
 
     static Exception Cut() => WireChecks.Bad("its bytes end inside of a field");
 }

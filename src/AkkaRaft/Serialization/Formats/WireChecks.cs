@@ -46,7 +46,7 @@ internal static class WireChecks
     public static LogIndex Index(long value, string what) => new(Number(value, what));
 
     public static long Sequence(long value, string what = "sequence") =>
-        value is > 0 and <= MaxNumber ? value : throw Bad($"its {what} {value} is not between 1 and {MaxNumber}");
+        value is > 0 and <= MaxNumber ? value : throw Outside(what, value, 1);
 
     public static long Round(long value) => value >= 0 ? value : throw Bad($"its round {value} is negative");
 
@@ -98,7 +98,11 @@ internal static class WireChecks
     public static SerializationException Bad(string what) => new(what);
 
     static long Number(long value, string what) =>
-        value is >= 0 and <= MaxNumber ? value : throw Bad($"its {what} {value} is not between 0 and {MaxNumber}");
+        value is >= 0 and <= MaxNumber ? value : throw Outside(what, value, 0);
+
+    // Apart, so that the checks are inlined.
+    static SerializationException Outside(string what, long value, int lowest) =>
+        Bad($"its {what} {value} is not between {lowest} and {MaxNumber}");
 
     // The length first: errors must not repeat long texts.
     static string Name(string? text, string what) =>

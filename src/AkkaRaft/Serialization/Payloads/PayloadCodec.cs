@@ -20,6 +20,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     readonly ConditionalWeakTable<Abilities, JsonReaders> _readers = [];
     AdmittedSerializers _admitted = new(null, FrozenDictionary<int, Serializer>.Empty);
 
+    // A leader asks for each command.
+    Alike? _lastAlike;
+
     public static PayloadCodec Get(ActorSystem system) => PayloadTypes.Get(system).Codec;
 
     public void Admit(IEnumerable<Type> admitted)
@@ -70,10 +73,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    public bool AreAlike(Type type, Abilities readers) =>
-        BoundTo(type) is { } own
-        ? readers.MembersOf(TypeNames.Of(type)).Contains(ShapeOf(own))
-        : Of(readers).AreAlike(type, this);
+    public bool AreAlike(Type type, Abilities readers)
+    {
+        if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, this);
+        if (_lastAlike is { } last && last.Type == type && ReferenceEquals(last.Readers, readers)) return true;
+        if (!readers.MembersOf(TypeNames.Of(type)).Contains(ShapeOf(own))) return false;
+        _lastAlike = new Alike(type, readers);
+        return true;
+    }
 
     static string ShapeOf(Serializer own) => $"serializer {own.Identifier}";
 
@@ -206,6 +213,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     // Hyperion wraps the gate's exception once per level of nesting.
     static Exception Innermost(Exception e) => e.InnerException is { } inner ? Innermost(inner) : e;
+
+    sealed record Alike(Type Type, Abilities Readers);
 
     sealed record AdmittedSerializers(PayloadTypeSet? For, FrozenDictionary<int, Serializer> ById);
 }

@@ -51,7 +51,7 @@ internal sealed class PayloadTypeSet
     public string? Contradiction { get; }
 
     public bool Admits(Type type) =>
-        PlainTypes.Values.Contains(type) || Types.Contains(type)
+        Types.Contains(type) || PlainTypes.Values.Contains(type)
         || (type.IsArray && AdmitsAsDeclared(type.GetElementType()!))
         || (PlainTypes.IsContainer(type) && type.GetGenericArguments().All(AdmitsAsDeclared));
 
