@@ -51,9 +51,11 @@ internal static class BenchmarkCommands
     {
         var name = new Argument<string>("contender");
         var endpoints = new Argument<string>("endpoints");
-        var command = new Command("client", "A client in a process of its own; started by the others.") { name, endpoints };
+        var settings = new Argument<string>("settings") { DefaultValueFactory = _ => "" };
+        var command = new Command("client", "A client in a process of its own; started by the others.") { name, endpoints, settings };
         command.Hidden = true;
-        command.SetAction((parsed, _) => WorkerProgram.Client(AllContenders.Named(parsed.GetValue(name)!), parsed.GetValue(endpoints)!));
+        command.SetAction((parsed, _) => WorkerProgram.Client(
+            parsed.GetValue(settings) is { Length: > 0 } ours ? new RaftContender(settings: ours) : AllContenders.Named(parsed.GetValue(name)!), parsed.GetValue(endpoints)!));
         return command;
     }
 

@@ -23,6 +23,8 @@ internal static class OneContender
             await using var client = await WorkerProcess.Start(Path.Combine(folder, "client.log"), ["client", contender.Name, cluster.Endpoints]);
             // Only processes of this program report their use.
             var workers = (cluster as ProcessCluster<WorkerProcess>)?.Nodes;
+            // Reads find values, and the client has found the leader.
+            await client.Run(new LoadRequest(LoadKind.Write, 100, 0, TimeSpan.FromSeconds(2), TimeSpan.Zero));
             foreach (var load in loads)
             {
                 var worker = inside && cluster is RaftCluster ? workers![await cluster.Leader()] : client;

@@ -5,12 +5,12 @@ namespace AkkaRaft.Benchmarks.Bars;
 
 internal static class BarCommands
 {
-    public static Command Bar() => new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(), Snapshot(), Sizes(), Idle(), Groups(), Allocations(), Process() };
+    public static Command Bar() => new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(), Snapshot(), Sizes(), Tls(), Idle(), Groups(), Allocations(), Process() };
 
     static Command Recovery()
     {
         var entries = new Option<int>("--entries") { DefaultValueFactory = _ => OwnBar.RecoveryEntries, Description = "Entries of 256 bytes in the log." };
-        var perEvent = new Option<int>("--per-event") { DefaultValueFactory = _ => OwnBar.RecoveryPerEvent, Description = "Entries in each event of the journal." };
+        var perEvent = new Option<int>("--per-event") { DefaultValueFactory = _ => OwnBar.RecoveryPerEvent, Description = "The most entries in an event of the journal." };
         return New(OwnBar.Recovery, "Starts a node on a long log: how long until it serves.", [entries, perEvent],
             (run, parsed) => RecoveryBar.Measure(run, parsed.GetValue(entries), parsed.GetValue(perEvent)));
     }
@@ -27,6 +27,8 @@ internal static class BarCommands
     static Option<string> Settings() => new("--settings") { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
 
     static Command Sizes() => New(OwnBar.Sizes, "Clusters of three, five and seven nodes: what each more costs.", [], (run, _) => SizesBar.Measure(run));
+
+    static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [], (run, _) => TlsBar.Measure(run));
 
     static Command Idle() => New(OwnBar.Idle, "Three nodes to which nobody says anything: what they use.", [], (run, _) => IdleBar.Measure(run));
 

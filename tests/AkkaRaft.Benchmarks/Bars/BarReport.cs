@@ -14,7 +14,7 @@ internal sealed record BarReport(string Command, DateTimeOffset Begun, IReadOnly
         var text = new StringBuilder();
         text.AppendLine("| work | bar | seen | |");
         text.AppendLine("|---|---|---|---|");
-        foreach (var result in Results) text.AppendLine(CultureInfo.InvariantCulture, $"| {result.Work} | {result.Bar} | {result.Seen} | {(result.Met ? "met" : "**missed**")} |");
+        foreach (var result in Results) text.AppendLine(CultureInfo.InvariantCulture, $"| {result.Work} | {result.Bar} | {result.Seen} | {(result.Met switch { true => "met", false => "**missed**", null => "" })} |");
         return text.ToString();
     }
 

@@ -1,3 +1,4 @@
 namespace AkkaRaft.Benchmarks.Bars;
 
-internal sealed record BarResult(string Work, string Bar, string Seen, bool Met);
+/// <summary><c>Met</c> is null for a figure without a goal.</summary>
+internal sealed record BarResult(string Work, string Bar, string Seen, bool? Met);

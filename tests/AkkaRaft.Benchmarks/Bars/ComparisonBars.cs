@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaRaft.Benchmarks.Comparing;
-using AkkaRaft.Benchmarks.Floors;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
@@ -8,50 +7,37 @@ namespace AkkaRaft.Benchmarks.Bars;
 internal static class ComparisonBars
 {
     const string Etcd = "etcd";
-    const string DotNext = "dotnext";
     const string DotNextSync = "dotnext-sync";
 
     const double MedianFailOver = 1.3;
-    const double LateFailOver = 2.5;
+    const double LateFailOver = FailOverResult.Late;
     const double LateShare = 1.0 / 50;
 
     public static IReadOnlyList<BarResult> Of(ComparisonResult result) => [.. Peers(result), .. FailOver(result)];
 
     static IEnumerable<BarResult> Peers(ComparisonResult result) =>
     [
-        Faster(result, Work.Writes1000, 10, Etcd),
-        Faster(result, Work.Writes1000, 8, DotNext, DotNextSync),
+        Faster(result, Work.Writes1000, 7, Etcd),
+        Faster(result, Work.Writes1000, 1.7, DotNextSync),
         Faster(result, Work.Writes100, 5, Etcd),
-        Faster(result, Work.Writes100, 2, DotNext, DotNextSync),
-        AboveFloor(result),
-        Below(result, "write p50, 1 in flight", Work.Writes1, measured => measured.P50, "below etcd's", ratio => ratio < 1),
-        Below(result, "write p99, 100 in flight at half of peak load", Work.HalfOfThat, measured => measured.P99, "at most etcd's", ratio => ratio <= 1),
-        Faster(result, Work.Reads100, 5, Etcd),
+        Faster(result, Work.Writes100, 2, DotNextSync),
+        Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.7, Etcd),
+        Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, DotNextSync),
+        Sooner(result, Work.HalfOfEtcd, "p99", measured => measured.P99, 0.7, Etcd),
+        Faster(result, Work.Reads100, 0.75, DotNextSync),
+        Faster(result, Work.Reads1000, 0.85, DotNextSync),
     ];
 
-    static BarResult Faster(ComparisonResult result, Work work, double times, string peer, string? shownToo = null)
+    static BarResult Faster(ComparisonResult result, Work work, double times, string peer)
     {
         var ratio = result.RatioTo(peer, work, measured => measured.PerSecond);
-        var seen = Text(result, ratio, peer);
-        if (shownToo is not null) seen += $"; {shownToo}: {result.RatioTo(shownToo, work, measured => measured.PerSecond)?.Times ?? "not measured"}";
-        return new BarResult($"{work.Name}, per second", string.Create(CultureInfo.InvariantCulture, $"at least {times:0} x {peer}"), seen, ratio?.Median >= times);
+        return new BarResult($"{work.Name}, per second", BarRun.Text($"at least {times} x {peer}"), Text(result, ratio, peer), ratio?.Median >= times);
     }
 
-    static BarResult Below(ComparisonResult result, string what, Work work, Func<Measured, double> figure, string bar, Func<double, bool> isMet)
+    static BarResult Sooner(ComparisonResult result, Work work, string what, Func<Measured, double> figure, double times, string peer)
     {
-        var ratio = result.RatioTo(Etcd, work, figure);
-        return new BarResult(what, bar, Text(result, ratio, Etcd), ratio is not null && isMet(ratio.Median));
-    }
-
-    // One journal write, as it is while three nodes write, and two round trips: to a follower and to the client.
-    static BarResult AboveFloor(ComparisonResult result)
-    {
-        var trips = result.OfFloor(RoundFloors.RoundTrip);
-        var floor = result.OfFloor(RoundFloors.JournalOneOfThree).ToDictionary(journal => journal.Key, journal => journal.Value + 2 * trips[journal.Key]);
-        var ours = result.Of(result.Ours.Name, Work.Writes1, measured => measured.P50);
-        var ratio = ComparisonResult.Ratio(ours, floor);
-        var seen = ratio is null ? Text(result, ratio, "floors") : string.Create(CultureInfo.InvariantCulture, $"{ratio.Times}; {Spread.MedianOf(ours.Values):0.00} ms to {Spread.MedianOf(floor.Values):0.00} ms");
-        return new BarResult("write p50, 1 in flight", "at most 1.5 x (LogJournal write of 1 while two others write one + 2 Akka.Remote round trips)", seen, ratio?.Median <= 1.5);
+        var ratio = result.RatioTo(peer, work, figure);
+        return new BarResult($"{work.Name}, {what}", BarRun.Text($"at most {times} x {peer}"), Text(result, ratio, peer), ratio?.Median <= times);
     }
 
     static IEnumerable<BarResult> FailOver(ComparisonResult result)

@@ -11,9 +11,11 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Recovery { get; } = new("recovery", 5, 0, run => RecoveryBar.Measure(run, RecoveryEntries, RecoveryPerEvent));
 
-    public static OwnBar Snapshot { get; } = new("snapshot", 3, 10, run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
+    public static OwnBar Snapshot { get; } = new("snapshot", 5, 10, run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
 
     public static OwnBar Sizes { get; } = new("sizes", 5, 3, SizesBar.Measure);
+
+    public static OwnBar Tls { get; } = new("tls", 5, 2, TlsBar.Measure);
 
     public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
 
@@ -21,7 +23,7 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
-    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Allocations, Idle, Groups];
+    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Allocations, Idle, Groups];
 
     /// <summary>Writes under way; the bar is for the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -26,6 +26,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     readonly Dictionary<string, string> _missing = new(AllContenders.OutOfReach);
     IReadOnlyList<FailOverResult> _failOvers = [];
     IReadOnlyList<BarResult> _ownBars = [];
+    double? _peakOfEtcd;
 
     public async Task<ComparisonResult> Run()
     {
@@ -107,6 +108,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             say($"starts and warms up {contender.Title}");
             one = await RunningContender.Start(contender, Path.Combine(plan.Folder, contender.Name));
             await one.WarmUp(plan.WarmUp);
+            if (contender is EtcdContender)
+                _peakOfEtcd = (await one.Client.Run(new LoadRequest(LoadKind.Write, Work.Writes1000.InFlight, 0, s_warmUp, plan.Measured))).PerSecond;
             one.Pause();
             return one;
         }
@@ -146,8 +149,9 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
         var reached = new Dictionary<Work, double>();
         foreach (var work in works)
         {
+            if (work == Work.HalfOfEtcd && _peakOfEtcd is null) continue;
             // A rate of 0 would be a closed loop.
-            var rate = work.Peak is null ? 0 : Math.Max(1, work.ShareOfPeak * reached[work.Peak]);
+            var rate = work.Peak is null ? 0 : Math.Max(1, work.ShareOfPeak * (work == Work.HalfOfEtcd ? _peakOfEtcd!.Value : reached[work.Peak]));
             var load = new LoadRequest(work.Kind, work.InFlight, rate, s_warmUp, plan.Measured);
             reached[work] = await Measure(contender, worker, work, load, round, Work.Costed.Contains(work) ? costed : null);
         }

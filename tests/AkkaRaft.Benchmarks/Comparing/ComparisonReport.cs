@@ -45,10 +45,10 @@ internal sealed class ComparisonReport
     void Bars()
     {
         Title("The bars");
-        Line($"What is wanted, and what this run has shown: ratios of {_result.Ours.Title} to the other, the median of the rounds' ratios (lowest to highest). `dotnext` is judged as it comes: in 6.12.0 FlushInterval and");
-        Line($"FlushOnCommit change nothing, and a follower acknowledges before it flushes; `dotnext-sync`, whose followers flush first, promises what we do.{(_result.Plan.Full ? "" : " Fail-over, recovery, snapshots, sizes, allocations and idle clusters are judged by `--full` only.")}{(_result.Plan.OwnBarsFrom is null ? "" : " Those from recovery on were measured in a run of their own just before.")}").AppendLine();
+        Line($"What is wanted, and what this run has shown: ratios of {_result.Ours.Title} to the other, the median of the rounds' ratios (lowest to highest). `dotnext` is not judged: in 6.12.0 FlushInterval and");
+        Line($"FlushOnCommit change nothing, and a follower acknowledges before it flushes; `dotnext-sync`, whose followers flush first, promises what we do.{(_result.Plan.Full ? "" : " Fail-over, recovery, snapshots, sizes, TLS, allocations, many groups and idle clusters are judged by `--full` only.")}{(_result.Plan.OwnBarsFrom is null ? "" : " Those from recovery on were measured in a run of their own just before.")}").AppendLine();
         Header("work", "bar", "seen", "met?");
-        foreach (var bar in _result.Bars) Row(bar.Work, bar.Bar, bar.Seen, bar.Met ? "yes" : "**no**");
+        foreach (var bar in _result.Bars) Row(bar.Work, bar.Bar, bar.Seen, bar.Met switch { true => "yes", false => "**no**", null => Nothing });
         _text.AppendLine();
     }
 
@@ -113,7 +113,7 @@ internal sealed class ComparisonReport
     {
         if (_result.Costs.Count == 0) return;
         Title($"What 1,000 writes cost a node of {_result.Ours.Title} (medians)");
-        NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed", "journal rows", "journal payload, kB", "growth of the journal's file, kB"]);
+        NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed", "journal events", "journal payload, kB", "growth of the log's files, kB"]);
         foreach (var costs in _result.Costs.GroupBy(cost => (cost.Work, cost.IsLeader)).OrderBy(group => Work.All.ToList().FindIndex(work => work.Name == group.Key.Work)).ThenByDescending(group => group.Key.IsLeader))
         {
             var sent = Spread.MedianOf(costs.Select(cost => cost.SentPerByte).Where(figure => !double.IsNaN(figure)));
@@ -123,7 +123,7 @@ internal sealed class ComparisonReport
         }
 
         _text.AppendLine();
-        Line($"A journal row has what was gathered while the last one was written. Its file grows by pages, indexes and the write-ahead log, and not where rows that compaction deleted have made room.").AppendLine();
+        Line($"An event has what was gathered while the last one was written. The files grow and go a whole segment at a time.").AppendLine();
     }
 
     static string Median(IEnumerable<NodeCost> costs, Func<NodeCost, double> figure, string format) => Spread.MedianOf(costs.Select(figure)).ToString(format, CultureInfo.InvariantCulture);
@@ -155,11 +155,11 @@ internal sealed class ComparisonReport
         Line($"twice that.").AppendLine();
         Picture("Share of the runs that took no longer, in lower election timeouts", Plots.FailOverFile);
         Picture("Acknowledged writes per second around a kill, 100 in flight", Plots.TimelineFile);
-        NumbersHeader("", ["runs", "shortest, ms", "median, ms", "p90, ms", "longest, ms", "median, lower timeouts", "above 3 lower timeouts"]);
+        NumbersHeader("", ["runs", "shortest, ms", "median, ms", "p90, ms", "longest, ms", "median, lower timeouts", Text($"above {FailOverResult.Late} lower timeouts")]);
         foreach (var one in _result.FailOvers)
         {
             Row(one.Contender, Text($"{one.Milliseconds.Count}"), Text($"{one.Percentile(0):0}"), Text($"{one.Median:0}"), Text($"{one.Percentile(90):0}"), Text($"{one.Percentile(100):0}"),
-                Text($"{one.Median / one.LowerTimeout:0.00}"), Text($"{one.Above(3)}"));
+                Text($"{one.Median / one.LowerTimeout:0.00}"), Text($"{one.Above(FailOverResult.Late)}"));
         }
 
         _text.AppendLine();

@@ -53,9 +53,6 @@ internal sealed record ComparisonResult(
     public IReadOnlyDictionary<int, double> Of(string contender, Work work, Func<Measured, double> figure) =>
         Results.Where(result => result.Contender == contender && result.Work == work.Name).ToDictionary(result => result.Round, figure);
 
-    /// <summary>Milliseconds, by round.</summary>
-    public IReadOnlyDictionary<int, double> OfFloor(string floor) => Floors.Where(measured => measured.Floor == floor).ToDictionary(measured => measured.Round, measured => measured.P50);
-
     public double MedianOf(string contender, Work work, Func<Measured, double> figure) => Spread.MedianOf(Of(contender, work, figure).Values);
 
     /// <summary>Null if no round has both.</summary>

@@ -8,6 +8,9 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// </summary>
 internal sealed record FailOverResult(string Contender, double LowerTimeout, IReadOnlyList<double> Milliseconds, IReadOnlyList<TimelinePoint> Timeline)
 {
+    /// <summary>In lower election timeouts.</summary>
+    public const double Late = 2.5;
+
     /// <summary>Why runs are missing; null if none are.</summary>
     public string? Failure { get; init; }
 
@@ -25,7 +28,7 @@ internal sealed record FailOverResult(string Contender, double LowerTimeout, IRe
     public string Describe()
     {
         return string.Create(CultureInfo.InvariantCulture,
-            $"{Milliseconds.Count} runs: median {Median:0} ms ({Median / LowerTimeout:0.00} x {LowerTimeout:0} ms), shortest {Percentile(0):0} ms, p90 {Percentile(90):0} ms, longest {Percentile(100):0} ms, {Above(3)} above 3 x; " +
+            $"{Milliseconds.Count} runs: median {Median:0} ms ({Median / LowerTimeout:0.00} x {LowerTimeout:0} ms), shortest {Percentile(0):0} ms, p90 {Percentile(90):0} ms, longest {Percentile(100):0} ms, {Above(Late)} above {Late} x; " +
             $"all: {string.Join(' ', Milliseconds.Order().Select(time => time.ToString("0", CultureInfo.InvariantCulture)))}");
     }
 }

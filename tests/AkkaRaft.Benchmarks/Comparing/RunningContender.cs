@@ -1,4 +1,5 @@
 using AkkaRaft.Benchmarks.Contenders;
+using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Benchmarks.Workers;
 
@@ -31,7 +32,7 @@ internal sealed class RunningContender : IAsyncDisposable
         var cluster = await contender.Start(folder, nodes);
         try
         {
-            return new RunningContender(contender, cluster, await WorkerProcess.Start(Path.Combine(folder, "client.log"), ["client", contender.Name, cluster.Endpoints]));
+            return new RunningContender(contender, cluster, await WorkerProcess.Start(Path.Combine(folder, "client.log"), ["client", contender.Name, cluster.Endpoints, (contender as RaftContender)?.Settings ?? ""]));
         }
         catch
         {

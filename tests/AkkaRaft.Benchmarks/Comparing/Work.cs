@@ -13,7 +13,8 @@ internal sealed record Work(string Name, LoadKind Kind, int InFlight)
 
     public static Work Writes100 { get; } = new("writes, 100 in flight", LoadKind.Write, 100);
 
-    public static Work HalfOfThat { get; } = new("writes, half of that offered", LoadKind.Write, 1000) { Peak = Writes100, ShareOfPeak = 0.5 };
+    /// <summary>The same load for all.</summary>
+    public static Work HalfOfEtcd { get; } = new("writes, half of etcd's peak offered", LoadKind.Write, MostOffered) { Peak = Writes1000, ShareOfPeak = 0.5 };
 
     public static Work Writes16 { get; } = new("writes, 16 in flight", LoadKind.Write, 16);
 
@@ -21,7 +22,9 @@ internal sealed record Work(string Name, LoadKind Kind, int InFlight)
 
     public static Work Reads100 { get; } = new("linearizable reads, 100 in flight", LoadKind.Read, 100);
 
-    public static IReadOnlyList<Work> All { get; } = [Writes1000, Writes100, HalfOfThat, Writes16, Writes1, Reads100];
+    public static Work Reads1000 { get; } = new("linearizable reads, 1000 in flight", LoadKind.Read, 1000);
+
+    public static IReadOnlyList<Work> All { get; } = [Writes1000, Writes100, HalfOfEtcd, Writes16, Writes1, Reads100, Reads1000];
 
     public static IReadOnlyList<Work> ClosedWrites { get; } = [.. All.Where(work => work is { Kind: LoadKind.Write, Peak: null })];
 
@@ -36,7 +39,7 @@ internal sealed record Work(string Name, LoadKind Kind, int InFlight)
     /// <summary>The closed loop whose throughput an open loop takes a share of.</summary>
     public Work? Peak { get; init; }
 
-    /// <summary>Of the same contender in the same round.</summary>
+    /// <summary>Of the same contender in the same round, but for <see cref="HalfOfEtcd"/>.</summary>
     public double ShareOfPeak { get; init; }
 }
 

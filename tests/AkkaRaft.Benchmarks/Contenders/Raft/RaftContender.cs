@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using Akka.Configuration;
 using AkkaRaft.Benchmarks.Workers;
 using AkkaRaft.Samples.ClusterLauncher.Processes;
 
@@ -10,9 +11,11 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 {
     public string Name => name;
 
+    public string Settings => settings;
+
     public string Title => "AkkaRaft";
 
-    public string Durability => "in the journals of a majority of the nodes, each synced (SQLite, WAL, synchronous=FULL), and applied by the leader";
+    public string Durability => "in the logs of a majority of the nodes, each synced (fdatasync), and applied by the leader";
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
@@ -20,7 +23,7 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public Task<IStoreClient> Connect(string endpoints)
     {
-        var system = ActorSystem.Create("bench-client", RaftHocon.OurClient);
+        var system = ActorSystem.Create("bench-client", ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
         var client = RaftClient.Create(system, RaftClientSettings.Default
             .WithClusterId(RaftHocon.Cluster)
             .WithSystemName(RaftHocon.SystemName)

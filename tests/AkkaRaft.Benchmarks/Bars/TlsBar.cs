@@ -1,0 +1,61 @@
+using System.Text.Json;
+using AkkaRaft.Benchmarks.Comparing;
+using AkkaRaft.Benchmarks.Contenders.Raft;
+using AkkaRaft.Benchmarks.Load;
+using AkkaRaft.TestSupport;
+
+namespace AkkaRaft.Benchmarks.Bars;
+
+/// <summary>A cluster and its client with raft-tls take turns with one without. There is no goal.</summary>
+internal static class TlsBar
+{
+    static readonly Work[] s_works = [Work.Writes1000, Work.Writes1];
+    static readonly TimeSpan s_firstWarmUp = TimeSpan.FromSeconds(20);
+
+    public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
+    {
+        await using var plain = await RunningContender.Start(new RaftContender(), Path.Combine(run.Folder, "plain"));
+        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(run.Folder)), Path.Combine(run.Folder, "tls"));
+        RunningContender[] turns = [plain, tls];
+        foreach (var cluster in turns)
+        {
+            await cluster.WarmUp(s_firstWarmUp);
+            cluster.Pause();
+        }
+
+        var ratios = s_works.ToDictionary(work => work, _ => new List<double>());
+        for (var round = 1; round <= run.Rounds; round++, Array.Reverse(turns))
+        {
+            var rates = new Dictionary<(RunningContender, Work), double>();
+            foreach (var cluster in turns)
+            {
+                await cluster.Resume();
+                foreach (var work in s_works)
+                    rates[(cluster, work)] = (await cluster.Client.Run(new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, run.Measured))).PerSecond;
+                cluster.Pause();
+            }
+
+            foreach (var work in s_works)
+            {
+                ratios[work].Add(rates[(tls, work)] / rates[(plain, work)]);
+                run.Say($"round {round} of {run.Rounds}, {work.Name}: {rates[(tls, work)]:0}/s with TLS, {rates[(plain, work)]:0}/s without");
+            }
+        }
+
+        return [.. s_works.Select(work =>
+            new BarResult($"raft-tls: {work.Name}, per second", "none", $"{Spread.Of([.. ratios[work]])!.Times} of those without", Met: null))];
+    }
+
+    static string Settings(string folder)
+    {
+        using var authority = new TestAuthority(folder, "authority");
+        var (certificate, key) = authority.Issue("node");
+        return $"""
+            akka.remote.adapters.raft-tls = "AkkaRaft.Tls.TlsAdapterProvider,AkkaRaft"
+            akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]
+            akka.raft.tls.certificate = {JsonSerializer.Serialize(certificate)}
+            akka.raft.tls.private-key = {JsonSerializer.Serialize(key)}
+            akka.raft.tls.authority = {JsonSerializer.Serialize(authority.File)}
+            """;
+    }
+}
