@@ -19,6 +19,18 @@ public sealed class PulseBookTests : Akka.TestKit.Xunit2.TestKit
         Beats();
     }
 
+    /// <summary>A leader tells of its rest before all followers do, and has its own timer until then.</summary>
+    [Fact]
+    public void A_node_that_hangs_while_it_falls_asleep_keeps_nobody_quiet()
+    {
+        _here.Tell(_sleeper, ["b:1"], rests: false, _now);
+        Beats().ToSend.ShouldHaveSingleItem().Pulse.Resting.ShouldNotBeEmpty();
+
+        for (var beat = 0; beat < 2 * PulseBook.RestingTick / Interval; beat++) Beats();
+
+        Beats().ToSend.SelectMany(sent => sent.Pulse.Resting).ShouldBeEmpty();
+    }
+
     [Fact]
     public void One_pulse_names_all_nodes_that_rest()
     {

@@ -16,6 +16,8 @@ internal sealed class Sleeper(IActorRef node, ulong incarnation, TimeSpan patien
     /// <summary>On whom the node relies.</summary>
     public List<(PulseLink Link, ulong Incarnation)> Watched { get; } = [];
 
+    bool IsWatched => _rests || _told.Count > 0;
+
     public void Say(IReadOnlyList<PulseLink> to, bool rests, TimeSpan now)
     {
         foreach (var link in _told)
@@ -24,8 +26,8 @@ internal sealed class Sleeper(IActorRef node, ulong incarnation, TimeSpan patien
         }
 
         foreach (var link in to) link.Add(incarnation);
+        if ((rests && !_rests) || !IsWatched) _nextTick = now + PulseBook.RestingTick;
         _told = to;
-        if (rests && !_rests) _nextTick = now + PulseBook.RestingTick;
         _rests = rests;
     }
 
@@ -50,11 +52,11 @@ internal sealed class Sleeper(IActorRef node, ulong incarnation, TimeSpan patien
     /// </summary>
     public bool IsDue(TimeSpan now)
     {
-        if (!_rests || now < _nextTick) return false;
-        if (_isAsked) Say([], rests: true, now);
+        if (!IsWatched || now < _nextTick) return false;
+        if (_isAsked) Say([], _rests, now);
         _nextTick = now + PulseBook.RestingTick;
         _isAsked = true;
-        return true;
+        return _rests;   // else it has a timer of its own
     }
 
     /// <returns>Whether the node rested, and has to look now.</returns>
