@@ -1,39 +1,118 @@
-using System.Text.RegularExpressions;
-
 namespace AkkaRaft.Process.Tests;
 
-public sealed partial class LogTests(ITestOutputHelper output) : ClusterTest(output)
+/// <summary>The log of a data folder on a real disk, and the move to it.</summary>
+public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    const int Writes = 1000;
-
     [Fact]
-    public Task Log_at_info_has_only_starts_roles_leaders_members_formats_and_peers_however_many_writes_there_are() => WithCluster(3, async cluster =>
+    public Task A_sync_that_stands_for_five_seconds_costs_no_follower_its_leader() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
-        await using var session = DriveSession.Start(cluster, 16);
-        var book = new WriteBook();
-        await Task.WhenAll(Enumerable.Range(0, Writes).Select(_ => session.Send(book.Next)));
-        var leader = session.History.Last(o => o.Answer.IsOk).Answer.Leader!;
-        var follower = cluster.Nodes.First(n => n.Id != leader);
-        await follower.Kill();
-        await cluster[leader].Process!.Errors.WaitFor("the peer's loss to be noticed", line => line.Contains($"peer {follower.Id} lost"), Patience);
-        follower.Start();
-        await cluster[leader].Process!.Errors.WaitFor(
-            "the peer to be found again",
-            _ => cluster[leader].LastLines(1000).SkipWhile(l => !l.Contains("lost")).Any(l => l.Contains($"peer {follower.Id} found")), Patience);
+        await using var client = Statuses.Client(cluster);
+        await Add(cluster, 1);
+        var before = await Statuses.WhenAllAgree(client, cluster);
+        var traces = await Task.WhenAll(cluster.Nodes.Where(node => node.Id != before.Leader!.Value.Value)
+            .Select(node => Strace.Attach(node, ["-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=5000000"])));
 
-        foreach (var node in cluster.Nodes)
+        await Add(cluster, 2);
+
+        var calls = await Task.WhenAll(traces.Select(trace => trace.Detach()));
+        calls.SelectMany(lines => lines).ShouldContain(line => line.Contains("DELAYED"));
+        var after = await Statuses.WhenAllAgree(client, cluster);
+        (after.Term, after.Leader).ShouldBe((before.Term, before.Leader));
+    });
+
+    [Fact]
+    public Task A_sync_that_a_signal_interrupts_is_repeated() => WithCluster(1, async cluster =>
+    {
+        await cluster.Start(Patience);
+        await Add(cluster, 1);
+        var trace = await Strace.Attach(cluster.Nodes[0], ["-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EINTR:when=1+2"]);
+
+        await Add(cluster, 2);
+
+        (await trace.Detach()).ShouldContain(line => line.Contains("EINTR"));
+        cluster.Nodes[0].Process!.Errors.Lines.ShouldNotContain(line => line.Contains("a journal failed"));
+    });
+
+    [Fact]
+    public Task With_too_little_room_for_the_move_a_node_goes_on_with_SQLite_and_says_so() => WithCluster(1, async cluster =>
+    {
+        await using var disk = await SmallDisk.Mount(cluster.Nodes[0].DataFolder, 24);
+        await using var node = await InSqlite(cluster);
+
+        await cluster.Start(Patience);
+
+        await Add(cluster, 2);
+        node.Process!.Errors.Lines.ShouldContain(line => line.Contains("its journals stay in") && line.Contains("MB are free"));
+    });
+
+    [Fact]
+    public Task A_move_that_is_killed_at_each_of_its_steps_loses_nothing() => WithCluster(1, async cluster =>
+    {
+        var node = await InSqlite(cluster);
+        var group = Path.Combine(node.DataFolder, "default");
+        // Before its mark, with a log that is just made, with the journals copied, and before the last mark.
+        (string Call, string File, int Turn)[] steps =
+        [
+            ("fsync", Path.Combine(group, "log.group.partial"), 1),
+            ("fdatasync", Path.Combine(node.DataFolder, "+log", "00000001.log"), 1),
+            ("openat", Path.Combine(group, "snapshots.db"), 1),
+            ("fsync", Path.Combine(group, "log.group.partial"), 3),
+        ];
+        foreach (var (call, file, turn) in steps)
         {
-            var lines = await File.ReadAllLinesAsync(node.LogFile);
-            lines.Where(line => !Allowed().IsMatch(line)).ShouldBeEmpty();
-            lines.Length.ShouldBeLessThan(40, string.Join(Environment.NewLine, lines));
-            lines.ShouldContain("ready");
+            node.StartedBy = ["strace", "-f", "-qq", "-P", file, "-e", $"trace={call}", "-e", $"inject={call}:signal=KILL:when={turn}"];
+            node.Start();
+            (await node.Process!.Exited.WaitAsync(Patience)).ShouldBe(128 + 9, $"{call} of {file}");
+        }
+
+        node.StartedBy = [];
+        await cluster.Start(Patience);
+        await Add(cluster, 2);
+        File.ReadAllText(Path.Combine(group, "log.group")).ShouldContain("state=There");
+    });
+
+    [Fact]
+    public Task A_check_tells_a_folder_in_use_a_whole_one_and_a_damaged_one() => WithCluster(1, async cluster =>
+    {
+        var node = cluster.Nodes[0];
+        await cluster.Start(Patience);
+        await Add(cluster, 1);
+        await Check(Tool.ExitCodes.NotApplied, "in use");
+        await node.Stop();
+        await Check(0, "all journals are whole");
+
+        var file = Path.Combine(node.DataFolder, "+log", "00000001.log");
+        var bytes = await File.ReadAllBytesAsync(file);
+        bytes[bytes.AsSpan().IndexOf("visits"u8)] ^= 1;
+        await File.WriteAllBytesAsync(file, bytes);
+
+        await Check(1, $"{file} at byte");
+
+        async Task Check(int exitCode, string words)
+        {
+            var run = await Hashmap.Run("check", node.DataFolder);
+            run.ExitCode.ShouldBe(exitCode, $"{run}");
+            $"{run}".ShouldContain(words);
         }
     });
 
-    [GeneratedRegex(
-        @"^(ready|\S+Z (INFO|WARNING) (ready: node \d at \S+, .*, last index \d+, term \d+|node \d: \w+ -> \w+ in term \d+: .+" +
-        @"|node \d: goes by the configuration of index \d+: voters .*|node \d: the group now uses format \d; .*" +
-        @"|node \d: node \d leads term \d+|node \d: no leader is known in term \d+|peer \d (lost|found).*|Node \d cannot reach node \d at .*))$")]
-    private static partial Regex Allowed();
+    /// <summary>A stopped node with one visit, whose data moves at its next start.</summary>
+    static async Task<HashmapNode> InSqlite(HashmapCluster cluster)
+    {
+        var node = cluster.Nodes[0];
+        node.ConfigFile = new FileInfo($"{node.DataFolder}.conf");
+        await File.WriteAllTextAsync(node.ConfigFile.FullName, "akka.raft.journal.store = sqlite");
+        await cluster.Start(Patience);
+        await Add(cluster, 1);
+        (await node.Stop().WaitAsync(Patience)).ShouldBe(0);
+        node.ConfigFile = null;
+        return node;
+    }
+
+    static async Task Add(HashmapCluster cluster, int sum)
+    {
+        var added = await Hashmap.Run("add", "visits", "1", "--peers", string.Join(',', cluster.Nodes), "--timeout", "60s");
+        added.Output.Trim().ShouldBe($"{sum}", $"{added}");
+    }
 }

@@ -28,14 +28,19 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         // All read the new format, so the leader switches; the old release cannot read that.
         var old = cluster.Nodes[2];
         await StoresFormat(4, old);
-        (await old.Stop().WaitAsync(Patience)).ShouldBe(0);
-        old.Program = released;
-        old.Start();
-        await Should.ThrowAsync<TimeoutException>(old.WhenReady(Patience));
-        string.Join('\n', old.LastLines(20)).ShouldMatch("format version is [234]");
-        old.Program = null;
-        old.Start();
-        await old.WhenReady(Patience);
+        // Before its data has moved to the log, and after that.
+        foreach (var refusal in (string[])["format version is [234]", "made for a later release"])
+        {
+            (await old.Stop().WaitAsync(Patience)).ShouldBe(0);
+            old.Program = released;
+            old.Start();
+            await Should.ThrowAsync<TimeoutException>(old.WhenReady(Patience));
+            string.Join('\n', old.LastLines(20)).ShouldMatch(refusal);
+            old.Program = null;
+            old.Start();
+            await old.WhenReady(Patience);
+        }
+
         await load.GoesOn();
         await load.Judge(Report.WriteLine);
     });

@@ -84,7 +84,7 @@ public static class OfflineText
                 + $"they are refused");
         if (back.Count > 0)
             text.AppendLine(CultureInfo.InvariantCulture,
-                $"to come back empty (keep a copy of their folders), and to vote when they have caught up: "
+                $"to come back empty (keep a copy of each data-dir), and to vote when they have caught up: "
                 + $"{string.Join(", ", back.Select(member => $"{member.Id}={member.Address}"))}");
         text.AppendLine(CultureInfo.InvariantCulture,
             $"kept: all that is in this log up to entry {before.LastEntry.Index} of term {before.LastEntry.Term}, "

@@ -125,7 +125,7 @@ internal sealed record InstallSnapshot(
         : RaftMessage(From, Term)
 {
     /// <summary>
-    /// The leader wants an answer after each so many bytes of the snapshot. Leaders up to release 0.2 say 0: after each
+    /// The leader wants an answer after each so many bytes of the snapshot. Leaders before format 4 say 0: after each
     /// chunk.
     /// </summary>
     public int ReportEvery { get; init; }

@@ -26,7 +26,7 @@ internal static class JournalPolicy
         if (string.IsNullOrEmpty(pluginId) || !config.HasPath(pluginId))
             throw new ConfigurationException(
                 $"{PluginKey} = \"{pluginId}\" names no journal plug-in: the configuration has no block of that path. "
-                + "Leave the key out for the node's own SQLite file, or add the plug-in's block "
+                + "Leave the key out for the node's own data folder, or add the plug-in's block "
                 + "(hocon/postgresql.conf is an example).");
 
         var plugin = config.GetConfig(pluginId).WithFallback(config.GetConfig(FallbackPath));
@@ -55,19 +55,19 @@ internal static class JournalPolicy
         if (!system.Settings.Config.HasPath(plugin))
             throw new ConfigurationException(
                 $"{Key} = \"{plugin}\" names no snapshot-store plug-in: the configuration has no block of that path. "
-                + "Leave the key out for the node's own SQLite file, or add the plug-in's block "
+                + "Leave the key out for the node's own data folder, or add the plug-in's block "
                 + "(hocon/postgresql.conf is an example).");
         var store = Type.GetType(system.Settings.Config.GetString($"{plugin}.class", ""), throwOnError: false);
         if (typeof(Akka.Persistence.Snapshot.LocalSnapshotStore).IsAssignableFrom(store))
             throw new ConfigurationException(
                 $"{Key} = \"{plugin}\" is Akka's store of local files ({plugin}.class), which does not sync what it "
                 + "has written: in a power failure a node would lose the snapshot, and with it the entries that it "
-                + $"replaces. Leave {Key} out for the node's own SQLite file, or name a durable store.");
+                + $"replaces. Leave {Key} out for the node's own data folder, or name a durable store.");
         if ((plugin == InMemoryStore || typeof(Akka.Persistence.Snapshot.MemorySnapshotStore).IsAssignableFrom(store))
             && !settings.AllowInMemoryJournal)
             throw new ConfigurationException(
                 $"{Key} = \"{plugin}\" is in memory: a restarted node would have lost the snapshot, and with it the "
-                + $"entries that it replaces. Leave {Key} out for the node's own SQLite file, name a durable store, "
+                + $"entries that it replaces. Leave {Key} out for the node's own data folder, name a durable store, "
                 + $"or, for tests only, set {AllowInMemoryKey} = on.");
         return plugin;
     }
@@ -82,7 +82,7 @@ internal static class JournalPolicy
     static void RefuseMemory(string pluginId, string className) => throw new ConfigurationException(
         $"{PluginKey} = \"{pluginId}\" is an in-memory journal ({pluginId}.class = \"{className}\"): a restarted node "
         + "would have forgotten its vote and its log, and the cluster could elect two leaders or lose acknowledged "
-        + $"writes. Leave {PluginKey} out for the node's own SQLite file, name a durable journal, or, for tests only, "
+        + $"writes. Leave {PluginKey} out for the node's own data folder, name a durable journal, or, for tests only, "
         + $"set {AllowInMemoryKey} = on.");
 
     static void RefuseRepair(string pluginId, Config plugin)

@@ -142,8 +142,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             $"the log begins behind entry {log.Base}, and "
             + $"{(snapshot is null ? "there is no snapshot" : $"the newest snapshot ends at entry {snapshot.Last}")}: "
             + "the entries in between were acknowledged, and are missing here",
-            "Put back a copy of the whole folder that was made after the node last ran, or remove the node and add it "
-            + "again with an empty folder.");
+            "Put back a copy of the whole data-dir that was made after the node last ran, or remove the node and add "
+            + "it again with an empty folder.");
         if (_recovered.MustRestart && !_logIsRight)
             return Once(ref _restarting, new StartupStep.RestartTheLog(_recovered.Base));
         if (snapshot is not null && !_machineIsRight)

@@ -223,7 +223,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         {
             Error(
                 SettingKeys.DataDir, Of(settings.DataDir),
-                $"it is required while {settings.PathOf(SettingKeys.JournalPluginId)} = \"\": the node's SQLite "
+                $"it is required while {settings.PathOf(SettingKeys.JournalPluginId)} = \"\": the node's "
                 + "journals are kept there.");
         }
 

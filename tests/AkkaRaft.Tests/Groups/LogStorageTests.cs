@@ -54,6 +54,16 @@ public sealed class LogStorageTests
         LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeFalse();
     }
 
+    /// <summary>Its node refuses to start, and says that the file can be put back.</summary>
+    [Fact]
+    public void A_folder_that_lacks_only_its_number_is_not_taken_for_an_emptied_one()
+    {
+        using var data = new TempFolder();
+        MovedFile.Store(NodeStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
+
+        LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeFalse();
+    }
+
     [Fact]
     public async Task A_check_misses_the_data_of_a_node_whose_log_is_gone()
     {

@@ -40,11 +40,7 @@ public sealed class SqliteMoveTests
     [InlineData(true)]
     public async Task A_move_that_was_cut_off_begins_again(bool isGivenUp)
     {
-        await using var cluster = new LocalCluster(1);
-        var group = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite));
-        await Eventually.Holds("format 4", async () => (await group.GetStatus(Patience)).Upgrade?.Format == 4, Patience);
-        (await group.Propose<long>(new Increase(5), Patience)).ShouldBe(5);
-        await cluster.Stop(1);
+        await using var cluster = await ReadyToMove();
         if (isGivenUp)
         {
             // Only the last word was missing.
@@ -68,13 +64,7 @@ public sealed class SqliteMoveTests
         await using var cluster = new LocalCluster(1);
         await cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite)).Propose<long>(new Increase(5), Patience);
         await cluster.Stop(1);
-        using (var connection = new SqliteConnection($"Data Source={Path.Combine(cluster.FolderOf(1), "journal.db")};Pooling=false"))
-        {
-            connection.Open();
-            using var damage = connection.CreateCommand();
-            damage.CommandText = "UPDATE journal SET message = x'ffffffff' WHERE manifest = 'EA'";
-            damage.ExecuteNonQuery().ShouldBeGreaterThan(0);
-        }
+        Change(cluster, "journal.db", "UPDATE journal SET message = x'ffffffff' WHERE manifest = 'EA'").ShouldBeGreaterThan(0);
 
         var refused = await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience));
 
@@ -95,6 +85,82 @@ public sealed class SqliteMoveTests
         using var owner = connection.CreateCommand();
         owner.CommandText = "SELECT owner FROM raft_owner";
         owner.ExecuteScalar().ShouldBe(MovedFile.Owner);
+    }
+
+    /// <summary>An earlier release may have acknowledged writes in the file that was put back.</summary>
+    [Fact]
+    public async Task A_node_with_data_in_the_log_and_in_a_file_that_was_put_back_does_not_choose()
+    {
+        await using var cluster = await ReadyToMove();
+        await cluster.Start(1).WhenReady.WaitAsync(Patience);
+        await cluster.Stop(1);
+        Change(cluster, "journal.db", "UPDATE raft_owner SET owner = 'test/default/1'");
+
+        Should.Throw<RaftStorageException>(() => cluster.Start(1)).Message.ShouldContain("two places");
+
+        await cluster.Stop(1);
+        File.Delete(Path.Combine(cluster.FolderOf(1), LogMark.FileName));
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
+    }
+
+    /// <summary>As that of a node with a snapshot store of its own.</summary>
+    [Fact]
+    public async Task A_snapshot_file_that_was_never_used_does_not_hold_the_move_back()
+    {
+        await using var cluster = await ReadyToMove();
+        Change(cluster, "snapshots.db", "DROP TABLE snapshot");
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
+
+        IsInTheLog(cluster).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_move_that_fails_gives_its_room_back_and_the_node_goes_on()
+    {
+        await using var cluster = await ReadyToMove();
+        var old = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite).WithSnapshotEntries(2));
+        await Eventually.Holds("a snapshot", async () => (await old.GetStatus(Patience)).Snapshot.Last is not null, Patience);
+        await cluster.Stop(1);
+        // The journals are copied by the time that this is in the way.
+        Directory.CreateDirectory(Path.Combine(cluster.FolderOf(1), "snapshots", SnapshotNames.OfSlot(1)));
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
+
+        IsInTheLog(cluster).ShouldBeFalse();
+        Directory.EnumerateFiles(LogStorage.FolderIn(cluster.Groups[1].Settings.DataDir), "*.log").ShouldBeEmpty();
+        await cluster.Stop(1);
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(7);
+        IsInTheLog(cluster).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Thousands_of_small_events_move()
+    {
+        await using var cluster = await ReadyToMove(writes: 2100);
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(2101);
+
+        IsInTheLog(cluster).ShouldBeTrue();
+    }
+
+    static async Task<LocalCluster> ReadyToMove(int writes = 5)
+    {
+        var cluster = new LocalCluster(1);
+        var group = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite));
+        await Eventually.Holds("format 4", async () => (await group.GetStatus(Patience)).Upgrade?.Format == 4, Patience);
+        for (var i = 1; i <= writes; i++) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(i);
+        await cluster.Stop(1);
+        return cluster;
+    }
+
+    static int Change(LocalCluster cluster, string file, string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={Path.Combine(cluster.FolderOf(1), file)};Pooling=false");
+        connection.Open();
+        using var change = connection.CreateCommand();
+        change.CommandText = sql;
+        return change.ExecuteNonQuery();
     }
 
     static RaftSettings Small(RaftSettings settings) => settings.WithSnapshotEntries(8).WithSnapshotTrailingEntries(2);

@@ -24,8 +24,12 @@ internal sealed class DrivenLog : IDisposable
 
     public EventStream this[ulong group, string name] => _log.Contents.Stream(group, name);
 
+    public LogContents Contents => _log.Contents;
+
     public long NeededBytes =>
         _log.Contents.Streams.Sum(stream => stream.Events.ToArray().Sum(place => (long)place.Length));
+
+    public void Name(ulong group, string owner) => _log.Name(group, owner);
 
     public void Add(ulong group, string name, string text) =>
         _log.Add(this[group, name], this[group, name].Requested + 1, 1, "", "", Encoding.ASCII.GetBytes(text));

@@ -114,6 +114,46 @@ public sealed class LogDamageTests : IDisposable
         }
     }
 
+    /// <summary>As after a copy of the folder that was broken off: what is left looks whole.</summary>
+    [Theory, InlineData("gone"), InlineData("cut"), InlineData("zeroed")]
+    public void The_loss_of_the_newest_file_is_noticed(string fate)
+    {
+        using (var log = Open()) log.Write(1, "term", "vote 1");
+        using (var log = Open()) log.Write(1, "term", "vote 2");
+        var file = FileWith("vote 2");
+        var path = Path.Combine(_folder.Path, file);
+        if (fate == "gone") File.Delete(path);
+        else if (fate == "cut") File.WriteAllBytes(path, BytesOf(file)[..(2 * SegmentLayout.Block)]);
+        else Change(file, Array.Clear);
+
+        using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull().ShouldContain(file);
+        using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull();
+    }
+
+    /// <summary>Its folder may come back, and must not find an earlier vote.</summary>
+    [Fact]
+    public void A_group_that_was_forgotten_does_not_come_back_from_a_file_that_another_one_needs()
+    {
+        using (var log = Open())
+        {
+            log.Name(1, "c/one/1");
+            log.Name(2, "c/two/1");
+            log.Add(2, "log", new string('l', s_sizes.FirstSegment * 3 / 4));
+            log.Write(1, "term", "vote 1");
+        }
+
+        using (var log = Open())
+        {
+            log.Write(1, "term", "vote 2");
+            log.Contents.Remove(1);
+            for (var i = 0; i < 2 * LogScan.BatchesNamed; i++) log.Write(2, "log", $"entry {i}");
+        }
+
+        using var next = Open();
+        next.Contents.Groups.Keys.ShouldBe([2UL]);
+        next[2, "log"].Damage.ShouldBeNull();
+    }
+
     DrivenLog Open() => new(new DiskFolder(_folder.Path), s_sizes);
 
     /// <summary>By blocks; a batch takes at least one.</summary>

@@ -58,6 +58,18 @@ public sealed class LogStoreTests : IDisposable
         _store.Log.ShouldBeNull();
     }
 
+    /// <summary>A request may wait in the mailbox while the next process takes the folder.</summary>
+    [Fact]
+    public void A_log_that_all_have_left_is_not_opened_again()
+    {
+        Exception? refused = null;
+
+        lock (_store.Gate) _store.Open(_ => { }, failure => refused = failure);
+
+        Directory.EnumerateFiles(_folder.Path).ShouldBeEmpty();
+        refused.ShouldBeOfType<ObjectDisposedException>();
+    }
+
     bool IsLocked()
     {
         try

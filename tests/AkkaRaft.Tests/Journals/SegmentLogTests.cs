@@ -31,6 +31,20 @@ public sealed class SegmentLogTests : IDisposable
     }
 
     [Fact]
+    public void What_waits_of_all_groups_is_stored_with_one_sync()
+    {
+        var disk = new TestDisk(_folder.Path);
+        using var log = new DrivenLog(disk);
+        disk.Errands = 1;
+
+        for (var group = 1UL; group <= 100; group++) log.Add(group, "log", "entry");
+        log.Write();
+
+        disk.Errands.ShouldBe(0);
+        log.Contents.Streams.Count(stream => stream.Highest == 1).ShouldBe(100);
+    }
+
+    [Fact]
     public void A_last_write_that_is_torn_was_never_stored()
     {
         var log = Open();

@@ -22,7 +22,7 @@ internal sealed class AnswerRound(IThreadPoolWorkItem[] answers) : IThreadPoolWo
     public TimeSpan RunsFor =>
         Volatile.Read(ref _begun) is not 0 and var begun ? TimeProvider.System.GetElapsedTime(begun) : TimeSpan.Zero;
 
-    /// <summary>Tells a client's actor that operations have arrived: now, or when this thread's round is over.</summary>
+    /// <summary>Tells a client's actor that operations have arrived: now, or after this thread's round.</summary>
     public static void TellOfArrival(IActorRef client)
     {
         if (t_running?.TryTellLater(client) != true) client.Tell(OperationsArrived.Instance, ActorRefs.NoSender);

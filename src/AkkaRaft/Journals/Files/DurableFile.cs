@@ -13,6 +13,9 @@ internal static class DurableFile
     // fcntl.h of macOS, where fsync leaves the bytes in the disk's cache. Some file systems there do not know it.
     const int FullSync = 51;
 
+    // What these answer: EINVAL, ENOTTY, ENOTSUP, EOPNOTSUPP.
+    static readonly int[] NoFullSync = [22, 25, 45, 102];
+
     /// <exception cref="IOException">Written bytes may be lost.</exception>
     public static void Sync(FileStream file)
     {
@@ -53,8 +56,11 @@ internal static class DurableFile
             return;
         }
 
-        if (OperatingSystem.IsMacOS() && Repeated(() => Fcntl(file, FullSync)) == 0) return;
-        if (Repeated(() => sync(file)) != 0)
+        var result = Repeated(() => OperatingSystem.IsMacOS() ? Fcntl(file, FullSync) : sync(file));
+        // After any other failure a second sync could succeed, though the bytes are lost.
+        if (result != 0 && OperatingSystem.IsMacOS() && NoFullSync.Contains(Marshal.GetLastPInvokeError()))
+            result = Repeated(() => sync(file));
+        if (result != 0)
             throw new IOException($"The file {name} cannot be made durable: "
                 + $"{new Win32Exception(Marshal.GetLastPInvokeError()).Message}.", Marshal.GetLastPInvokeError());
     }

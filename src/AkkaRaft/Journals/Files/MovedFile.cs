@@ -1,8 +1,8 @@
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// The file in which releases before 0.3 look for a node's journal. Here it only says that the data is in the log: such
-/// a release then refuses to start, and does not begin anew.
+/// The file in which releases before format 4 look for a node's journal. Here it only says that the data is in the log:
+/// such a release then refuses to start, and does not begin anew.
 /// </summary>
 internal static class MovedFile
 {
@@ -17,6 +17,10 @@ internal static class MovedFile
         resource.ReadExactly(bytes);
         return bytes;
     });
+
+    /// <summary>Whether the file is as <see cref="Store"/> wrote it; cheaper than asking SQLite.</summary>
+    public static bool IsAt(string path) =>
+        new FileInfo(path).Length == Content.Value.Length && File.ReadAllBytes(path).SequenceEqual(Content.Value);
 
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>

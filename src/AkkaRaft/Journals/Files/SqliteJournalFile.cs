@@ -162,7 +162,7 @@ internal sealed class SqliteJournalFile
         if (owner == MovedFile.Owner)
             throw new RaftStorageException($"Node \"{node}\" refuses to start: its data is in the log of the data "
                 + $"folder, and the file {LogMark.FileName} beside {_path}, which says where, is gone. Nothing was "
-                + "changed. Put back the whole folder as it was, or remove the node and add it again with an empty "
+                + "changed. Put back the whole data-dir as it was, or remove the node and add it again with an empty "
                 + "one.");
         if (owner != ours) throw OfAnother(node, _path, owner, ours);
         Run(connection, transaction, "UPDATE raft_owner SET starts = starts + 1");
@@ -174,7 +174,7 @@ internal sealed class SqliteJournalFile
         + $"configuration says {ours}. Nothing was changed. Correct akka.raft.cluster-id, group or node-id if one of "
         + "them is mistyped; else point akka.raft.data-dir to this node's own folder, or remove the node and add it "
         + "again with an empty one. If all of these are right, the file is damaged: put back a copy of the whole "
-        + "folder that was made after the node last ran.");
+        + "data-dir that was made after the node last ran.");
 
     static object? Scalar(SqliteConnection connection, string sql, SqliteTransaction? transaction = null)
     {

@@ -14,7 +14,8 @@ namespace AkkaRaft.Journals;
 /// </summary>
 internal sealed class SqliteMove
 {
-    const int MostEvents = 1000;
+    /// <summary>Their answers fit into an <see cref="Inbox"/>.</summary>
+    const int MostEvents = 500;
     const int MostBytes = 1024 * 1024;
 
     /// <summary>For the log's files and what is written meanwhile.</summary>
@@ -52,6 +53,8 @@ internal sealed class SqliteMove
         if (!IsDue(connection)) return null;
         var mark = new LogMark(owner, Math.Max(1, RaftSetup.Of(_system).Entropy()), LogMarkState.Moving);
         LogStorage? storage = null;
+        var isCopied = false;
+        DiscardCopy();
         try
         {
             RequireRoom();
@@ -63,6 +66,7 @@ internal sealed class SqliteMove
                 SnapshotMove.Copy(SqliteSnapshotFile.PathIn(_folder.Path),
                     SnapshotStore.PersistenceIdOf(_settings.ClusterId, _settings.GroupId, _settings.NodeId),
                     storage.SnapshotFolder);
+            isCopied = true;
             // From here on the log counts, and earlier releases refuse the file.
             file.GiveUpTo(MovedFile.Owner);
             storage.Moved();
@@ -70,13 +74,33 @@ internal sealed class SqliteMove
                 _settings.NodeId, File);
             return storage;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or TimeoutException
-            or RaftStorageException or InvalidDataException or SqliteException)
+        catch (Exception failure) when (IsOfStorage(failure))
         {
             storage?.Leave();
+            // A commit that failed may be on the disk all the same: only the next start knows.
+            if (!isCopied) DiscardCopy();
             _log.Warning("node {0}: its journals stay in {1} until the next start, because they cannot be moved to the "
                 + "log: {2}", _settings.NodeId, File, failure.Message);
             return null;
+        }
+    }
+
+    static bool IsOfStorage(Exception failure) => failure is IOException or UnauthorizedAccessException
+        or TimeoutException or RaftStorageException or InvalidDataException or SqliteException;
+
+    /// <summary>SQLite and the next try need the room.</summary>
+    void DiscardCopy()
+    {
+        try
+        {
+            if (LogMark.Read(_folder.Path) is { State: LogMarkState.Moving } unfinished)
+                LogStorage.Discard(_system, _settings, _folder, unfinished);
+        }
+        catch (Exception failure)
+            when (IsOfStorage(failure) || failure is RaftInvariantException or JournalRefusedException)
+        {
+            _log.Warning("node {0}: what an unfinished move to the log has copied stays on the disk for now: {1}",
+                _settings.NodeId, failure.Message);
         }
     }
 

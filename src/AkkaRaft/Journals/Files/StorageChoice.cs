@@ -54,6 +54,13 @@ internal static class StorageChoice
         }
 
         if (isNew) MovedFile.Store(file);
+        else if (!MovedFile.IsAt(file) && !new SqliteJournalFile(file).IsGivenUp()) throw InTwoPlaces(settings, file);
         return mark;
     }
+
+    static RaftStorageException InTwoPlaces(RaftSettings settings, string file) => new(
+        $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the log "
+        + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
+        + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
+        + $"{LogMark.FileName} beside it; if it last ran with the log, delete the file.");
 }

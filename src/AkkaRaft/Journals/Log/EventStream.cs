@@ -85,6 +85,12 @@ internal sealed class EventStream
         while (_count > 0 && _places[_first].Sequence <= DeletedTo) RemoveFirst();
     }
 
+    public void DeleteAll()
+    {
+        DeletedTo = Highest;
+        while (_count > 0) RemoveFirst();
+    }
+
     /// <summary>
     /// After all was read: puts the events in order. Numbers that are missing were lost at <paramref name="damages"/>;
     /// unless <paramref name="isKnown"/>, others may be missing, too.

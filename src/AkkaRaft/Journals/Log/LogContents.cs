@@ -37,7 +37,7 @@ internal sealed class LogContents
         _groups.Remove(group);
         foreach (var (key, stream) in _streams.Where(known => known.Key.Group == group).ToList())
         {
-            stream.Raise(stream.Highest, stream.Highest);
+            stream.DeleteAll();
             _streams.Remove(key);
         }
 

@@ -41,7 +41,7 @@ internal sealed record LogMark(string Owner, ulong Number, LogMarkState State)
             or FormatException or KeyNotFoundException or ArgumentException or OverflowException)
         {
             throw new RaftStorageException($"The file {path}, which says where the node's data is, cannot be read: "
-                + $"{FileTrouble.Words(unreadable)}. Nothing was changed. Put back the whole folder as it was.",
+                + $"{FileTrouble.Words(unreadable)}. Nothing was changed. Put back the whole data-dir as it was.",
                 unreadable);
         }
     }

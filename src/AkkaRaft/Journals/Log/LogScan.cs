@@ -59,6 +59,7 @@ internal sealed class LogScan
         {
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
             foreach (var number in numbers) scan.Read(number);
+            if (SegmentWitness.In(folder) is [.., var newest]) scan.Hear(newest);
             scan.Settle();
             return scan;
         }
@@ -155,6 +156,7 @@ internal sealed class LogScan
             if (at == SegmentLayout.Block) _knowsAllStreams = true;
             for (var next = at + LogBatch.HeadBytes; next < at + length;)
                 next += ReadRecord(segment, bytes[..(at + length)], next);
+            if (at == SegmentLayout.Block) ForgetUnnamed(bytes.Slice(at, length));
             Last = (segment, at, length);
             segment.End = at = end;
         }
@@ -207,6 +209,30 @@ internal sealed class LogScan
         var record = LogRecord.ReadAgain(bytes[at..]);
         Contents.Read(record, segment, at);
         return record.Whole.Length;
+    }
+
+    /// <summary>A file begins with the names of all groups. Of others, earlier files have only remains.</summary>
+    void ForgetUnnamed(ReadOnlySpan<byte> first)
+    {
+        var unnamed = Contents.Groups.Keys.ToHashSet();
+        for (var at = LogBatch.HeadBytes; at < first.Length;)
+        {
+            var record = LogRecord.ReadAgain(first[at..]);
+            if (record.Kind == LogRecordKind.Group) unnamed.Remove(record.Group);
+            at += record.Whole.Length;
+        }
+
+        foreach (var group in unnamed) Contents.Remove(group);
+    }
+
+    void Hear(SegmentWitness newest)
+    {
+        LastFile = Math.Max(LastFile, newest.Segment);
+        var found = _segments.Find(segment => segment.Number == newest.Segment);
+        if (found?.Bytes >= newest.Bytes || Last?.Segment.Number > newest.Segment) return;
+        _knowsAllStreams = false;
+        if (found is not null) Doubt(found, found.Bytes);
+        else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or empty");
     }
 
     void Settle()

@@ -49,8 +49,7 @@ internal sealed class LogStorage : INodeStorage
     {
         var dataFolder = settings.DataDir;
         var path = FolderIn(dataFolder);
-        var store = LogStores.Of(system).Get(path, _ => new LogStore(new DiskFolder(path), new SegmentLogOptions(),
-            RaftSetup.Of(system).Entropy) { IsAbandoned = (owner, number) => IsAbandoned(dataFolder, owner, number) });
+        var store = StoreOf(system, dataFolder);
         var group = new LogGroup(mark.Owner, mark.Number)
         {
             HasBegun = mark.State == LogMarkState.There,
@@ -74,6 +73,20 @@ internal sealed class LogStorage : INodeStorage
         }
 
         return new LogStorage(folder, mark, path, store, group);
+    }
+
+    /// <summary>Frees the room of what a move that did not end has copied.</summary>
+    /// <exception cref="IOException">A file cannot be deleted or written.</exception>
+    /// <exception cref="RaftStorageException">Another process uses the data folder.</exception>
+    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark moving)
+    {
+        Invariant.Holds(moving.State == LogMarkState.Moving);
+        if (Directory.Exists(SnapshotsIn(folder))) Directory.Delete(SnapshotsIn(folder), recursive: true);
+        // No group has this number, so the copy is abandoned.
+        (moving with { Number = 0 }).Store(folder.Path);
+        var path = FolderIn(settings.DataDir);
+        if (Directory.Exists(path))
+            StoreOf(system, settings.DataDir).Discard(moving.Owner, () => FolderLock.Take(path));
     }
 
     public void AddTo(ActorSystem system)
@@ -114,15 +127,20 @@ internal sealed class LogStorage : INodeStorage
         _folder.Dispose();
     }
 
+    static LogStore StoreOf(ActorSystem system, string dataFolder) => LogStores.Of(system).Get(FolderIn(dataFolder),
+        path => new LogStore(new DiskFolder(path), new SegmentLogOptions(), RaftSetup.Of(system).Entropy)
+            { IsAbandoned = (owner, number) => IsAbandoned(dataFolder, owner, number) });
+
     static string SnapshotsIn(GroupFolder folder) => Path.Combine(folder.Path, "snapshots");
 
-    /// <summary>Whether the owner's folder says nothing of this number, or is gone.</summary>
+    /// <summary>Whether the owner's folder has another number, was emptied, or is gone.</summary>
     public static bool IsAbandoned(string dataFolder, string owner, ulong number)
     {
         var folder = GroupFolder.PathOf(dataFolder, new GroupId(owner.Split('/')[1]));
         try
         {
             if (LogMark.Read(folder) is { } mark) return mark.Number != number;
+            if (NodeStorage.Exists(folder)) return false;
             // A link to a disk that is not mounted says nothing.
             return Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null;
         }

@@ -60,6 +60,25 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
+    /// <summary>
+    /// Frees the room of a group that has left, and whose data counts nowhere. A log with data of others does that with
+    /// its next write; else its files go now, since that write needs room, too.
+    /// </summary>
+    public void Discard(string owner, Func<IDisposable> takeLock)
+    {
+        lock (Gate)
+        {
+            if (Log is { } log) Forget(log);
+            if (_groups.Count > 0 || _isOpening) return;
+            using var held = takeLock();
+            var found = LogScan.Read(folder);
+            found.Close();
+            if (found.Contents.Streams.Any(stream => found.Contents.Groups.GetValueOrDefault(stream.Group) != owner))
+                return;
+            foreach (var name in found.Unused.Concat(found.Segments.Select(one => one.Name))) folder.Delete(name);
+        }
+    }
+
     /// <summary>Hold the gate. Lets those go who have left; behind the last one the log closes.</summary>
     public void LetGo()
     {
@@ -95,6 +114,13 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// <summary>Hold the gate. Opens the log anew if it has failed.</summary>
     public void Open(Action<Action> later, Action<Exception?> done)
     {
+        if (_groups.Count == 0)
+        {
+            // Another process may have the folder by now.
+            done(new ObjectDisposedException(nameof(LogStore)));
+            return;
+        }
+
         Log?.Dispose();
         Log = null;
         _isOpening = true;

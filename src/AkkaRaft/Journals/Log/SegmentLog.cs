@@ -306,6 +306,7 @@ internal sealed class SegmentLog : IDisposable
         }
 
         _recent.RemoveAll(IsForgotten);
+        if (Current.End == SegmentLayout.Block) new SegmentWitness(Current.Number, Current.Bytes).Store(_folder);
         Current.End += SegmentLayout.Blocks(_writing.Batch.Length);
         DropEmpty();
         _mover.Look();

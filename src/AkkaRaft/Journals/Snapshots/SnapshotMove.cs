@@ -80,6 +80,9 @@ internal static class SnapshotMove
     static SnapshotDirectory? Directory(SqliteConnection rows, string file, string persistenceId)
     {
         using var command = rows.CreateCommand();
+        // The file of a node with another snapshot store has no such table.
+        command.CommandText = "SELECT 1 FROM sqlite_master WHERE name = 'snapshot'";
+        if (command.ExecuteScalar() is null) return null;
         command.CommandText = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id = $id";
         command.Parameters.AddWithValue("$id", persistenceId);
         return command.ExecuteScalar() is long number

@@ -141,8 +141,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             $"Node \"{me.Node}\" stops: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered without it, "
             + $"according to node \"{header.From}\" at {header.FromAddress} (recovery {header.RecoveryMark:x16}), and "
             + $"no earlier leader is heard. The data here ({dataPlace}) belongs to the group before the recovery, and "
-            + "must not be mixed with newer data. Nothing was changed. Keep a copy of the folder if you may need "
-            + "something in it; then empty it, start the node with akka.raft.join = on, and add it again. If the "
+            + "must not be mixed with newer data. Nothing was changed. Keep a copy of the whole data-dir if you may "
+            + "need something in it; then empty this group's folder, start the node with akka.raft.join = on, and add "
+            + "it again. If the "
             + $"recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
     }
 

@@ -85,7 +85,8 @@ internal sealed class SocketTransport : Transport
         Socket? server = null;
         try
         {
-            var at = (await SocketAddresses.Resolve(Settings.Host, Settings.Port, AddressesOf).ConfigureAwait(false))[0];
+            var at = (await SocketAddresses.Resolve(Settings.Host, Settings.Port, AddressesOf)
+                .ConfigureAwait(false))[0];
             server = NewSocket(at.AddressFamily);
             server.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, Settings.ReuseAddress);
             server.Bind(at);

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Akka.Dispatch;
 using Akka.Remote.Transport;
+using AkkaRaft.Dispatch;
 using AkkaRaft.Sockets;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
@@ -52,6 +54,26 @@ public sealed class SocketTransportTests : IAsyncLifetime
         caller.Write(4).ShouldBeFalse();
         called.Close();
         await caller.Ended.Task.WaitAsync(Patience);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Frames_of_a_thread_with_much_work_arrive_whole_and_in_order(bool closes)
+    {
+        var (here, there) = (await Start("on"), await Start("on"));
+        var (caller, called) = (await here.Call(there.Address), await there.Next());
+        byte[][] frames = [.. Enumerable.Range(1, 200).Select(i => Enumerable.Repeat((byte)i, i % 70 == 0 ? 100_000 : i * 10).ToArray())];
+        var busy = new FewThreads("busy", threads: 1, Patience);
+
+        busy.Execute(new ActionRunnable(() =>
+        {
+            for (var i = 0; i < 100; i++) busy.Execute(new ActionRunnable(() => { }));
+            foreach (var frame in frames) caller.Write(frame);
+            if (closes) caller.Close();
+            busy.Shutdown();
+        }));
+
+        await Eventually.Holds("all have come", () => called.Payloads.Count == frames.Length);
+        called.Payloads.Select(Convert.ToHexString).ShouldBe(frames.Select(Convert.ToHexString));
     }
 
     [Theory, InlineData("on"), InlineData("off")]
