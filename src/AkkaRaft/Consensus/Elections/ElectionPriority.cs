@@ -19,8 +19,10 @@ internal static class ElectionPriority
         var (min, max) = (options.ElectionTimeoutMin, options.ElectionTimeoutMax);
         var weight = (options.ElectionPriority - Default) / (double)Default / (1L << Math.Min(fruitless, 32));
         var span = max - min;
-        return weight >= 0
-            ? random.Between(min, max - (span * (weight / 2)))
-            : random.Between(min - (span * weight), max - (span * weight));
+        var (from, to) = weight >= 0
+            ? (min, max - (span * (weight / 2)))
+            : (min - (span * weight), max - (span * weight));
+        // Clients wait for the first campaign. Should it split the votes, the next ones are spread evenly.
+        return fruitless == 0 ? random.EarlyBetween(from, to) : random.Between(from, to);
     }
 }

@@ -18,6 +18,10 @@ internal sealed class ElectionRandom(ulong seed)
     public TimeSpan Between(TimeSpan min, TimeSpan max) =>
         max <= min ? min : min + TimeSpan.FromTicks((long)(Next() % (ulong)(max - min).Ticks));
 
+    /// <summary>As the least of four such draws. A square root is exact on every machine.</summary>
+    public TimeSpan EarlyBetween(TimeSpan min, TimeSpan max) =>
+        max <= min ? min : max - ((max - min) * Math.Sqrt(Math.Sqrt((max - Between(min, max)) / (max - min))));
+
     /// <summary>From 0 to below 1.</summary>
     public double Fraction() => (Next() >> 11) * (1.0 / (1UL << 53));
 }
