@@ -30,12 +30,13 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
 
     public override byte[] ToBinary(object obj) => obj switch
     {
-        EntriesAppended appended =>
-            ElementsWriter.Write(Write(obj), Proto.EntriesAppended.EntriesFieldNumber, appended.Previous,
-                appended.Entries),
+        EntriesAppended appended => ToPooled(appended).Take(),
         StoredRow { Written: { } written } => written,
         _ => Write(obj).ToByteArray(),
     };
+
+    public static PooledBytes ToPooled(EntriesAppended appended) => ElementsWriter.WritePooled(
+        Write(appended), Proto.EntriesAppended.EntriesFieldNumber, appended.Previous, appended.Entries);
 
     public override object FromBinary(byte[] bytes, string manifest)
     {

@@ -7,7 +7,8 @@ namespace AkkaRaft.Journals;
 /// <summary>A folder of the operating system.</summary>
 internal sealed class DiskFolder(string path) : IDiskFolder
 {
-    const int ZerosAtOnce = 1024 * 1024;
+    /// <summary>Each such piece of a new file is synced: the log's syncs would wait behind one of all.</summary>
+    static readonly byte[] Zeros = new byte[1024 * 1024];
 
     public string Path => path;
 
@@ -62,9 +63,12 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         try
         {
             // Zeros, not a hole: a later sync then has no blocks to reserve and no metadata to write.
-            var zeros = new byte[Math.Min(length, ZerosAtOnce)];
-            for (var at = 0L; at < length; at += zeros.Length)
-                file.Write(zeros.AsSpan(0, (int)Math.Min(zeros.Length, length - at)), at);
+            for (var at = 0L; at < length; at += Zeros.Length)
+            {
+                if (at > 0) file.SyncWhole();
+                file.Write(Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, length - at)), at);
+            }
+
             file.Write(head.Span, 0);
             file.SyncWhole();
             DurableFolder.Sync(path);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using AkkaRaft.Serialization;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.Journals;
@@ -13,7 +14,8 @@ internal sealed class EventWriter(ActorSystem system)
     /// </summary>
     public const int Rejected = -1;
 
-    readonly List<(int Serializer, string Manifest, byte[] Payload)> _events = [];
+    readonly List<(int Serializer, string Manifest, ReadOnlyMemory<byte> Payload)> _events = [];
+    readonly List<PooledBytes> _pooled = [];
 
     /// <summary>
     /// Adds all events of an atomic write or none of them. Returns the reasons for those that were rejected, this one
@@ -39,19 +41,28 @@ internal sealed class EventWriter(ActorSystem system)
         {
             if (rejection is not null) log.Add(stream, one.SequenceNr, Rejected, "", "", default);
             else log.Add(stream, one.SequenceNr, _events[next].Serializer, _events[next].Manifest,
-                one.WriterGuid ?? "", _events[next++].Payload);
+                one.WriterGuid ?? "", _events[next++].Payload.Span);
         }
 
+        _pooled.ForEach(bytes => bytes.Dispose());
+        _pooled.Clear();
         if (rejection is null && rejections is null) return null;
         rejections ??= [.. Enumerable.Repeat<Exception?>(null, place)];
         rejections.Add(rejection);
         return rejections;
     }
 
-    (int Serializer, string Manifest, byte[] Payload) Written(object payload)
+    (int Serializer, string Manifest, ReadOnlyMemory<byte> Payload) Written(object payload)
     {
         if (payload is MovedEvent moved) return (moved.Serializer, moved.Manifest, moved.Payload);
         var serializer = system.Serialization.FindSerializerFor(payload);
+        if (serializer is RaftJournalSerializer ours && payload is EntriesAppended appended)
+        {
+            // Under load an array for each would be a large object, and these bring full garbage collections.
+            _pooled.Add(RaftJournalSerializer.ToPooled(appended));
+            return (ours.Identifier, ours.Manifest(appended), _pooled[^1].Bytes);
+        }
+
         return (serializer.Identifier, AkkaSerialization.ManifestFor(serializer, payload),
             AkkaSerialization.WithTransport((ExtendedActorSystem)system, () => serializer.ToBinary(payload)));
     }

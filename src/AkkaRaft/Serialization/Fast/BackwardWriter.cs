@@ -16,8 +16,6 @@ internal ref struct BackwardWriter(Span<byte> target)
     /// <summary>Where the written bytes begin.</summary>
     public int Start { get; private set; } = target.Length;
 
-    public readonly ReadOnlySpan<byte> Written => _target[Start..];
-
     /// <summary>Makes a field of the bytes written since <see cref="Start"/> was <paramref name="end"/>.</summary>
     public void Frame(uint tag, int end)
     {

@@ -16,12 +16,14 @@ internal static class ElementsWriter
     delegate void Writer<in T>(ref BackwardWriter writer, T element);
 
     /// <summary>The entries are the message's last field.</summary>
-    public static byte[] Write(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries)
+    public static byte[] Write(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries) =>
+        entries.Count == 0 ? head.ToByteArray() : WritePooled(head, field, previous, entries).Take();
+
+    /// <summary>Without the copy.</summary>
+    public static PooledBytes WritePooled(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         EntryFormat.CheckOrder(previous, entries);
-        return entries.Count == 0
-            ? head.ToByteArray()
-            : Write(head, field, entries, static entry => entry.Size, EntryFormat.Write);
+        return Write(head, field, entries, static entry => entry.Size, EntryFormat.Write);
     }
 
     /// <summary>The requests stand between the batch's other fields.</summary>
@@ -31,41 +33,32 @@ internal static class ElementsWriter
             { Version = batch.Version, Cluster = batch.Cluster, Group = batch.Group };
         (batch.Version, batch.Cluster, batch.Group) = (0, "", "");
         return Write(before, Proto.ClientRequestBatch.RequestsFieldNumber, requests,
-            static request => Overhead + request.Body.Size, ClientFormat.Write, behind: batch);
+            static request => Overhead + request.Body.Size, ClientFormat.Write, behind: batch).Take();
     }
 
     public static byte[] Write(Proto.ClientReplyBatch head, IReadOnlyList<ClientReply> replies) =>
         Write(head, Proto.ClientReplyBatch.RepliesFieldNumber, replies,
         static reply =>
             Overhead + (reply.Value?.Size ?? 0) + (MostBytesOfCharacter * (reply.Error?.Length ?? 0)),
-            ClientFormat.Write);
+            ClientFormat.Write).Take();
 
-    static byte[] Write<T>(IMessage before, int field, IReadOnlyList<T> elements, Func<T, int> mostBytesOf,
+    static PooledBytes Write<T>(IMessage before, int field, IReadOnlyList<T> elements, Func<T, int> mostBytesOf,
         Writer<T> write, IMessage? behind = null)
     {
         var tag = WireFormat.MakeTag(field, WireFormat.WireType.LengthDelimited);
         var most = before.CalculateSize() + (behind?.CalculateSize() ?? 0);
         for (var i = 0; i < elements.Count; i++) most = checked(most + mostBytesOf(elements[i]) + Framing);
         var scratch = ArrayPool<byte>.Shared.Rent(most);
-        try
+        var writer = new BackwardWriter(scratch);
+        if (behind is not null) writer.Message(behind);
+        for (var i = elements.Count - 1; i >= 0; i--)
         {
-            var writer = new BackwardWriter(scratch);
-            if (behind is not null) writer.Message(behind);
-            for (var i = elements.Count - 1; i >= 0; i--)
-            {
-                var end = writer.Start;
-                write(ref writer, elements[i]);
-                writer.Frame(tag, end);
-            }
+            var end = writer.Start;
+            write(ref writer, elements[i]);
+            writer.Frame(tag, end);
+        }
 
-            writer.Message(before);
-            var message = GC.AllocateUninitializedArray<byte>(writer.Written.Length);
-            writer.Written.CopyTo(message);
-            return message;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(scratch);
-        }
+        writer.Message(before);
+        return new PooledBytes(scratch, writer.Start);
     }
 }
