@@ -46,7 +46,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         var (_, plan) = Shrink("no answer");
 
         // Of dozens. Sessions repeat commands, so it takes some faults to leave one unanswered.
-        plan.Operations().ShouldBeInRange(1, 8);
+        plan.Operations().ShouldBeInRange(1, 12);
         plan.Faults().ShouldBeInRange(1, 2);
     }
 

@@ -194,7 +194,8 @@ internal sealed class Core
     public Core TimesOut()
     {
         while (_now < State.ElectionDeadline - TimeSpan.FromMilliseconds(50)) Waits(50);
-        return Waits(Math.Max(1, (State.ElectionDeadline - _now).TotalMilliseconds));
+        // Half a tick more: the way through milliseconds may round down.
+        return Waits(Math.Max(1, ((State.ElectionDeadline - _now).Ticks + 0.5) / TimeSpan.TicksPerMillisecond));
     }
 
     /// <summary>Confirms the write that ends at this index; of several the newest first.</summary>

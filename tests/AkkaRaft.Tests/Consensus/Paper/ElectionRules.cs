@@ -226,7 +226,7 @@ public sealed class ElectionRules
 
         waits.ShouldAllBe(w => w >= 600 && w < 1200);
         waits.Distinct().Count().ShouldBeGreaterThan(240);
-        waits.Count(w => w < 900).ShouldBeInRange(75, 175);
+        waits.Count(w => w < 700).ShouldBeInRange(75, 175);
     }
 
     /// <summary>Raft 5.2.</summary>

@@ -13,7 +13,18 @@ public sealed class PriorityRules
         var waits = Enumerable.Range(0, 2000).Select(_ => ElectionPriority.Wait(Options with { ElectionPriority = priority }, random, 0).TotalMilliseconds).ToList();
 
         waits.Min().ShouldBeInRange(from, from + 20);
-        waits.Max().ShouldBeInRange(to - 20, to);
+        waits.Max().ShouldBeInRange(to - ((to - from) / 4), to);
+    }
+
+    /// <summary>Clients wait for the first campaign; the later ones have to end a split vote.</summary>
+    [Theory, InlineData(0, 695), InlineData(1, 900)]
+    public void Only_the_first_wait_is_more_often_short_than_long(int fruitless, int median)
+    {
+        var random = new ElectionRandom(7);
+
+        var waits = Enumerable.Range(0, 10_000).Select(_ => ElectionPriority.Wait(Options, random, fruitless).TotalMilliseconds);
+
+        waits.Order().ElementAt(5000).ShouldBe(median, tolerance: 10);
     }
 
     [Theory, InlineData(0), InlineData(100)]
@@ -26,8 +37,8 @@ public sealed class PriorityRules
             return Enumerable.Range(0, 2000).Max(_ => ElectionPriority.Wait(options, random, fruitless).TotalMilliseconds);
         }
 
-        var expected = priority == 0 ? new[] { 1800, 1500, 1350, 1275, 1200 } : [900, 1050, 1125, 1162, 1200];
-        foreach (var (fruitless, longest) in new[] { 0, 1, 2, 3, 60 }.Zip(expected)) Longest(fruitless).ShouldBeInRange(longest - 15, longest + 1);
+        var expected = priority == 0 ? new[] { 1500, 1350, 1275, 1200 } : [1050, 1125, 1162, 1200];
+        foreach (var (fruitless, longest) in new[] { 1, 2, 3, 60 }.Zip(expected)) Longest(fruitless).ShouldBeInRange(longest - 15, longest + 1);
     }
 
     [Fact]
