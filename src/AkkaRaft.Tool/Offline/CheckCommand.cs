@@ -44,8 +44,10 @@ public static class CheckCommand
         text.AppendLine(CultureInfo.InvariantCulture,
             $"{log.Place}: {log.Bytes / Megabyte:0.0} MB, {log.NeededBytes / Megabyte:0.0} MB of them needed");
         foreach (var journal in log.Journals) text.AppendLine($"{journal}");
+        if (log.CutAt is { } cut)
+            text.AppendLine($"the last write is not whole, as after a power cut, and the next start drops it: {cut}");
         return text.Append(log.Journals.All(journal => journal.Damage is null)
-            ? "all journals are whole"
+            ? "all journals are whole; snapshots and SQLite files were not looked at"
             : "a node with a damaged journal does not start: put back a copy of its whole data folder that was made "
                 + "after it last ran, or remove the node and add it again with an empty one").ToString();
     }

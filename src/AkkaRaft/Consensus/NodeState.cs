@@ -22,7 +22,7 @@ internal sealed class NodeState
         CommitIndex = Applying = Applied = LastSnapshotTry = mark.Last.Index;
         Configurations = new ConfigurationHistory(mark.Last.Index, mark.Configuration, recovered.FirstConfiguration);
         Configurations.OnAppended(new AppendToLog(0, mark.Last,
-            [.. recovered.Entries.Skip((int)(mark.Last.Index - recovered.Base.Index))]));
+            [.. recovered.Entries.Where(entry => entry.Index > mark.Last.Index)]));
         SnapshotShare = Random.Fraction();
         ClockHeard = LastMoment.Clock;
         Now = now;

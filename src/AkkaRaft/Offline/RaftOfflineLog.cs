@@ -10,7 +10,10 @@ namespace AkkaRaft;
 public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     IReadOnlyList<RaftOfflineJournal> Journals)
 {
-    /// <summary>Reads and checks all of it, and changes nothing.</summary>
+    /// <summary>File and offset of a last write that is not whole, which the next start drops; else null.</summary>
+    public string? CutAt { get; init; }
+
+    /// <summary>Reads and checks all of it, and changes nothing. Snapshots are no part of it.</summary>
     /// <param name="dataDir">The data folder, <see cref="RaftSettings.DataDir"/>.</param>
     /// <exception cref="RaftStorageException">There is no log, a process uses it, or it cannot be read.</exception>
     public static RaftOfflineLog Read(string dataDir)
@@ -23,11 +26,12 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         using var held = FolderLock.Take(place);
         try
         {
-            var found = LogScan.Read(new DiskFolder(place));
+            var found = LogScan.Read(new DiskFolder(place),
+                (owner, number) => LogStorage.IsAbandoned(dataDir, owner, number));
             found.Close();
             return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
                 found.Segments.Sum(segment => segment.Live),
-                [.. JournalsOf(found.Contents, dataDir), .. GoneFrom(found.Contents, dataDir)]);
+                [.. JournalsOf(found.Contents, dataDir), .. GoneFrom(found.Contents, dataDir)]) { CutAt = found.CutAt };
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or RaftInvariantException or JournalRefusedException)
@@ -45,13 +49,17 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     static IEnumerable<RaftOfflineJournal> JournalsOf(LogContents contents, string dataDir) =>
         contents.Streams.Where(stream => contents.Groups.ContainsKey(stream.Group))
             .Select(stream => (Owner: contents.Groups[stream.Group], Stream: stream))
-            .Where(one => !LogStorage.IsAbandoned(dataDir, one.Owner, one.Stream.Group))
             .OrderBy(one => one.Owner, StringComparer.Ordinal).ThenBy(one => one.Stream.Name, StringComparer.Ordinal)
             .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, one.Stream.Highest) with
             {
                 Bytes = one.Stream.Events.ToArray().Sum(place => (long)place.Length),
-                Damage = one.Stream.Damage,
+                Damage = one.Stream.Damage ?? WithoutMark(dataDir, new GroupId(one.Owner.Split('/')[1])),
             });
+
+    static string? WithoutMark(string dataDir, GroupId group) =>
+        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMark.FileName) is var mark && File.Exists(mark)
+            ? null
+            : $"{mark} is gone";
 
     /// <summary>Nodes whose folders say that their data is in the log, and the log has none.</summary>
     static IEnumerable<RaftOfflineJournal> GoneFrom(LogContents contents, string dataDir) =>

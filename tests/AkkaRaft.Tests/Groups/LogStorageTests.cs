@@ -36,6 +36,32 @@ public sealed class LogStorageTests
         using var second = ActorSystem.Create("second", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(cluster.ConfigOf(1)));
 
         Should.Throw<RaftStorageException>(() => Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other")))).Message.ShouldContain("in use");
+        LogMark.Read(Path.Combine(group.Settings.DataDir, "other")).ShouldBeNull();
+    }
+
+    /// <summary>As when a node is started while its folder is still being copied.</summary>
+    [Theory, InlineData("00000002.log", true), InlineData("0*", true), InlineData("00000002.log", false)]
+    public async Task A_start_without_the_newest_file_changes_nothing(string missing, bool comesBack)
+    {
+        await using var cluster = new LocalCluster(1);
+        for (var start = 1; start <= 2; start++)
+        {
+            (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(start);
+            await cluster.Stop(1);
+        }
+
+        var log = LogStorage.FolderIn(Path.GetDirectoryName(cluster.FolderOf(1))!);
+        var away = Directory.GetFiles(log, missing).ToList();
+        away.ForEach(file => File.Move(file, $"{file}.away"));
+        var left = Directory.GetFiles(log);
+
+        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience))).Message.ShouldContain("newest part");
+
+        await cluster.Stop(1);
+        Directory.GetFiles(log).ShouldBe(left, ignoreOrder: true);
+        if (comesBack) away.ForEach(file => File.Move($"{file}.away", file));
+        else Directory.Delete(cluster.FolderOf(1), recursive: true);
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(comesBack ? 3 : 1);
     }
 
     /// <summary>Its disk may be mounted later.</summary>
@@ -71,6 +97,10 @@ public sealed class LogStorageTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
         await cluster.Stop(1);
         var data = Path.GetDirectoryName(cluster.FolderOf(1))!;
+        var mark = Path.Combine(cluster.FolderOf(1), LogMark.FileName);
+        File.Move(mark, $"{mark}.away");
+        RaftOfflineLog.Read(data).Journals.Select(journal => journal.Damage).Distinct().ShouldBe([$"{mark} is gone"]);
+        File.Move($"{mark}.away", mark);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(data, "+log"), "*.log")) File.Delete(file);
 
         RaftOfflineLog.Read(data).Journals.ShouldHaveSingleItem().Damage.ShouldNotBeNull().ShouldContain("nothing");

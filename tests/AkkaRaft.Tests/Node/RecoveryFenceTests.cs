@@ -173,7 +173,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
         var why = Group.FishForMessage<NodeFailed>(_ => true).Cause.ShouldBeOfType<RaftNodeException>().Message;
         why.ShouldContain("was recovered without it");
-        why.ShouldContain("empty it, start the node with akka.raft.join = on, and add it again");
+        why.ShouldContain("empty this group's folder, start the node with akka.raft.join = on, and add it again");
     }
 
     /// <summary>A recovery by mistake must not stop the living majority.</summary>

@@ -13,8 +13,9 @@ internal static class StorageChoice
         try
         {
             var owner = $"{settings.ClusterId}/{settings.GroupId}/{settings.NodeId}";
+            var isEmpty = !NodeStorage.Exists(folder.Path);
             if (FindLog(settings, folder, owner, RaftSetup.Of(system).Entropy) is { } mark)
-                return LogStorage.Open(system, settings, folder, mark);
+                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkState.New);
             if (!isOffline && UsesLog(settings) && SqliteMove.Run(system, settings, folder, owner) is { } moved)
                 return moved;
             return NodeStorage.Open(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
@@ -22,6 +23,21 @@ internal static class StorageChoice
         catch
         {
             folder.Dispose();
+            throw;
+        }
+    }
+
+    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark mark, bool isNew)
+    {
+        try
+        {
+            return LogStorage.Open(system, settings, folder, mark);
+        }
+        catch (RaftStorageException) when (isNew)
+        {
+            // Another process may have the log: the node can still begin in SQLite.
+            File.Delete(NodeStorage.FileIn(folder.Path));
+            File.Delete(Path.Combine(folder.Path, LogMark.FileName));
             throw;
         }
     }

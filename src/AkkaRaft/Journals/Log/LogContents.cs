@@ -31,8 +31,14 @@ internal sealed class LogContents
 
     public void Name(ulong group, string owner) => _groups[group] = owner;
 
-    /// <summary>Forgets a group whose data nobody needs.</summary>
-    public void Remove(ulong group)
+    /// <summary>Forgets the groups whose data nobody needs, by owner and number.</summary>
+    public void Remove(Func<string, ulong, bool> isAbandoned)
+    {
+        foreach (var (number, _) in _groups.Where(group => isAbandoned(group.Value, group.Key)).ToList())
+            Remove(number);
+    }
+
+    void Remove(ulong group)
     {
         _groups.Remove(group);
         foreach (var (key, stream) in _streams.Where(known => known.Key.Group == group).ToList())

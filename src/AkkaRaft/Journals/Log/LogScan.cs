@@ -23,6 +23,9 @@ internal sealed class LogScan
     // Blocks that cannot be read. They are damage if a later batch follows in the same file.
     readonly List<(int From, int To)> _unreadable = [];
 
+    // A file begins with the names of all groups. Of these others, earlier files have only remains.
+    readonly HashSet<ulong> _unnamed = [];
+
     byte[] _bytes = [];
     bool _knowsAllStreams = true;
 
@@ -48,11 +51,18 @@ internal sealed class LogScan
     /// <summary>The last whole batch. It may be in the operating system's memory only.</summary>
     public (LogSegment Segment, int Offset, int Length)? Last { get; private set; }
 
+    /// <summary>Where the last batch is torn; null if it is whole.</summary>
+    public string? CutAt { get; private set; }
+
+    /// <summary>Where the log breaks off though more was stored; null if nothing says so.</summary>
+    public string? LostEnd { get; private set; }
+
+    /// <summary>Leaves out the groups that are abandoned, by owner and number.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="RaftInvariantException">A file is of another log.</exception>
     /// <exception cref="JournalRefusedException">A newer release wrote a file.</exception>
-    public static LogScan Read(IDiskFolder folder)
+    public static LogScan Read(IDiskFolder folder, Func<string, ulong, bool>? isAbandoned = null)
     {
         var scan = new LogScan(folder);
         try
@@ -60,6 +70,7 @@ internal sealed class LogScan
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
             foreach (var number in numbers) scan.Read(number);
             if (SegmentWitness.In(folder) is [.., var newest]) scan.Hear(newest);
+            if (isAbandoned is not null) scan.Contents.Remove(isAbandoned);
             scan.Settle();
             return scan;
         }
@@ -131,6 +142,7 @@ internal sealed class LogScan
     {
         _unreadable.Clear();
         var before = 0L;
+        int? tornTo = null;
         for (var at = SegmentLayout.Block; at < bytes.Length;)
         {
             if (LogBatch.ReadHead(bytes[at..]) is not var (length, number, mark) || mark != Mark || number <= before)
@@ -148,20 +160,22 @@ internal sealed class LogScan
             var end = (int)Math.Min(bytes.Length, at + (long)SegmentLayout.Blocks(length));
             if (length > bytes.Length - at || !IsWhole(bytes.Slice(at, length)))
             {
-                at = Skip(bytes, at, end);
+                tornTo = at = Skip(bytes, at, end);
                 continue;
             }
 
-            // A file begins with the state of all streams.
-            if (at == SegmentLayout.Block) _knowsAllStreams = true;
+            if (at == SegmentLayout.Block) BeginFile();
             for (var next = at + LogBatch.HeadBytes; next < at + length;)
                 next += ReadRecord(segment, bytes[..(at + length)], next);
-            if (at == SegmentLayout.Block) ForgetUnnamed(bytes.Slice(at, length));
-            Last = (segment, at, length);
+            (Last, tornTo) = ((segment, at, length), null);
             segment.End = at = end;
         }
 
-        if (_unreadable is [var (from, _), ..]) Doubt(segment, from);
+        if (_unreadable is not [var (from, _), ..]) return;
+        Doubt(segment, from);
+        // Nothing is written behind a batch before it is stored.
+        if (_unreadable[^1].To > tornTo) LostEnd = _damages[^1];
+        else CutAt = _damages[^1];
     }
 
     int Skip(ReadOnlySpan<byte> bytes, int from, int to)
@@ -207,22 +221,16 @@ internal sealed class LogScan
     int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at)
     {
         var record = LogRecord.ReadAgain(bytes[at..]);
+        if (record.Kind == LogRecordKind.Group) _unnamed.Remove(record.Group);
         Contents.Read(record, segment, at);
         return record.Whole.Length;
     }
 
-    /// <summary>A file begins with the names of all groups. Of others, earlier files have only remains.</summary>
-    void ForgetUnnamed(ReadOnlySpan<byte> first)
+    /// <summary>A file begins with the state of all groups and streams.</summary>
+    void BeginFile()
     {
-        var unnamed = Contents.Groups.Keys.ToHashSet();
-        for (var at = LogBatch.HeadBytes; at < first.Length;)
-        {
-            var record = LogRecord.ReadAgain(first[at..]);
-            if (record.Kind == LogRecordKind.Group) unnamed.Remove(record.Group);
-            at += record.Whole.Length;
-        }
-
-        foreach (var group in unnamed) Contents.Remove(group);
+        (_knowsAllStreams, CutAt, LostEnd) = (true, null, null);
+        _unnamed.UnionWith(Contents.Groups.Keys);
     }
 
     void Hear(SegmentWitness newest)
@@ -230,14 +238,15 @@ internal sealed class LogScan
         LastFile = Math.Max(LastFile, newest.Segment);
         var found = _segments.Find(segment => segment.Number == newest.Segment);
         if (found?.Bytes >= newest.Bytes || Last?.Segment.Number > newest.Segment) return;
-        _knowsAllStreams = false;
         if (found is not null) Doubt(found, found.Bytes);
         else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or empty");
+        LostEnd = _damages[^1];
     }
 
     void Settle()
     {
-        foreach (var stream in Contents.Streams) stream.Settle(Damages, _knowsAllStreams);
+        foreach (var stream in Contents.Streams)
+            stream.Settle(Damages, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group));
         if (Contents.Streams.Any(stream => stream.Damage is not null)) return;
         // Nothing was lost: what cannot be read was never stored, or stands elsewhere, too.
         _segments.ForEach(segment => segment.IsKept = false);
@@ -254,7 +263,7 @@ internal sealed class LogScan
         $"{Path.Combine(_folder.Path, file)} at byte {at}"));
 
     string Damages() => _damages.Count == 0
-        ? $"a file of {_folder.Path} is gone"
+        ? $"a file of {_folder.Path} is gone, or was freed while the group's folder was away"
         : string.Join(", ", _damages.Take(MostPlacesTold))
             + (_damages.Count > MostPlacesTold ? $", and {_damages.Count - MostPlacesTold} more places" : "");
 }

@@ -127,7 +127,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         DiskWait.Begin();
         try
         {
-            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done));
+            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done), Read);
         }
         finally
         {
@@ -152,14 +152,24 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         done(failure);
     }
 
-    void Forget(SegmentLog log)
+    /// <summary>Nothing is written to a log without its end: what is missing may still be put back.</summary>
+    LogScan Read()
     {
-        foreach (var (number, _) in log.Contents.Groups.Where(Abandoned).ToList()) log.Contents.Remove(number);
+        var found = LogScan.Read(folder, Abandoned);
+        var lost = found.LostEnd ?? (found.Last is null ? "no file of it is there" : null);
+        if (lost is null || (found.Contents.Groups.Count == 0 && !_groups.Values.Any(group => group.HasBegun)))
+            return found;
+        found.Close();
+        throw new JournalRefusedException($"The newest part of the log in {Path} is missing or damaged: {lost}",
+            "Put back a copy of the whole data-dir that was made after the process last ran. Or remove its nodes from "
+            + "their groups, empty the whole data-dir, and add them again.");
     }
 
-    bool Abandoned(KeyValuePair<ulong, string> group) =>
-        _groups.TryGetValue(NodeJournal.PersistenceIdsOf(group.Value), out var known) ? known.Number != group.Key
-            : IsAbandoned(group.Value, group.Key);
+    void Forget(SegmentLog log) => log.Contents.Remove(Abandoned);
+
+    bool Abandoned(string owner, ulong number) =>
+        _groups.TryGetValue(NodeJournal.PersistenceIdsOf(owner), out var known) ? known.Number != number
+            : IsAbandoned(owner, number);
 
     void Close()
     {

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Event;
 using Akka.Persistence;
 using AkkaRaft.Dispatch;
 
@@ -111,6 +112,9 @@ internal sealed class SegmentJournal : ActorBase
         {
             _isOpening = false;
             _failure = failure;
+            if (_store.Log?.CutAt is { } cut)
+                Context.GetLogger().Warning("The last write to the log is not whole, and is dropped: {0}. After a "
+                    + "crash or a power cut nothing of it was acknowledged; else have the disk looked at.", cut);
             var waiting = _waiting.ToArray();
             _waiting.Clear();
             foreach (var (request, _) in waiting)

@@ -49,10 +49,14 @@ internal sealed class SegmentLog : IDisposable
         _number = found.LastNumber;
         _segments = [.. found.Segments];
         Contents = found.Contents;
+        CutAt = found.CutAt;
         _mover = new SegmentMover(_segments, Contents, options);
     }
 
     public LogContents Contents { get; }
+
+    /// <summary>Where the last write of the life before was torn; null if it was whole.</summary>
+    public string? CutAt { get; }
 
     /// <summary>Why it takes nothing any more.</summary>
     public Exception? Failure { get; private set; }
@@ -74,13 +78,14 @@ internal sealed class SegmentLog : IDisposable
     /// <param name="entropy">For the mark of a new log.</param>
     /// <param name="later">Runs the rest of what waits for the disk, never together with another call.</param>
     /// <param name="done">Gets the log, or why there is none.</param>
+    /// <param name="read">In place of <see cref="LogScan.Read(IDiskFolder, Func{string, ulong, bool})"/>.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
-        Action<SegmentLog?, Exception?> done)
+        Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null)
     {
         LogScan found;
         try
         {
-            found = LogScan.Read(folder);
+            found = read?.Invoke() ?? LogScan.Read(folder);
         }
         catch (Exception failure) when (IsOfDisk(failure)
             || failure is RaftInvariantException or JournalRefusedException)

@@ -4,7 +4,7 @@ namespace AkkaRaft.Journals;
 /// An empty file whose name says which segment is the newest with a stored batch, and how large it is. Without that
 /// segment the rest of a log looks whole, and its nodes would start in the past.
 /// </summary>
-internal sealed record SegmentWitness(int Segment, int Bytes)
+internal readonly record struct SegmentWitness(int Segment, int Bytes)
 {
     const string Extension = ".newest";
 

@@ -143,8 +143,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             + $"no earlier leader is heard. The data here ({dataPlace}) belongs to the group before the recovery, and "
             + "must not be mixed with newer data. Nothing was changed. Keep a copy of the whole data-dir if you may "
             + "need something in it; then empty this group's folder, start the node with akka.raft.join = on, and add "
-            + "it again. If the "
-            + $"recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
+            + $"it again. If the recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
     }
 
     /// <summary>
