@@ -90,6 +90,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// Resolves a node's path for each message, so that an actor that replaces another one is found. A path given as
     /// text would be resolved once, for Akka keeps the result. An ActorSelection costs two more copies of each message.
     /// </summary>
+    /// <remarks>The result keeps the last parsed path, so only one client's actor may call it.</remarks>
     internal static Func<NodeAddress, ICanTell> Nodes(ActorSystem system, RaftClientSettings settings)
     {
         var provider = ((ExtendedActorSystem)system).Provider;

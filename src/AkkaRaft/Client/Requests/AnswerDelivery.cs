@@ -48,7 +48,8 @@ internal sealed class AnswerDelivery
         }
     }
 
-    // By the real clock, as the pool's threads run.
+    // By the real clock: a blocked thread of the pool stays blocked while a virtual one stands. Callers on a scheduler
+    // of their own never get here (SuitsCaller), and no outcome depends on it.
     async Task Watch()
     {
         while (true)
