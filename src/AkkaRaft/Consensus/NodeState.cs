@@ -24,7 +24,6 @@ internal sealed class NodeState
         Configurations.OnAppended(new AppendToLog(0, mark.Last,
             [.. recovered.Entries.Where(entry => entry.Index > mark.Last.Index)]));
         SnapshotShare = Random.Fraction();
-        ClockHeard = LastMoment.Clock;
         Now = now;
         LastTick = ElectionTimerStarted = now.Monotonic;
         CampaignRound = (long)(Random.Next() >> 2);
@@ -175,8 +174,8 @@ internal sealed class NodeState
     /// <summary>Up to here the log in memory equals the leader's (B31, B34).</summary>
     public LogIndex Verified { get; set; }
 
-    /// <summary>The highest group clock heard, in any term.</summary>
-    public TimeSpan ClockHeard { get; set; }
+    /// <summary>A leader's latest reading of the <see cref="GroupClock"/>. It outlives that leader's term.</summary>
+    public (Term Term, TimeSpan Clock) ClockReading { get; set; }
 
     /// <summary>The newest format that a node reads, told in any term; the first if it is not here.</summary>
     public SortedDictionary<NodeId, int> FormatsRead { get; } = [];

@@ -11,6 +11,7 @@ internal static class RoleChanges
     {
         Invariant.Holds(term >= node.Term);
         var wasLeading = node.Leadership;
+        if (wasLeading is not null) GroupClock.OnHeard(node, GroupClock.Next(node).Clock);
         var termRose = term > node.Term;
         if (termRose)
         {
@@ -81,7 +82,7 @@ internal static class RoleChanges
         node.Leadership = new LeaderState
         {
             FirstIndex = next, NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval,
-            Clock = (node.ClockHeard, node.Now.Monotonic),
+            Clock = (GroupClock.Latest(node), node.Now.Monotonic),
         };
         LeaderReplication.FollowConfiguration(node, node.Leadership, next);
         ChangeRole(node, RaftRole.Leader, reason, effects);

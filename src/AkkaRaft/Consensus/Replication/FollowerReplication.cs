@@ -26,7 +26,6 @@ internal static class FollowerReplication
             return;
         }
 
-        var before = node.LastMoment;
         var appended = node.Log.AppendAfter(request.Previous, request.Entries, node.CommitIndex);
         // A leader never takes back what it sent (Raft 5.3).
         Invariant.Holds(appended is null || appended.Previous.Index >= node.Verified);
@@ -43,7 +42,6 @@ internal static class FollowerReplication
         else
         {
             node.Configurations.OnAppended(appended);
-            GroupClock.OnLogChanged(node, before);
             effects.Add(appended with { LeaderTerm = request.Term });   // its confirmation acknowledges
             AdvanceCommit(node, effects);
         }

@@ -1,12 +1,20 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The time under leaders since format 2 is in force. A new leader goes on from the highest time that it knows, by its
-/// monotonic clock; without a leader the clock stands still. So nothing that it measures ends early, and no wall clock
-/// decides what replicas must agree on.
+/// The time under leaders since format 2 is in force. A leader adds its monotonic time to the value at which it
+/// started; without a leader the clock is paused. No wall clock decides what replicas must agree on.
 /// </summary>
+/// <remarks>
+/// <para>The clock is never early: between two entries of one log it advances by at most the time that has passed.
+/// Within a term that is so because one monotonic clock stamps both. A new leader starts at its last entry's clock, or
+/// at a later reading by the leader of that entry's term. Reading and entry come from the same monotonic clock, so
+/// their difference has really passed, and it passed before the election.</para>
+/// <para>A reading of any other term never counts. Heartbeats are not durable, so the leader that wrote the last entry
+/// may have started far below an earlier leader's reading, and the difference would be a jump.</para>
+/// </remarks>
 internal static class GroupClock
 {
+    /// <summary>The moment of an entry that this leader appends now.</summary>
     public static LogMoment Next(NodeState node)
     {
         var last = node.LastMoment;
@@ -16,15 +24,17 @@ internal static class GroupClock
         return last with { Clock = clock > last.Clock ? clock : last.Clock };
     }
 
-    public static void OnHeard(NodeState node, TimeSpan clock)
+    /// <summary>Where a new leader starts. Below its last entry, the clock would freeze until it caught up.</summary>
+    public static TimeSpan Latest(NodeState node)
     {
-        if (clock > node.ClockHeard) node.ClockHeard = clock;
+        var (term, reading) = node.ClockReading;
+        var logged = node.LastMoment.Clock;
+        return term == node.Log.Last.Term && reading > logged ? reading : logged;
     }
 
-    /// <summary>With the switch to format 2 the clock begins at 0.</summary>
-    public static void OnLogChanged(NodeState node, LogMoment before)
+    /// <summary>Notes a reading by the leader of the current term, which may be this node.</summary>
+    public static void OnHeard(NodeState node, TimeSpan clock)
     {
-        if (before.Format < Formats.GroupClock) node.ClockHeard = TimeSpan.Zero;
-        OnHeard(node, node.LastMoment.Clock);
+        if (node.Log.Last.Term == node.Term && clock > Latest(node)) node.ClockReading = (node.Term, clock);
     }
 }

@@ -165,7 +165,6 @@ internal static class SnapshotReceiving
     {
         node.Snapshot = snapshot;
         var restart = node.Log.Install(snapshot.Last);
-        GroupClock.OnHeard(node, snapshot.Mark.Moment.Clock);
         SnapshotTaking.Retain(node, effects);
         if (restart is null && !isTakenIn)
         {

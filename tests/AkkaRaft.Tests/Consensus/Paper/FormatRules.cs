@@ -64,18 +64,59 @@ public sealed class FormatRules
     [Fact]
     public void A_new_leader_goes_on_from_the_highest_clock_that_it_has_heard()
     {
-        var node = Core.Follower(term: 3, log: "3", commit: 1);
-        var switched = new NoOpEntry(Entries.Id("2/3"), Entries.Epoch) { Moment = new LogMoment(2, TimeSpan.Zero) };
-        node.Receives(new AppendEntries(Entries.Node(2), new Term(3), 1, Entries.Id("1/3"), [switched], new LogIndex(2)));
-        node.LogDurable(2);
-        node.Receives(new AppendEntries(Entries.Node(2), new Term(3), 2, switched.Id, [], new LogIndex(2)) { Clock = TimeSpan.FromHours(1) });
+        var node = FollowerOfSwitched();
+        node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromHours(1)));
 
-        node.TimesOut();
-        node.WinsPreVote();
-        node.Receives(Messages.TermDurable(4, 1));
-        node.WinsVote();
+        IsElected(node);
 
         node.State.Log[new LogIndex(3)].Moment.ShouldBe(new LogMoment(2, TimeSpan.FromHours(1)), "while nobody leads it stands still");
+    }
+
+    /// <summary>The leader of term 4 had missed the idle hour, so its entries count from 0.</summary>
+    [Fact]
+    public void A_reading_of_an_earlier_term_does_not_make_the_clock_jump()
+    {
+        var node = FollowerOfSwitched();
+        node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromHours(1)));
+        var noOp = new NoOpEntry(Entries.Id("3/4"), Entries.Epoch) { Moment = new LogMoment(2, TimeSpan.Zero) };
+        node.Receives(new AppendEntries(Entries.Node(3), new Term(4), 1, Entries.Id("2/3"), [noOp], new LogIndex(2)));
+        node.Receives(Messages.TermDurable(4, null));
+        node.LogDurable(3);
+
+        IsElected(node);
+
+        node.State.LastMoment.Clock.ShouldBe(TimeSpan.Zero);
+    }
+
+    [Fact]
+    public void A_reading_of_a_later_term_does_not_make_the_clock_jump()
+    {
+        var node = FollowerOfSwitched();
+        node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromSeconds(7)));
+        node.Receives(Heartbeat(term: 4, "2/3", TimeSpan.FromHours(1)));
+        node.Receives(Messages.TermDurable(4, null));
+
+        IsElected(node);
+
+        node.State.LastMoment.Clock.ShouldBe(TimeSpan.FromSeconds(7));
+    }
+
+    [Fact]
+    public void The_clock_runs_under_a_leader_that_is_elected_twice_in_a_row()
+    {
+        var leader = Switched();
+        Serves(leader, seconds: 5);
+        leader.Receives(Messages.Propose("a"));
+        leader.LogDurable(3);
+        Serves(leader, seconds: 2);
+        leader.Receives(AppendEntriesReply.StaleTerm(Entries.Node(2), new Term(4)), Messages.TermDurable(4, null));
+
+        IsElected(leader);
+        leader.State.LastMoment.Clock.ShouldBe(TimeSpan.FromSeconds(7), "its own idle time counts, the election not");
+        leader.Waits(100);
+        leader.Receives(Messages.Propose("b"));
+
+        leader.State.LastMoment.Clock.ShouldBe(TimeSpan.FromMilliseconds(7100));
     }
 
     /// <summary>After a recovery the log may use an index again.</summary>
@@ -91,6 +132,27 @@ public sealed class FormatRules
         var (first, second) = ((OpenSessionEntry)leader.State.Log[last.Previous], (OpenSessionEntry)leader.State.Log[last]);
         first.Session.Value.ShouldBeInRange(1L << 55, (1L << 56) - 1);
         second.Session.ShouldNotBe(first.Session);
+    }
+
+    static Core FollowerOfSwitched()
+    {
+        var node = Core.Follower(term: 3, log: "3", commit: 1);
+        var switched = new NoOpEntry(Entries.Id("2/3"), Entries.Epoch) { Moment = new LogMoment(2, TimeSpan.Zero) };
+        node.Receives(
+            new AppendEntries(Entries.Node(2), new Term(3), 1, Entries.Id("1/3"), [switched], new LogIndex(2)));
+        node.LogDurable(2);
+        return node;
+    }
+
+    static AppendEntries Heartbeat(int term, string previous, TimeSpan clock) =>
+        new(Entries.Node(2), new Term(term), 2, Entries.Id(previous), [], new LogIndex(2)) { Clock = clock };
+
+    static void IsElected(Core node)
+    {
+        node.TimesOut();
+        node.WinsPreVote();
+        node.Receives(Messages.TermDurable(node.Term, 1));
+        node.WinsVote();
     }
 
     static Core Switched()
