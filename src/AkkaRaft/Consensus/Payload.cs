@@ -2,25 +2,24 @@ using System.IO.Hashing;
 
 namespace AkkaRaft.Consensus;
 
-/// <summary>A user's object as opaque bytes, serialized once, by the proposer.</summary>
+/// <summary>
+/// A user's object as opaque bytes, serialized once, by the proposer. It is immutable: within one process the client,
+/// each of its retries, the log, the journal and the state machine all hold the same instance.
+/// </summary>
 internal sealed class Payload : IEquatable<Payload>
 {
     /// <summary>Bytes besides manifest and content, on the wire and in the journal; rounded up.</summary>
     public const int Overhead = 24;
 
-    bool _isChecked;
-
-    public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes)
-        : this(serializerId, manifest, bytes, ChecksumOf(bytes.Span))
+    /// <summary>The checksum is given for bytes that were stored or sent, and is computed for new ones.</summary>
+    public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes, uint? checksum = null)
     {
-    }
-
-    public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes, uint checksum)
-    {
+        var actual = Crc32.HashToUInt32(bytes.Span);
         SerializerId = serializerId;
         Manifest = manifest;
         Bytes = bytes;
-        Checksum = checksum;
+        Checksum = checksum ?? actual;
+        IsIntact = Checksum == actual;
         Size = bytes.Length + Encoding.UTF8.GetByteCount(manifest) + Overhead;
     }
 
@@ -33,22 +32,10 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>CRC-32, made by the proposer: no deserializer sees damaged bytes.</summary>
     public uint Checksum { get; }
 
-    /// <summary>The object, if this process has it: the node that decoded a command applies that very object.</summary>
-    public object? Decoded { get; set; }
-
-    /// <summary>
-    /// Another version of the types wrote the bytes: <see cref="Decoded"/> may say less than they do, or more.
-    /// </summary>
-    public bool IsOfOtherVersion { get; set; }
-
-    /// <summary>Members in the bytes that <see cref="Decoded"/> lacks: newer types have them. Null if none.</summary>
-    public IReadOnlyList<UnknownMember>? Unknown { get; set; }
-
     /// <summary>An upper bound of its bytes on the wire.</summary>
     public int Size { get; }
 
-    /// <summary>Bytes that were found whole are not summed up again.</summary>
-    public bool IsIntact => _isChecked || (_isChecked = ChecksumOf(Bytes.Span) == Checksum);
+    public bool IsIntact { get; }
 
     public bool Equals(Payload? other) =>
         other is not null && SerializerId == other.SerializerId && Manifest == other.Manifest
@@ -59,8 +46,4 @@ internal sealed class Payload : IEquatable<Payload>
     public override int GetHashCode() => (int)Checksum;
 
     public override string ToString() => $"{Manifest} ({Bytes.Length} bytes)";
-
-    static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32.HashToUInt32(bytes);
 }
-
-internal readonly record struct UnknownMember(string Type, string Name);

@@ -28,9 +28,9 @@ internal sealed partial class RaftNode
     int SharedFormat => _agreement?.Agreed is null ? Formats.First : Formats.Upgrades;
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
-    (Payload? Command, string? WhyNot) ForAllMembers(Payload command)
+    (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
     {
-        var (members, type) = (_core!.State.Configuration, command.Decoded!.GetType());
+        var (members, type) = (_core!.State.Configuration, decoded.Value.GetType());
         if (!_agreement!.Takes(type, members))
         {
             var whyNot = Agrees ? _agreement.WhyNot(type, members) : _agreement.WhyNotYet(type, members);
@@ -38,9 +38,9 @@ internal sealed partial class RaftNode
         }
 
         if (!Agrees) return (_options.Codec.Rewrite(command, _core.State.LastMoment.Format), null);
-        if (command.Unknown is [var unknown, ..]) return (null, _agreement.WhyNot(unknown, members));
+        if (decoded.Unknown is [var unknown, ..]) return (null, _agreement.WhyNot(unknown, members));
         var readers = _agreement.ReadersIn(members);
-        if (!command.IsOfOtherVersion && _options.Codec.AreAlike(type, readers))
+        if (!decoded.IsOfOtherVersion && _options.Codec.AreAlike(type, readers))
         {
             // An entry must fit into a message: a command that is too long as JSON stays as it came.
             var rewritten = _options.Codec.Rewrite(command, Formats.Upgrades);
@@ -49,8 +49,7 @@ internal sealed partial class RaftNode
 
         try
         {
-            var written = _options.Codec.Encode(command.Decoded, readers);
-            written.Decoded = command.Decoded;
+            var written = _options.Codec.Encode(decoded.Value, readers);
             return Fits(written) ? (written, null) : (null,
                 $"The command has {written.Bytes.Length} bytes in the form that nodes with both versions of the "
                 + $"application read; max-command-size allows {_settings.MaxCommandSize}. This one was surely not "

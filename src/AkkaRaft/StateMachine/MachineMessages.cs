@@ -43,7 +43,11 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 /// <summary>Node to machine, in log order; answered by <see cref="EntriesApplied"/>.</summary>
 internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded;
 
-internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult);
+internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
+{
+    /// <summary>The command, if the node has decoded it already. From now on it belongs to the machine.</summary>
+    public object? Decoded { get; init; }
+}
 
 internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> Results)
     : INoSerializationVerificationNeeded
@@ -83,7 +87,8 @@ internal enum EntryVerdict
 /// <summary>Node to machine: answer from the state as it is. Answered by <see cref="QueriesAnswered"/>.</summary>
 internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded;
 
-internal readonly record struct RunQuery(long ReadId, Payload Query);
+/// <summary>The node has decoded the query to check it. From now on the object belongs to the machine.</summary>
+internal readonly record struct RunQuery(long ReadId, object Query);
 
 /// <summary>Machine to node, in the order of the queries.</summary>
 internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : INoSerializationVerificationNeeded;

@@ -246,7 +246,8 @@ public abstract partial class RaftStateMachine : UntypedActor
         var results = new List<EntryResult>(apply.Entries is [.., { WantsResult: true }] ? apply.Entries.Count : 0);
         for (var i = 0; i < apply.Entries.Count; i++)
         {
-            var (entry, wantsResult) = apply.Entries[i];
+            var committed = apply.Entries[i];
+            var (entry, wantsResult) = committed;
             if (entry.Index != _applied.Next)
                 Invariant.Broken($"the state machine has applied up to {_applied} and is given entry {entry.Id}; "
                     + "indexes must be consecutive");
@@ -255,11 +256,11 @@ public abstract partial class RaftStateMachine : UntypedActor
             object? result = null;
             if (entry is CommandEntry { Stamp: null } command)
             {
-                result = Run(command);
+                result = Run(command, committed.Decoded);
                 // At once, because the next command may change the returned object.
                 if (wantsResult) results.Add(Encode(command, result));
             }
-            else if (ApplyToSession(entry, ref result) is { } ended && wantsResult)
+            else if (ApplyToSession(entry, committed.Decoded, ref result) is { } ended && wantsResult)
             {
                 results.Add(ended);
             }
@@ -318,7 +319,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     // Exactly once (thesis 6.3): the session table, equal on every node, decides whether the handler runs.
-    EntryResult? ApplyToSession(LogEntry entry, ref object? result)
+    EntryResult? ApplyToSession(LogEntry entry, object? decoded, ref object? result)
     {
         switch (entry)
         {
@@ -326,7 +327,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 var verdict = Sessions.Judge(stamp, out var known);
                 if (verdict == SessionVerdict.Apply)
                 {
-                    result = Run(command);
+                    result = Run(command, decoded);
                     known = Kept(command, result);
                     Sessions.Record(stamp, known);
                 }
@@ -364,9 +365,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
     }
 
-    object? Run(CommandEntry entry)
+    object? Run(CommandEntry entry, object? decoded)
     {
-        var command = Read(entry);
+        var command = decoded ?? Read(entry);
         var handler = _commands.Find(command, GroupVersion)
             ?? throw Failed(entry, command.GetType().ToString(), "it has no handler", null);
         _entry = ContextOf(entry);
@@ -395,21 +396,13 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         try
         {
-            return Take(entry.Command);
+            return Codec.Decode(entry.Command);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             throw Failed(entry, entry.Command.Manifest,
                 $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message)}", cause);
         }
-    }
-
-    // The log keeps the payload for long; the object must not stay in memory with it.
-    object Take(Payload payload)
-    {
-        var value = payload.Decoded ?? Codec.Decode(payload);
-        payload.Decoded = null;
-        return value;
     }
 
     EntryResult Encode(CommandEntry entry, object? result)
@@ -433,10 +426,10 @@ public abstract partial class RaftStateMachine : UntypedActor
         Justification = "A query changes nothing, so whatever it throws is the asker's alone.")]
     QueryAnswered Answer(RunQuery request)
     {
+        var query = request.Query;
         object? answer;
         try
         {
-            var query = Take(request.Query);
             var handler = _queries.Find(query);
             if (handler is null)
                 return Failed(request,
@@ -447,7 +440,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            return Failed(request, $"The query {request.Query.Manifest} failed: {cause.GetType().Name}: "
+            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
                 + $"{cause.Message} Nothing was changed.");
         }
 
@@ -460,7 +453,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         catch (Exception cause)
         {
             return Failed(request,
-                $"The query {request.Query.Manifest} was answered with a {answer.GetType()} that cannot be "
+                $"The query {TypeNames.Of(query.GetType())} was answered with a {answer.GetType()} that cannot be "
                 + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was changed. Register the type "
                 + "with PayloadTypes, or answer with a type that can be serialized.");
         }

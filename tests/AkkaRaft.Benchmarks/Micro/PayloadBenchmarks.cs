@@ -7,7 +7,6 @@ namespace AkkaRaft.Benchmarks.Micro;
 public class PayloadBenchmarks
 {
     byte[] _bytes = [];
-    Payload _payload = new(0, "", ReadOnlyMemory<byte>.Empty);
 
     /// <summary>Bytes: a small command, a page, and the largest by default.</summary>
     [Params(256, 4096, 65536)]
@@ -18,12 +17,8 @@ public class PayloadBenchmarks
     {
         _bytes = new byte[Size];
         new Random(1).NextBytes(_bytes);
-        _payload = new Payload(7462, "benchmark", _bytes);
     }
 
     [Benchmark]
     public uint MakeWithChecksum() => new Payload(7462, "benchmark", _bytes).Checksum;
-
-    [Benchmark]
-    public bool CheckChecksum() => _payload.IsIntact;
 }

@@ -10,19 +10,36 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         Client.Send(node, Proposals((17, "a")));
         var write = ExpectAppend();
         var entry = write.Entries.ShouldHaveSingleItem().ShouldBeOfType<CommandEntry>();
-        entry.Command.Decoded.ShouldBe("a");   // what was decoded to be checked feeds the machine
         Machine.HasMessages.ShouldBeFalse();   // nothing is committed before the journal says so
 
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)));
         Machine.ExpectMsg<ApplyEntries>().Entries.ShouldAllBe(first => !first.WantsResult);
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, entry.Id)));
-        Machine.ExpectMsg<ApplyEntries>().Entries.ShouldHaveSingleItem().WantsResult.ShouldBeTrue();
+        Machine.ExpectMsg<ApplyEntries>().Entries.ShouldHaveSingleItem()
+            .ShouldBe(new CommittedEntry(entry, WantsResult: true) { Decoded = "a" });
         Client.HasMessages.ShouldBeFalse();
         Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
         Machine.Send(Child("machine"), new EntriesApplied(entry.Index, [new EntryResult(entry.Id, TextCodec.Of("done"), null)]));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         reply.ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, TextCodec.Of("done"), null));
+    }
+
+    /// <summary>A client in the node's own process retries with the same payload instance.</summary>
+    [Fact]
+    public void Each_copy_of_a_command_is_decoded_to_an_object_of_its_own()
+    {
+        var node = StartLeader(Settings(1));
+        ExpectAppend();
+        var request = Proposals((1, "again")).Requests[0];
+
+        Client.Send(node, new ProposeBatch(Cluster, GroupName, [request, request]));
+        var write = ExpectAppend();
+        LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
+
+        var copies = Machine.ExpectMsg<ApplyEntries>().Entries.Where(entry => entry.WantsResult).ToList();
+        copies.Select(copy => copy.Decoded).ShouldBe(["again", "again"]);
+        copies[0].Decoded.ShouldNotBeSameAs(copies[1].Decoded);
     }
 
     [Fact]
@@ -73,8 +90,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     public void A_query_of_a_newer_client_is_refused_if_this_node_would_leave_something_out()
     {
         var node = StartLeader(Settings(1));
-        var query = TextCodec.Of("how");
-        query.Unknown = [new UnknownMember("Shop.Find, Shop", "AlsoSold")];
+        var query = TextCodec.Of("newer");
 
         Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(5, query)]));
 
@@ -132,7 +148,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how")), new ClientRequest(6, TextCodec.Of("who"))]));
 
         var queries = Machine.ExpectMsg<RunQueries>().Queries;
-        queries.Select(query => query.Query).ShouldBe([TextCodec.Of("how"), TextCodec.Of("who")]);
+        queries.Select(query => query.Query).ShouldBe(["how", "who"]);
         Machine.Send(Child("machine"), new QueriesAnswered([
             new QueryAnswered(queries[0].ReadId, noop, TextCodec.Of("well"), null), new QueryAnswered(queries[1].ReadId, noop, null, "nobody")]));
 

@@ -251,5 +251,9 @@ public abstract class NodeTestKit : TestKit
             var text = System.Text.Encoding.UTF8.GetString(payload.Bytes.Span);
             return text == "unreadable" ? throw new PayloadUnreadableException(1, "text", "Payload \"unreadable\" cannot be read.") : text;
         }
+
+        public DecodedPayload Inspect(Payload payload) => Decode(payload) is var text && text is "newer"
+            ? new(text, IsOfOtherVersion: true, [new UnknownMember("Shop.Find, Shop", "AlsoSold")])
+            : new(text);
     }
 }

@@ -31,7 +31,7 @@ public sealed class RegisterMachineTests : TestKit
 
     Answer Ask()
     {
-        _machine.Tell(new RunQueries([new RunQuery(1, _codec.Encode(new Register.Read()))]), _node);
+        _machine.Tell(new RunQueries([new RunQuery(1, new Register.Read())]), _node);
         return (Answer)_codec.Decode(_node.ExpectMsg<QueriesAnswered>().Answers.Single().Value!);
     }
 

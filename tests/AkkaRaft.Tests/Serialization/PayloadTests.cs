@@ -265,6 +265,19 @@ public sealed class PayloadTests : IDisposable
         TestSystems.Stop(system);
     }
 
+    /// <summary>Akka's serializer for byte arrays returns the array that it is given, in both directions.</summary>
+    [Fact]
+    public void A_payload_shares_no_memory_with_the_object_that_was_written_or_read()
+    {
+        byte[] buffer = [1, 2, 3];
+        var payload = _codec.Encode(buffer, Formats.Newest);
+
+        buffer[0] = 9;
+        _codec.Decode(payload).ShouldBeOfType<byte[]>()[1] = 9;
+
+        _codec.Decode(payload).ShouldBe(new byte[] { 1, 2, 3 });
+    }
+
     [Fact]
     public void Damaged_payload_is_unreadable()
     {

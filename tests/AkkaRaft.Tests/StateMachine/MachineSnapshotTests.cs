@@ -152,7 +152,7 @@ public sealed class MachineSnapshotTests : TestKit
 
     string[] Notes(IActorRef machine)
     {
-        machine.Tell(new RunQueries([new RunQuery(1, _codec.Encode(new GetNotes()))]), _node);
+        machine.Tell(new RunQueries([new RunQuery(1, new GetNotes())]), _node);
         return (string[])_codec.Decode(_node.ExpectMsg<QueriesAnswered>().Answers.Single().Value!);
     }
 

@@ -105,7 +105,7 @@ public sealed class RaftStateMachineTests : TestKit
 
     QueryAnswered Asked(IActorRef machine, object query)
     {
-        machine.Tell(new RunQueries([new RunQuery(7, _codec.Encode(query))]), _node.Ref);
+        machine.Tell(new RunQueries([new RunQuery(7, query)]), _node.Ref);
         var answer = _node.ExpectMsg<QueriesAnswered>().Answers.Single();
         answer.ReadId.ShouldBe(7);
         return answer;
@@ -171,15 +171,14 @@ public sealed class RaftStateMachineTests : TestKit
     }
 
     [Fact]
-    public void Decoded_object_is_used_as_it_is_and_not_kept()
+    public void Decoded_object_is_used_as_it_is()
     {
         var machine = NewMachine();
-        var decoded = Entry(1, new Append("from the bytes"));
-        decoded.Command.Decoded = new Append("the object itself");
+        var entry = new CommittedEntry(Entry(1, new Append("from the bytes")), WantsResult: true);
 
-        Applied(machine, decoded);
+        machine.Tell(new ApplyEntries([entry with { Decoded = new Append("the object itself") }]), _node.Ref);
 
-        decoded.Command.Decoded.ShouldBeNull();
+        _node.ExpectMsg<EntriesApplied>();
         _codec.Decoded.ShouldBe(0);
         Lines(machine).ShouldBe("the object itself");
     }
@@ -297,8 +296,6 @@ public sealed class RaftStateMachineTests : TestKit
         Asked(machine, new Strange()).Error!.ShouldContain("no handler");
         Asked(machine, new UnwritableQuery()).Error!.ShouldContain("cannot be serialized");
         Asked(machine, new NullQuery()).ShouldBe(new QueryAnswered(7, new LogIndex(1), null, null));
-        machine.Tell(new RunQueries([new RunQuery(8, new Payload(1, "Shop.Gone, Shop", new byte[] { 1 }))]), _node.Ref);
-        _node.ExpectMsg<QueriesAnswered>().Answers.Single().Error!.ShouldContain("Shop.Gone");
 
         Lines(machine).ShouldBe("a");
         Applied(machine, Entry(2, new Append("b"))).UpTo.ShouldBe(new LogIndex(2));

@@ -67,7 +67,7 @@ public sealed class SessionMachineTests : TestKit
     {
         get
         {
-            _machine.Tell(new RunQueries([new RunQuery(7, _codec.Encode(new Get()))]), _node.Ref);
+            _machine.Tell(new RunQueries([new RunQuery(7, new Get())]), _node.Ref);
             return (long)_codec.Decode(_node.ExpectMsg<QueriesAnswered>().Answers.Single().Value!);
         }
     }

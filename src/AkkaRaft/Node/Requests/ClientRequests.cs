@@ -57,21 +57,21 @@ internal sealed class ClientRequests
         _connections.Heard(client);
         foreach (var request in batch.Requests)
         {
-            if (RefusalOf(request.Body, "command", _admitted.IsCommand) is { } error)
+            if (RefusalOf(request.Body, "command", _admitted.IsCommand, out var decoded) is { } error)
             {
                 if (WhyNotYet(request.Body) is { } waits)
                     Refuse(client, request.RequestId, waits, ClientOutcome.NotAgreed);
                 else Refuse(client, request.RequestId, error);
             }
-            else if (_admitted.IsRetired(request.Body.Decoded!.GetType()))
-                Refuse(client, request.RequestId, Retired(request.Body.Decoded.GetType()));
+            else if (_admitted.IsRetired(decoded.Value.GetType()))
+                Refuse(client, request.RequestId, Retired(decoded.Value.GetType()));
             else if (_appended.Count + _proposals.Count >= _settings.MaxPendingProposals)
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals);
             else if (_gatheredBytes + request.Body.Size > _settings.MaxPendingProposalBytes)
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes);
             else if (MayWait(client, request.RequestId))
             {
-                _proposals.Add(new Proposal(Wait(client, request, reads: batch.Reads), request.Body)
+                _proposals.Add(new Proposal(Wait(client, request, decoded, reads: batch.Reads), request.Body)
                     { Stamp = StampOf(batch, request) });
                 _gatheredBytes += request.Body.Size;
             }
@@ -81,24 +81,25 @@ internal sealed class ClientRequests
     }
 
     /// <summary>Rewrites commands so that all members can read them, and refuses the rest.</summary>
-    public void Share(Func<Payload, (Payload? Command, string? WhyNot)> shared)
+    public void Share(Func<Payload, DecodedPayload, (Payload? Command, string? WhyNot)> shared)
     {
         for (var i = _proposals.Count - 1; i >= 0; i--)
         {
             if (_proposals[i].Command is not { } command) continue;
-            var (forAll, whyNot) = shared(command);
+            var waiting = _waiting[_proposals[i].ProposalId];
+            var (forAll, whyNot) = shared(command, waiting.Decoded);
             if (forAll is not null)
             {
-                if (!ReferenceEquals(forAll, command)) _proposals[i] = _proposals[i] with { Command = forAll };
+                if (ReferenceEquals(forAll, command)) continue;
+                // This node must apply what the other members read from the new bytes.
+                _waiting[waiting.Number] = waiting with { Decoded = default };
+                _proposals[i] = _proposals[i] with { Command = forAll };
                 continue;
             }
 
-            if (_waiting.Remove(_proposals[i].ProposalId, out var waiting))
-            {
-                Metrics.Refused(ClientOutcome.NotAgreed);
-                Reply(waiting, ClientOutcome.NotAgreed, whyNot!);
-            }
-
+            _waiting.Remove(waiting.Number);
+            Metrics.Refused(ClientOutcome.NotAgreed);
+            Reply(waiting, ClientOutcome.NotAgreed, whyNot!);
             _proposals.RemoveAt(i);
         }
     }
@@ -114,7 +115,7 @@ internal sealed class ClientRequests
         if (_appended.Count + _proposals.Count >= _settings.MaxPendingProposals)
             RefuseOverload(client, call.RequestId, SettingKeys.MaxPendingProposals);
         else if (MayWait(client, call.RequestId))
-            _proposals.Add(new Proposal(Wait(client, SessionReplies.RequestOf(call)), null)
+            _proposals.Add(new Proposal(Wait(client, SessionReplies.RequestOf(call), default), null)
                 { Session = SessionReplies.ProposalOf(call, session, _settings) });
     }
 
@@ -123,16 +124,16 @@ internal sealed class ClientRequests
         var connection = _connections.Heard(client);
         foreach (var request in batch.Requests)
         {
-            if (RefusalOf(request.Body, "query", _admitted.IsQuery) is { } error)
+            if (RefusalOf(request.Body, "query", _admitted.IsQuery, out var decoded) is { } error)
                 Refuse(client, request.RequestId, error, isQuery: true);
-            else if (request.Body.Unknown is [var unknown, ..])
+            else if (decoded.Unknown is [var unknown, ..])
                 Refuse(client, request.RequestId,
                     $"{Agreement.WhyNot(unknown, $"node {_me}")} This query was not answered.", isQuery: true);
             else if (_waiting.Count - _proposals.Count - _connections.Delayed >= _settings.MaxPendingReads
                 || !_connections.MayDelay(connection))
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
             else if (MayWait(client, request.RequestId, isQuery: true))
-                _reads.Add(Wait(client, request, batch.Terms, batch.Reads), batch.Terms);
+                _reads.Add(Wait(client, request, decoded, batch.Terms, batch.Reads), batch.Terms);
         }
     }
 
@@ -155,12 +156,16 @@ internal sealed class ClientRequests
         if (_waiting.TryGetValue(readId, out var waiting)) _reads.Add(readId, waiting.Terms);
     }
 
-    /// <summary>Marks the entries whose result a client here waits for.</summary>
+    /// <summary>Marks the entries whose result a client here waits for, and hands over their decoded commands.</summary>
     public ApplyEntries WithWaiting(ApplyCommitted apply)
     {
         var entries = new CommittedEntry[apply.Entries.Count];
         for (var i = 0; i < entries.Length; i++)
-            entries[i] = new CommittedEntry(apply.Entries[i], _appended.ContainsKey(apply.Entries[i].Id));
+        {
+            var waiting = _appended.GetValueOrDefault(apply.Entries[i].Id);
+            entries[i] = new CommittedEntry(apply.Entries[i], waiting is not null) { Decoded = waiting?.Decoded.Value };
+        }
+
         return new ApplyEntries(entries);
     }
 
@@ -221,7 +226,7 @@ internal sealed class ClientRequests
     public RunQuery? OnReady(ReadReady ready)
     {
         if (!_waiting.TryGetValue(ready.ReadId, out var waiting)) return null;
-        var query = new RunQuery(ready.ReadId, waiting.Body);
+        var query = new RunQuery(ready.ReadId, waiting.Decoded.Value);
         return waiting.HasRoom || _connections.Begin(_connections.Of(waiting.Client), query) ? query : null;
     }
 
@@ -355,19 +360,18 @@ internal sealed class ClientRequests
 
     public static string DoesNotLead(NodeId me) => $"Node {me} does not lead. The request was not appended.";
 
-    string? RefusalOf(Payload body, string what, Func<Type, bool> isKnown)
+    string? RefusalOf(Payload body, string what, Func<Type, bool> isKnown, out DecodedPayload decoded)
     {
+        decoded = default;
         if (body.Bytes.Length > _settings.MaxCommandSize)
             return $"The {what} has {body.Bytes.Length} bytes; max-command-size allows {_settings.MaxCommandSize}. "
                 + "Nothing was changed. Send less at a time, or raise the setting on all nodes and clients.";
         try
         {
-            var decoded = body.Decoded ?? _codec.Decode(body);
-            if (!isKnown(decoded.GetType()))
-                return $"The state machine has no handler for the {what} {decoded.GetType()}. Nothing was changed. "
-                    + "Register one in its constructor.";
-            body.Decoded = decoded;
-            return null;
+            decoded = _codec.Inspect(body);
+            return isKnown(decoded.Value.GetType()) ? null
+                : $"The state machine has no handler for the {what} {decoded.Value.GetType()}. Nothing was changed. "
+                  + "Register one in its constructor.";
         }
         catch (PayloadUnreadableException unreadable)
         {
@@ -392,11 +396,12 @@ internal sealed class ClientRequests
         + $"{_settings.MaxInflightAnswerBytes} bounds the answers under way, and this client's process has not taken "
         + "earlier ones. Do not send the command again. Ask for less at a time.";
 
-    long Wait(IActorRef client, ClientRequest request, QueryTerms? terms = null, int reads = Formats.Newest)
+    long Wait(IActorRef client, ClientRequest request, DecodedPayload decoded, QueryTerms? terms = null,
+        int reads = Formats.Newest)
     {
         _lastRequest++;
         _waiting.Add(_lastRequest,
-            new Waiting(_lastRequest, client, request.RequestId, request.Body)
+            new Waiting(_lastRequest, client, request.RequestId, decoded)
             {
                 Terms = terms ?? QueryTerms.AtLeader,
                 IsQuery = terms is not null,
@@ -477,7 +482,8 @@ internal sealed class ClientRequests
     static int SizeOf(ClientReply reply) =>
         32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
 
-    sealed record Waiting(long Number, IActorRef Client, long RequestId, Payload Body)
+    // Each copy of a request has its own decoded object: the machine may be running the first when a retry arrives.
+    sealed record Waiting(long Number, IActorRef Client, long RequestId, DecodedPayload Decoded)
     {
         public bool IsQuery { get; init; }
 

@@ -116,7 +116,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>Why an older leader refuses a command of a newer application; null if no member knows it.</summary>
     public string? WhyNotYet(Payload command, Configuration members)
     {
-        var name = command.Decoded is { } known ? TypeNames.Of(known.GetType()) : TypeNames.PresentIn(command.Manifest);
+        var name = TypeNames.PresentIn(command.Manifest);
         var lacking = Lacking(members, told => told.Commands.Contains(name));
         if (lacking.Count == members.Members.Length) return null;
         if (lacking.Count > 0) return NotYet($"commands of type {name}", "has no handler for it", lacking);

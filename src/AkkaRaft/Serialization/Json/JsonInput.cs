@@ -21,7 +21,7 @@ internal sealed class JsonInput
 
     public PayloadTypes Types { get; private set; } = null!;
 
-    public static JsonRead Read(JsonForm form, ReadOnlySpan<byte> bytes, PayloadTypes types)
+    public static DecodedPayload Read(JsonForm form, ReadOnlySpan<byte> bytes, PayloadTypes types)
     {
         if (bytes.IsEmpty) throw new SerializationException("there are no bytes");
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = DeepestJson });
@@ -33,7 +33,7 @@ internal sealed class JsonInput
         input.Types = null!;
         _spare = input;
         if (reader.BytesConsumed != bytes.Length) throw new SerializationException("there are bytes after the object");
-        return new JsonRead(
+        return new DecodedPayload(
             read ?? throw new SerializationException("there is no object in the bytes"), input.IsOfOtherVersion,
             input.Unknown);
     }
@@ -49,8 +49,6 @@ internal sealed class JsonInput
 
     public void Leave() => _depth--;
 }
-
-internal readonly record struct JsonRead(object Value, bool IsOfOtherVersion, IReadOnlyList<UnknownMember>? Unknown);
 
 /// <summary>A value does not fit the wanted type without loss.</summary>
 internal sealed class UnfitValueException : SerializationException

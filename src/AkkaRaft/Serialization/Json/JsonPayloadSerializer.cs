@@ -42,7 +42,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
 
-    public JsonRead Read(ReadOnlyMemory<byte> bytes, string manifest)
+    public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest)
     {
         var types = _types.Value;
         var type = types.Data.Find(manifest) ?? throw NotHere(types, manifest);

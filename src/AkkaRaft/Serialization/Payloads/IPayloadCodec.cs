@@ -30,4 +30,7 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnreadableException">The payload is damaged, or its type cannot be read
     /// here.</exception>
     object Decode(Payload payload);
+
+    /// <summary>Like <see cref="Decode"/>, and reports how the writer's version of the types differs.</summary>
+    DecodedPayload Inspect(Payload payload) => new(Decode(payload));
 }

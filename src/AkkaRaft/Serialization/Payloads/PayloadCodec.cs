@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
 using AkkaRaft.Serialization.Json;
@@ -44,11 +43,12 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         {
             if (serializer == _json)
                 return new Payload(JsonPayloadSerializer.Id, _json.Manifest(value), _json.ToBinary(value));
+            // A copy: a serializer may return an array that the application goes on using, as Akka's for byte[] does.
             return Akka.Serialization.Serialization.WithTransport(system, (serializer, value), static written =>
                 new Payload(
                     written.serializer.Identifier,
                     Akka.Serialization.Serialization.ManifestFor(written.serializer, written.value),
-                    written.serializer.ToBinary(written.value)));
+                    written.serializer.ToBinary(written.value).AsSpan().ToArray()));
         }
         catch (Exception e)
         {
@@ -91,10 +91,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         var mine = format >= Formats.Upgrades ? JsonPayloadSerializer.Id : HyperionPayloadSerializer.Id;
         if (payload.SerializerId == mine
             || payload.SerializerId is not (JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id)) return payload;
-        var value = payload.Decoded ?? Decode(payload);
-        var written = Encode(value, format);
-        written.Decoded = payload.Decoded;
-        return written;
+        return Encode(Decode(payload), format);
     }
 
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots)
@@ -139,7 +136,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         type, $"An object of type \"{TypeNames.Of(type)}\" cannot be sent or stored: {serializer.GetType().Name} (id "
             + $"{serializer.Identifier}) cannot write it: {Innermost(e).Message}. Nothing was sent.", e);
 
-    public object Decode(Payload payload)
+    public object Decode(Payload payload) => Inspect(payload).Value;
+
+    public DecodedPayload Inspect(Payload payload)
     {
         try
         {
@@ -158,16 +157,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    object Read(Payload payload)
+    DecodedPayload Read(Payload payload)
     {
-        if (payload.SerializerId == JsonPayloadSerializer.Id)
-        {
-            (var read, payload.IsOfOtherVersion, payload.Unknown) = _json.Read(payload.Bytes, payload.Manifest);
-            return read;
-        }
-
+        if (payload.SerializerId == JsonPayloadSerializer.Id) return _json.Read(payload.Bytes, payload.Manifest);
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
-            return _hyperion.Read(payload.Bytes, payload.Manifest);
+            return new(_hyperion.Read(payload.Bytes, payload.Manifest));
         if (!Admitted().TryGetValue(payload.SerializerId, out var serializer))
         {
             throw new SerializationException(
@@ -180,9 +174,12 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (serializer is not SerializerWithStringManifest && serializer.IncludeManifest
             && !types.All.AdmitsName(payload.Manifest))
             throw PayloadTypes.NotRegistered(payload.Manifest);
-        var value = system.Serialization.Deserialize(ArrayOf(payload.Bytes), payload.SerializerId, payload.Manifest)
+        // A copy: the object may keep the array that it is read from, and its owner may change it.
+        var value = system.Serialization.Deserialize(payload.Bytes.ToArray(), payload.SerializerId, payload.Manifest)
             ?? throw new SerializationException("there is no object in the bytes");
-        return types.Admits(value.GetType()) ? value : throw PayloadTypes.NotRegistered(TypeNames.Of(value.GetType()));
+        return types.Admits(value.GetType())
+            ? new(value)
+            : throw PayloadTypes.NotRegistered(TypeNames.Of(value.GetType()));
     }
 
     Serializer? BoundTo(Type type) => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings);
@@ -206,10 +203,6 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
         return admitted.ById;
     }
-
-    static byte[] ArrayOf(ReadOnlyMemory<byte> bytes) =>
-        MemoryMarshal.TryGetArray(bytes, out var segment) && segment.Offset == 0
-        && segment.Count == segment.Array!.Length ? segment.Array : bytes.ToArray();
 
     // Hyperion wraps the gate's exception once per level of nesting.
     static Exception Innermost(Exception e) => e.InnerException is { } inner ? Innermost(inner) : e;

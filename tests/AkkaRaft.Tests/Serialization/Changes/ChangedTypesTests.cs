@@ -158,10 +158,10 @@ public sealed class ChangedTypesTests : IDisposable
     object ReadBefore(object command)
     {
         var written = PayloadCodec.Get(_after).Encode(command, Formats.Upgrades);
-        var read = PayloadCodec.Get(_before).Decode(written);
-        written.IsOfOtherVersion.ShouldBeTrue("so that it goes to the log as all nodes read it");
+        var read = PayloadCodec.Get(_before).Inspect(written);
+        read.IsOfOtherVersion.ShouldBeTrue("so that it goes to the log as all nodes read it");
         PayloadCodec.Get(_after).Decode(written).ShouldBeOfType(command.GetType());
-        return read;
+        return read.Value;
     }
 
     IEnumerable<string> LeftOut(object command) => LeftOut(command, _after, _before);
@@ -169,8 +169,7 @@ public sealed class ChangedTypesTests : IDisposable
     static IEnumerable<string> LeftOut(object command, ExtendedActorSystem writer, ExtendedActorSystem reader)
     {
         var written = PayloadCodec.Get(writer).Encode(command, Formats.Upgrades);
-        PayloadCodec.Get(reader).Decode(written);
-        return written.Unknown?.Select(member => member.Name) ?? [];
+        return PayloadCodec.Get(reader).Inspect(written).Unknown?.Select(member => member.Name) ?? [];
     }
 
     object Shared(object command)
