@@ -7,8 +7,14 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     // As in the released data.
     static readonly string[] Members = ["1=127.0.0.1:4701", "2=127.0.0.1:4702", "3=127.0.0.1:4703"];
 
-    [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
-    public Task Data_folders_of_each_format_open_whole(int format) => WithFolder(async folder =>
+    public static TheoryData<string> Formats =>
+    [
+        .. new DirectoryInfo(RepositoryRoot.PathOf("tests", "released")).GetDirectories("format-*")
+            .Select(folder => folder.Name),
+    ];
+
+    [Theory, MemberData(nameof(Formats))]
+    public Task Data_folders_of_each_format_open_whole(string format) => WithFolder(async folder =>
     {
         await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);
         // The group goes over to the newest format; at the next start the data moves to the log.
@@ -19,15 +25,15 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await using var third = Serve(folder, 3, "released", Members);
             await HoldsAll(format, "released", Members);
             await Eventually.Holds("the newest format", () => Hashmap.Run("status", "--peers", string.Join(',', Members), "--cluster", "released"),
-                run => run.Output.Contains("format 4", StringComparison.Ordinal));
+                run => run.Output.Contains($"format {Release.NewestFormat}", StringComparison.Ordinal));
             await Task.WhenAll(End(first), End(second), End(third));
         }
 
         foreach (var node in (int[])[1, 2, 3]) File.ReadAllText(Path.Combine(folder, $"node{node}", "default", "log.group")).ShouldContain("state=There");
     });
 
-    [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
-    public Task A_backup_of_each_format_is_restored_whole(int format) => WithFolder(async folder =>
+    [Theory, MemberData(nameof(Formats))]
+    public Task A_backup_of_each_format_is_restored_whole(string format) => WithFolder(async folder =>
     {
         var data = Path.Combine(folder, "node1");
         var restored = await Hashmap.Run(
@@ -48,7 +54,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         (await node.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', node.Errors.Lines));
     }
 
-    static async Task HoldsAll(int format, string cluster, params string[] members)
+    static async Task HoldsAll(string format, string cluster, params string[] members)
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Released(format, "expected.json")))!.AsObject();
         string[] where = ["--peers", string.Join(',', members), "--cluster", cluster, "--timeout", "30s"];
@@ -78,5 +84,5 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         (await run.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', run.Errors.Lines));
     }
 
-    static string Released(int format, string file) => RepositoryRoot.PathOf("tests", "released", $"format-{format}", file);
+    static string Released(string format, string file) => RepositoryRoot.PathOf("tests", "released", format, file);
 }

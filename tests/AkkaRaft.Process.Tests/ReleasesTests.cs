@@ -9,33 +9,41 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>At the end the group switches to the new format.</summary>
-    [Fact]
-    public Task An_upgrade_goes_node_by_node_and_back_and_loses_nothing() => WithCluster(3, async cluster =>
+    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    public Task An_upgrade_goes_node_by_node_and_back_and_loses_nothing(string from) => WithCluster(3, async cluster =>
     {
-        var released = await Released();
+        var release = Release.Of(from);
+        var released = await Build(release);
         foreach (var node in cluster.Nodes) node.Program = released;
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
         await load.GoesOn();
 
         await Become(cluster.Nodes[0], null, load);
-        await ThePageShowsBothReleases(cluster);
+        await ThePageShowsBothReleases(cluster, release);
         await Become(cluster.Nodes[1], null, load);
         await Become(cluster.Nodes[0], released, load);   // somebody has second thoughts
         await Become(cluster.Nodes[0], null, load);
         await Become(cluster.Nodes[2], null, load);
 
-        // All read the new format, so the leader switches; the old release cannot read that.
+        // All read the newest format, so the leader switches; that ends rollback unless the release reads it too.
         var old = cluster.Nodes[2];
-        await StoresFormat(4, old);
-        // Before its data has moved to the log, and after that.
-        foreach (var refusal in (string[])["format version is [234]", "made for a later release"])
+        await StoresFormat(Release.NewestFormat, old);
+        // Twice: this build may migrate the data at its first start after the switch.
+        for (var start = 1; start <= 2; start++)
         {
+            if (release.Format == Release.NewestFormat)
+            {
+                await Become(old, released, load);
+                await Become(old, null, load);
+                continue;
+            }
+
             (await old.Stop().WaitAsync(Patience)).ShouldBe(0);
             old.Program = released;
             old.Start();
             await Should.ThrowAsync<TimeoutException>(old.WhenReady(Patience));
-            string.Join('\n', old.LastLines(20)).ShouldMatch(refusal);
+            string.Join('\n', old.LastLines(20)).ShouldMatch(@"format version is \d|(later|newer) release");
             old.Program = null;
             old.Start();
             await old.WhenReady(Patience);
@@ -45,18 +53,20 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await load.Judge(Report.WriteLine);
     });
 
-    /// <summary>Each start leaves a mark that the last release does not know.</summary>
-    [Fact]
-    public Task A_node_with_its_journals_in_a_database_goes_back_and_forth() => WithFolder(async folder =>
+    /// <summary>Each start leaves a mark that release 0.1 does not know.</summary>
+    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    public Task A_node_with_its_journals_in_a_database_goes_back_and_forth(string to) => WithFolder(async folder =>
     {
         const string Only = "1=127.0.0.1:4711";
-        var released = await Released();
+        var release = Release.Of(to);
+        var released = await Build(release);
         var visits = 0;
         foreach (var build in new[] { null, released, null, released })
         {
             var config = Path.Combine(folder, "database.conf");
-            // The last release reads no new format and does not know this setting.
-            await File.WriteAllTextAsync(config, DatabaseIn(folder) + (build is null ? "akka.raft.max-format = 1" : ""));
+            // Release 0.1 does not know this setting.
+            var heldBack = build is null ? $"akka.raft.max-format = {release.Format}" : "";
+            await File.WriteAllTextAsync(config, DatabaseIn(folder) + heldBack);
             string[] server = ["server", "1", Only, "--data", Path.Combine(folder, "data"), "--config", config];
             await using var node = ChildProcess.Start(HashmapProgram.StartedBy([], build, server));
 
@@ -66,8 +76,8 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
-    /// <summary>A node of the last release has a status, and is not asked for events: it could only log the question.</summary>
-    static async Task ThePageShowsBothReleases(HashmapCluster cluster)
+    /// <summary>A node of release 0.1 has a status, and is not asked for events: it could only log the question.</summary>
+    static async Task ThePageShowsBothReleases(HashmapCluster cluster, Release release)
     {
         await using var client = ClusterClient.Connect(cluster);
         await using var page = await LocalPage.Start(client.Raft, 0);
@@ -76,7 +86,10 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         var group = await Eventually.Holds("all nodes on the page", async () => JsonNode.Parse(await browser.GetStringAsync($"{page.Address}/data"))!["groups"]![0]!,
             group => group["nodes"]!.AsArray().All(node => (bool)node!["answers"]!) && group["events"]!.AsArray().Count > 0);
 
-        group["nodes"]!.AsArray().Select(node => (string?)node!["release"]).ShouldBe([typeof(Raft).Assembly.GetName().Version!.ToString(3), null, null]);
+        var old = release.Number == "0.1" ? null : $"{release.Number}.0";
+        group["nodes"]!.AsArray().Select(node => (string?)node!["release"])
+            .ShouldBe([typeof(Raft).Assembly.GetName().Version!.ToString(3), old, old]);
+        if (old is not null) return;
         group["events"]!.AsArray().Select(happened => (string?)happened!["node"]).Distinct().ShouldBe([cluster.Nodes[0].Id]);
     }
 
@@ -126,12 +139,13 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await load.GoesOn();
     }
 
-    async Task<string> Released()
+    static async Task<string> Build(Release release)
     {
-        var folder = RepositoryRoot.PathOf("artifacts", "released");
+        var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number);
         var program = Path.Combine(folder, "hashmap.dll");
         if (File.Exists(program)) return program;
-        await using var build = ChildProcess.Start(new("bash", [RepositoryRoot.PathOf("tests", "released", "build-hashmap.sh"), folder]));
+        var script = RepositoryRoot.PathOf("tests", "released", "build-hashmap.sh");
+        await using var build = ChildProcess.Start(new("bash", [script, release.Commit, folder]));
         var exitCode = await build.Exited.WaitAsync(TimeSpan.FromMinutes(8));
         exitCode.ShouldBe(0, $"{string.Join('\n', build.Output.Lines)}\n{string.Join('\n', build.Errors.Lines)}");
         CompiledAhead.Into(folder);

@@ -4,7 +4,7 @@ using PublicApiGenerator;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>Applications are built against <c>NAME.released.api.txt</c>, which stays for ever.</summary>
+/// <summary>Applications are built against <c>NAME.RELEASE.released.api.txt</c>, which never changes.</summary>
 internal static partial class PublicApi
 {
     public static void ShouldBeAsApproved(Assembly package, string folder)
@@ -29,11 +29,14 @@ internal static partial class PublicApi
             """);
     }
 
-    /// <summary>Each member follows its type's name.</summary>
+    /// <summary>What any release had and the package lacks. Each member follows its type's name.</summary>
     public static IEnumerable<string> MissingSinceRelease(Assembly package, string folder)
     {
-        var released = MembersOf(File.ReadAllText(FileOf(package, folder, "released.api")));
-        released.Count.ShouldBeGreaterThan(50);
+        var files = Release.All.Select(release => FileOf(package, folder, $"{release.Number}.released.api")).ToList();
+        // A package may be younger than the first release.
+        var released = files.SkipWhile(file => !File.Exists(file))
+            .SelectMany(file => MembersOf(File.ReadAllText(file))).ToList();
+        released.ShouldNotBeEmpty();
         return released.Except(MembersOf(TextOf(package)));
     }
 

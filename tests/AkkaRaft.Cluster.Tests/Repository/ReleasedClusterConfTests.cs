@@ -5,10 +5,10 @@ namespace AkkaRaft.Cluster.Tests.Repository;
 public sealed class ReleasedClusterConfTests
 {
     /// <summary>Unknown keys are refused.</summary>
-    [Fact]
-    public void Every_key_is_still_known()
+    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    public void Every_key_is_still_known(string release)
     {
-        var released = ConfigurationFactory.ParseString(RepositoryRoot.Read("tests", "AkkaRaft.Tests", "Settings", "released.conf"));
+        var released = ConfigurationFactory.ParseString(Release.Of(release).Settings);
 
         released.HasPath("akka.raft.cluster.autopilot").ShouldBeTrue();
         RaftClusterSettings.Create(released).Errors().ShouldBeEmpty();

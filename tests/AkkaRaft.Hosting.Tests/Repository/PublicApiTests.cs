@@ -2,9 +2,15 @@ namespace AkkaRaft.Hosting.Tests.Repository;
 
 public sealed class PublicApiTests
 {
-    [Theory]
-    [InlineData(typeof(IRaft<>))]
-    [InlineData(typeof(AspNetCore.RaftApplicationExtensions))]
+    const string Folder = "tests/AkkaRaft.Hosting.Tests/Repository";
+
+    public static TheoryData<Type> Packages => [typeof(IRaft<>), typeof(AspNetCore.RaftApplicationExtensions)];
+
+    [Theory, MemberData(nameof(Packages))]
     public void The_public_API_is_the_approved_one(Type inPackage) =>
-        PublicApi.ShouldBeAsApproved(inPackage.Assembly, "tests/AkkaRaft.Hosting.Tests/Repository");
+        PublicApi.ShouldBeAsApproved(inPackage.Assembly, Folder);
+
+    [Theory, MemberData(nameof(Packages))]
+    public void All_that_was_released_is_still_there(Type inPackage) =>
+        PublicApi.MissingSinceRelease(inPackage.Assembly, Folder).ShouldBeEmpty();
 }

@@ -6,29 +6,30 @@ namespace AkkaRaft.Tests.Settings;
 
 public sealed partial class ReleasedConfTests
 {
-    static readonly string Text = RepositoryRoot.Read("tests", "AkkaRaft.Tests", "Settings", "released.conf");
-
-    static readonly Config Released = ConfigurationFactory.ParseString("""
+    static Config ConfigOf(string release) => ConfigurationFactory.ParseString("""
         akka.raft { cluster-id = "orders", node-id = "1", data-dir = "data", members = ["1=10.0.0.1:4051"] }
         akka.raft.client { cluster-id = "orders", contact-points = ["1=10.0.0.1:4051"] }
-        """).WithFallback(ConfigurationFactory.ParseString(Text));
+        """).WithFallback(ConfigurationFactory.ParseString(Release.Of(release).Settings));
 
-    [Fact]
-    public void Every_key_is_still_known()
+    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    public void Every_key_is_still_known(string release)
     {
-        RaftSettings.Create(Released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
-        RaftClientSettings.Create(Released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
-        Should.Throw<RaftSettingsException>(() => TlsSettings.Create(Released)).Errors
+        var released = ConfigOf(release);
+
+        RaftSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
+        RaftClientSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
+        Should.Throw<RaftSettingsException>(() => TlsSettings.Create(released)).Errors
             .ShouldAllBe(error => error.Contains("there is no such file"));
     }
 
     /// <summary>Akka only warns of a missing serializer type, and then writes JSON.</summary>
-    [Fact]
-    public void Every_type_that_it_names_exists()
+    [Theory, InlineData("0.1", 7), InlineData("0.2", 9)]
+    public void Every_type_that_it_names_exists(string release, int types)
     {
-        var names = TypeName().Matches(Text).Select(name => name.Groups[1].Value).Distinct().ToList();
+        var names = TypeName().Matches(Release.Of(release).Settings)
+            .Select(name => name.Groups[1].Value).Distinct().ToList();
 
-        names.Count.ShouldBe(7);
+        names.Count.ShouldBe(types);
         names.Where(name => Type.GetType(name) is null).ShouldBeEmpty();
     }
 
@@ -40,7 +41,7 @@ public sealed partial class ReleasedConfTests
     [InlineData("AkkaRaft.Serialization.Json.JsonPayloadSerializer, AkkaRaft", 7463)]
     public async Task Every_serializer_keeps_its_name_and_its_id(string name, int id)
     {
-        using var system = ActorSystem.Create("released", Released);
+        using var system = ActorSystem.Create("released", ConfigOf("0.1"));
 
         Activator.CreateInstance(Type.GetType(name, throwOnError: true)!, system)
             .ShouldBeAssignableTo<Serializer>()!.Identifier.ShouldBe(id);

@@ -1,0 +1,25 @@
+namespace AkkaRaft.TestSupport;
+
+/// <summary>A published release, with which every later build stays compatible (tests/released).</summary>
+/// <param name="Number">Major and minor version.</param>
+/// <param name="Commit">The commit that it was built from.</param>
+/// <param name="Format">The newest format that it reads.</param>
+internal sealed record Release(string Number, string Commit, int Format)
+{
+    public static IReadOnlyList<Release> All { get; } =
+    [
+        new("0.1", "4e755a83c4b0a1d68a71956e593e23fb42489d07", Format: 1),
+        new("0.2", "ca6aa1c4952fb3424a1f2ba0e73688cd157b0440", Format: 4),
+    ];
+
+    /// <summary>One row of a theory for each release.</summary>
+    public static IEnumerable<object[]> Numbers => All.Select(release => new object[] { release.Number });
+
+    /// <summary>The format to which groups of this build switch.</summary>
+    public static int NewestFormat => Formats.Newest;
+
+    /// <summary>All its settings with their defaults, as HOCON.</summary>
+    public string Settings => RepositoryRoot.Read("tests", "released", $"settings-{Number}.conf");
+
+    public static Release Of(string number) => All.Single(release => release.Number == number);
+}
