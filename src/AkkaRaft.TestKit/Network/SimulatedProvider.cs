@@ -102,7 +102,12 @@ internal sealed class SimulatedProvider : IRemoteActorRefProvider
 
     public bool HasAddress(Address address) => address == _host.Address;
 
-    public void Quarantine(Address address, int? uid) => throw NotSimulated("Quarantine");
+    /// <summary>Without a UID it only closes the connection. Simulated links have none, and keep working.</summary>
+    public void Quarantine(Address address, int? uid)
+    {
+        if (uid is not null) throw NotSimulated("Quarantine");
+        _system!.EventStream.Publish(new DisassociatedEvent(_host.Address, address, false));
+    }
 
     public Deploy LookUpRemotes(IEnumerable<string> p) => throw NotSimulated("Remote deployment");
 

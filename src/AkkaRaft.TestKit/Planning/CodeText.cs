@@ -79,7 +79,7 @@ internal static class CodeText
         var micros = (long)Math.Round(time.TotalMicroseconds);
         if (micros % 1_000_000 == 0 && micros / 1_000_000 <= int.MaxValue) return $"{micros / 1_000_000}.Seconds()";
         if (micros % 1_000 == 0 && micros / 1_000 <= int.MaxValue) return $"{micros / 1_000}.Milliseconds()";
-        return $"{micros}.Microseconds()";
+        return micros <= int.MaxValue ? $"{micros}.Microseconds()" : $"TimeSpan.FromMicroseconds({micros})";
     }
 
     /// <summary>Only what differs from <paramref name="usual"/>.</summary>
