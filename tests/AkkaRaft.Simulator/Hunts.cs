@@ -5,19 +5,23 @@ namespace AkkaRaft.Simulator;
 /// <summary>Few keys, so that clients meet; unique values, so that each read tells its writer.</summary>
 public static class Hunts
 {
+    /// <summary>Users of the TestKit opt in to these; every hunt with faults has them.</summary>
+    const FaultKinds Everywhere = FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods
+        | FaultKinds.LongOutages;
+
     public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter"];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
         [nameof(Faults.Calm)] = Faults.Calm,
-        [nameof(Faults.Members)] = Faults.Members,
-        [nameof(Faults.Network)] = Faults.Network,
-        [nameof(Faults.Disk)] = Faults.Disk,
-        [nameof(Faults.Crashes)] = Faults.Crashes,
-        [nameof(Faults.Transfers)] = Faults.Transfers,
-        [nameof(Faults.Recoveries)] = Faults.Recoveries,
-        [nameof(Faults.Upgrades)] = Faults.Upgrades,
-        [nameof(Faults.All)] = Faults.All,
+        [nameof(Faults.Members)] = Faults.Members.Plus(Everywhere),
+        [nameof(Faults.Network)] = Faults.Network.Plus(Everywhere),
+        [nameof(Faults.Disk)] = Faults.Disk.Plus(Everywhere),
+        [nameof(Faults.Crashes)] = Faults.Crashes.Plus(Everywhere),
+        [nameof(Faults.Transfers)] = Faults.Transfers.Plus(Everywhere),
+        [nameof(Faults.Recoveries)] = Faults.Recoveries.Plus(Everywhere),
+        [nameof(Faults.Upgrades)] = Faults.Upgrades.Plus(Everywhere),
+        [nameof(Faults.All)] = Faults.All.Plus(Everywhere),
     };
 
     static readonly SequentialModel Map = new KeyValueModel(input => input switch

@@ -30,6 +30,12 @@ public sealed record RunCounters
     /// <summary>Operations with an unknown outcome.</summary>
     public long OperationsUnknown { get; set; }
 
+    /// <summary>Operations that ran in a node's process.</summary>
+    public long LocalOperations { get; set; }
+
+    /// <summary>Times that a state machine was blocked.</summary>
+    public long StateMachineStalls { get; set; }
+
     /// <summary>Crashes of nodes.</summary>
     public long Crashes { get; set; }
 
@@ -134,6 +140,8 @@ public sealed record RunCounters
         OperationsDone += run.OperationsDone;
         OperationsNotDone += run.OperationsNotDone;
         OperationsUnknown += run.OperationsUnknown;
+        LocalOperations += run.LocalOperations;
+        StateMachineStalls += run.StateMachineStalls;
         Crashes += run.Crashes;
         Pauses += run.Pauses;
         ClientRestarts += run.ClientRestarts;
@@ -189,6 +197,7 @@ public sealed record RunCounters
         $"{Runs} runs, {VirtualTime.TotalSeconds:0} virtual s, {Messages} messages handled, {Elections} elections, "
         + $"{Rests} rests, {Commits} commits, "
         + $"operations {OperationsDone} done {OperationsNotDone} not done {OperationsUnknown} unknown, "
+        + $"{LocalOperations} in a node's process, {StateMachineStalls} state machine stalls, "
         + $"{Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, "
         + $"{TransfersAsked} transfers asked {TransfersDone} done, {Reconfigurations} reconfigurations, "
         + $"{DisksWiped} disks wiped {WipedRefused} refused, {Recoveries} recoveries, "

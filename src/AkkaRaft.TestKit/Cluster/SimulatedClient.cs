@@ -31,6 +31,9 @@ internal sealed class SimulatedClient
     /// <summary>Each restart makes another.</summary>
     public RaftClient Client => _client;
 
+    /// <summary>The node in whose process its next operations run while that node is up; null for none.</summary>
+    public SimulatedNode? Node { get; set; }
+
     /// <summary>One actor per start.</summary>
     public HashSet<string> ActorNames { get; } = [];
 
@@ -105,9 +108,7 @@ internal sealed class SimulatedClient
         Operation ended;
         try
         {
-            var result = operation.IsQuery
-                ? await _client.QueryDetailed<object?>(operation.Input, options, operation.Timeout)
-                : await _client.ProposeDetailed<object?>(operation.Input, operation.Timeout);
+            var result = await Call(operation, options);
             ended = started with { Outcome = OperationOutcome.Done, Output = result.Value, Index = result.Index };
             if (!_cluster.MayBeOfAnotherHistory(started)) _told = LogIndex.Max(_told, result.Index);
         }
@@ -140,6 +141,17 @@ internal sealed class SimulatedClient
         _cluster.Recorder.End(ended);
         operation.Result = ended;
         _cluster.OnEnded(ended);
+    }
+
+    Task<RaftResult<object?>> Call(SimulatedOperation operation, ReadOptions options)
+    {
+        if (Node is not { LocalCalls: { } local } node || !node.Knows(operation.Input)) return On(_client);
+        _cluster.OnLocalCall();
+        return local.Start(On);
+
+        Task<RaftResult<object?>> On(RaftClient client) => operation.IsQuery
+            ? client.QueryDetailed<object?>(operation.Input, options, operation.Timeout)
+            : client.ProposeDetailed<object?>(operation.Input, operation.Timeout);
     }
 
     /// <summary>The command as it is counted; null if it cannot be encoded.</summary>

@@ -1,3 +1,4 @@
+using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit;
@@ -231,6 +232,49 @@ public sealed partial class SimulatedCluster
         restarted.Restart();
     }
 
+    /// <summary>
+    /// Runs a client's next operations in a node's process, through <see cref="RaftGroup.Client"/>. Its messages to
+    /// that node are not serialized, and a crash of the node ends its operation as unknown. While the node is down, or
+    /// has no handler for the input, the client uses its own process.
+    /// </summary>
+    /// <param name="client">Its number, from 1.</param>
+    /// <param name="node">The node's number; 0 for the client's own process.</param>
+    public void MoveClient(int client, int node)
+    {
+        var moved = ClientAt(client);
+        moved.Node = node == 0 ? null : NodeAt(node);
+        _trace.Note(Now, node == 0 ? moved.Host.Name : $"n{node}", $"client {client} runs in this process");
+    }
+
+    /// <summary>Does <see cref="MoveClient"/> to the <see cref="Leader"/>, if there is one.</summary>
+    /// <param name="client">Its number, from 1.</param>
+    public void MoveClientToLeader(int client)
+    {
+        if (Leader is { } leader) MoveClient(client, leader);
+    }
+
+    /// <summary>
+    /// Blocks a node's state machine, as a slow handler does. It resumes with the first command that reaches the node
+    /// after the duration, or one second later. No effect if the node is down.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="duration">How long at least.</param>
+    public void StallStateMachine(int node, TimeSpan duration)
+    {
+        RequireDuration(duration);
+        if (NodeAt(node) is not { Host: { } host, MachineActor: { } machine }) return;
+        _trace.Note(Now, $"n{node}", $"state machine blocks for {duration.TotalSeconds:0.###} s");
+        _counters.StateMachineStalls++;
+        host.MachineStall.Begin(ActorNames.Stable(machine), duration);
+    }
+
+    /// <summary>Does <see cref="StallStateMachine"/> to the <see cref="Leader"/>, if there is one.</summary>
+    /// <param name="duration">How long at least.</param>
+    public void StallLeaderStateMachine(TimeSpan duration)
+    {
+        if (Leader is { } leader) StallStateMachine(leader, duration);
+    }
+
     /// <summary>A client requests a leadership transfer (thesis 3.10). Does not wait for it.</summary>
     /// <param name="to">Null for the most up-to-date node.</param>
     /// <param name="client">Its number, from 1.</param>
@@ -253,6 +297,7 @@ public sealed partial class SimulatedCluster
             throw new ArgumentOutOfRangeException(nameof(rate), rate,
                 "A clock's rate is between 0.01 and 100; 1 is right.");
         NodeAt(node).Clock.SetRate(rate);
+        _history.View.SlowestClockRate = Math.Min(_history.View.SlowestClockRate, rate);
         _trace.Note(Now, $"n{node}", $"clock rate {rate}");
         _counters.ClockChanges++;
         Observer?.ClockChanged(NodeAt(node));
@@ -294,7 +339,7 @@ public sealed partial class SimulatedCluster
         Observer?.DiskHangs(NodeAt(node), duration);
     }
 
-    /// <summary>Ends all faults and pauses, and starts all nodes.</summary>
+    /// <summary>Ends all faults and pauses, starts all nodes, and moves clients back to their own processes.</summary>
     public void EndFaults()
     {
         _trace.Note(Now, "", "all faults end");
@@ -303,10 +348,12 @@ public sealed partial class SimulatedCluster
         Network.HealAll();
         Network.EndStalls();
         Network.Faults = NetworkFaults.None;
+        foreach (var client in _clients) client.Node = null;
         foreach (var node in _nodes)
         {
             node.Disk.Faults = DiskFaults.None;
             node.Disk.EndStalls();
+            node.Host?.MachineStall.End();
             node.Clock.Skew = TimeSpan.Zero;
             if (node.Clock.Rate != 1) node.Clock.SetRate(1);
             node.MessagesToCrash = null;

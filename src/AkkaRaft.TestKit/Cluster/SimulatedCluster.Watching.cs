@@ -74,6 +74,8 @@ public sealed partial class SimulatedCluster
         foreach (var request in batch.Requests) _history.View.Clients.Double(request.Body);
     }
 
+    internal void OnLocalCall() => _counters.LocalOperations++;
+
     internal void OnBegun(Operation operation, Payload? command) =>
         _history.View.Clients.Begin(operation.Number, command);
 

@@ -50,10 +50,10 @@ public sealed partial class SimulatedCluster : IDisposable
         AkkaRandomness.Seed(StableHash.Of(seed, "akka"));
         Random = new SimulationRandom(seed, "cluster");
         Kernel = new SimulationKernel(seed) { AfterStep = OnStepped, WatchesThreads = options.WatchThreads };
-        Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
-            { OnOversize = OnOversize, OnDoubled = OnDoubled };
         _nodes = [.. Enumerable.Range(1, options.Nodes + options.Spares).Select(MakeNode)];
         _history = JudgedHistory.Of(_nodes.Select(node => node.View));
+        Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
+            { OnOversize = OnOversize, OnDoubled = OnDoubled, Arrivals = _history.View.Arrivals };
         _history.View.Clients.AsCounted = command => _counted.GetValueOrDefault(command, command);
         foreach (var node in _nodes) node.History = _history;
         _settings = options.Settings(BaseSettings());

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using AkkaRaft.Node;
+using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;
@@ -26,7 +28,7 @@ internal sealed class SimulatedNode : INodeObserver
         Address = new Address("akka.tcp", HostConfig.SystemName, $"n{number}", 2551);
         Clock = clock;
         Disk = disk;
-        View = new NodeView { Id = Id };
+        View = new NodeView { Id = Id, Monotonic = () => clock.Monotonic };
         _entropy = cluster.Random.For($"entropy of node {number}");
     }
 
@@ -64,7 +66,13 @@ internal sealed class SimulatedNode : INodeObserver
 
     public RaftGroup? Group { get; private set; }
 
+    /// <summary>Null while the node is down.</summary>
+    public LocalCalls? LocalCalls { get; private set; }
+
     public RaftStateMachine? Machine { get; private set; }
+
+    /// <summary>Null from the moment that the node gives the machine up until the next one is made.</summary>
+    public IActorRef? MachineActor { get; private set; }
 
     /// <summary>Chained results: equal on nodes that applied the same.</summary>
     public ulong AppliedHash { get; private set; }
@@ -93,7 +101,7 @@ internal sealed class SimulatedNode : INodeObserver
         View.Incarnation++;
         Host = new SimulatedHost(_cluster.Kernel, Address, Clock, _cluster.Network) 
         {
-            Trace = line => _cluster.OnTrace(line, View.State),
+            Trace = OnTrace,
             SharesCode = _cluster.SharesCode,
         };
         _cluster.Network.Attach(Host);
@@ -108,6 +116,17 @@ internal sealed class SimulatedNode : INodeObserver
         _codec = PayloadCodec.Get(system);
         _cluster.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).Start(Props.CreateBy(new MachineProducer(this, machine)), settings));
+        LocalCalls = new LocalCalls(Host, Group!.Client);
+    }
+
+    /// <summary>Whether the release of the application that runs here could send this command or query.</summary>
+    public bool Knows(object input) => View.State is not null
+        && (Machine!.CommandTypes.Contains(input.GetType()) || Machine.QueryTypes.Contains(input.GetType()));
+
+    void OnTrace(TraceLine line)
+    {
+        if (line.Message is ProposeBatch) Host!.MachineStall.OnCommands();
+        _cluster.OnTrace(line, View.State);
     }
 
     /// <summary>Runs an offline tool on the disk of a node that is down.</summary>
@@ -138,7 +157,7 @@ internal sealed class SimulatedNode : INodeObserver
         SnapshotsId = null;
         IsDamaged = false;
         IsWiped = true;
-        View = new NodeView { Id = Id, Incarnation = View.Incarnation };
+        View = new NodeView { Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic };
     }
 
     public void Crash()
@@ -150,6 +169,9 @@ internal sealed class SimulatedNode : INodeObserver
         MessagesToCrash = null;
         Host = null;
         Group = null;
+        LocalCalls!.OnCrashed();
+        LocalCalls = null;
+        MachineActor = null;
     }
 
     public void Joined(RaftCore core)
@@ -167,6 +189,7 @@ internal sealed class SimulatedNode : INodeObserver
         foreach (var effect in effects)
         {
             _cluster.OnEffect(this, effect);
+            if (effect is RenewMachine) MachineActor = null;
             if (effect is not BeginReceiving || MessagesToCrashInInstall is not { } messages) continue;
             (MessagesToCrash, MessagesToCrashInInstall) = (messages, null);
         }
@@ -180,6 +203,7 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void Applied(LogEntry entry, object? result)
     {
+        if (IsFromReplacedMachine) return;
         ReadOnlyMemory<byte> bytes;
         try
         {
@@ -202,6 +226,7 @@ internal sealed class SimulatedNode : INodeObserver
     // From here its results must equal those of nodes that applied all entries.
     public void Restored(EntryId last)
     {
+        if (IsFromReplacedMachine) return;
         AppliedUpTo = last.Index;
         AppliedHash = History.Chains.At(last.Index);
         _cluster.OnRestored(this, last);
@@ -209,9 +234,15 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void HandlerRuns(CommandEntry entry) => _cluster.OnHandlerRuns(this, entry);
 
+    static IActorRef RunningActor => InternalCurrentActorCellKeeper.Current!.Self;
+
+    // A slow machine may finish its work after the node has replaced it. The node ignores that, too.
+    bool IsFromReplacedMachine => !RunningActor.Equals(MachineActor);
+
     RaftStateMachine Made(RaftStateMachine machine)
     {
         Machine = machine;
+        MachineActor = RunningActor;
         View.Machines++;
         AppliedHash = 0;
         AppliedUpTo = LogIndex.Zero;

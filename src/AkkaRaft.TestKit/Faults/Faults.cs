@@ -40,7 +40,10 @@ public sealed record Faults
     public static Faults Upgrades { get; } =
         new(FaultKinds.Upgrades | FaultKinds.Network | FaultKinds.Crashes | FaultKinds.Transfers | FaultKinds.SlowDisk);
 
-    /// <summary>All except membership changes, lost disks, recoveries and upgrades.</summary>
+    /// <summary>
+    /// <see cref="Network"/>, <see cref="Disk"/>, <see cref="Crashes"/> and <see cref="Transfers"/>. Add other kinds
+    /// with <see cref="Plus"/>.
+    /// </summary>
     public static Faults All { get; } =
         new(FaultKinds.Network | FaultKinds.Disk | FaultKinds.Crashes | FaultKinds.Transfers);
 
@@ -50,6 +53,10 @@ public sealed record Faults
     /// <summary>A copy with other kinds.</summary>
     /// <param name="kinds">The possible faults.</param>
     public Faults With(FaultKinds kinds) => this with { Kinds = kinds };
+
+    /// <summary>A copy with further kinds.</summary>
+    /// <param name="kinds">The additional faults.</param>
+    public Faults Plus(FaultKinds kinds) => With(Kinds | kinds);
 }
 
 /// <summary>Kinds of faults.</summary>
@@ -146,4 +153,16 @@ public enum FaultKinds
 
     /// <summary>Nodes change between two releases of the application.</summary>
     Upgrades = 1 << 25,
+
+    /// <summary>Clients run in the processes of nodes, where their messages are not serialized.</summary>
+    LocalClients = 1 << 26,
+
+    /// <summary>State machines block for longer than the clients' retry interval.</summary>
+    SlowStateMachine = 1 << 27,
+
+    /// <summary>Clients send nothing for seconds, minutes or, rarely, hours.</summary>
+    IdlePeriods = 1 << 28,
+
+    /// <summary>One node is down for an idle period, or all nodes are down or paused for hours.</summary>
+    LongOutages = 1 << 29,
 }

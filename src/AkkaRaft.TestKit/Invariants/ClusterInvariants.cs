@@ -24,5 +24,7 @@ internal static class ClusterInvariants
             new SnapshotOnDisk(),
             new SnapshotEqualsLog(),
             new AppliedAtMostOnce(),
+            new GroupClockKeepsTime(),
+            new BoundedStaleness(),
         ];
 }

@@ -1,3 +1,5 @@
+using AkkaRaft.TestKit.Network;
+
 namespace AkkaRaft.TestKit.Invariants;
 
 internal sealed class ClusterView
@@ -43,6 +45,15 @@ internal sealed class ClusterView
 
     public ClientBook Clients => _run.Clients;
 
+    public LateArrivals Arrivals => _run.Arrivals;
+
+    /// <summary>Of any node at any time so far; 1 at most.</summary>
+    public double SlowestClockRate
+    {
+        get => _run.SlowestClockRate;
+        set => _run.SlowestClockRate = value;
+    }
+
     public TimeSpan Now
     {
         get => _run.Now;
@@ -62,6 +73,10 @@ internal sealed class ClusterView
     {
         public ClientBook Clients { get; } = new();
 
+        public LateArrivals Arrivals { get; } = new();
+
+        public double SlowestClockRate { get; set; } = 1;
+
         public TimeSpan Now { get; set; }
 
         public Violation? Violation { get; set; }
@@ -75,6 +90,9 @@ internal sealed record Violation(string Invariant, string What, TimeSpan At);
 internal sealed class NodeView
 {
     public required NodeId Id { get; init; }
+
+    /// <summary>Reads the clock of the node's machine.</summary>
+    public required Func<TimeSpan> Monotonic { get; init; }
 
     /// <summary>From 0; -1 before it has one.</summary>
     public int Place { get; set; } = -1;

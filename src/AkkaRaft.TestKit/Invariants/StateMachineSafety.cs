@@ -33,6 +33,9 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
         else if (effect is RestoreMachine restore) past.Asked.Enqueue(restore.Snapshot.Last);
     }
 
+    /// <summary>A machine that the node asked for may never have been made.</summary>
+    public override void OnCrashed(NodeView node, ClusterView cluster) => _past[node].StartOver(node.Machines);
+
     public override void OnRestored(NodeView node, EntryId last, ClusterView cluster)
     {
         foreach (var each in cluster.Nodes) committed.Follow(each);

@@ -24,6 +24,7 @@ internal sealed class SimulatedHost
         Key = StableHash.Of(Name);
         Tasks = new HostTaskScheduler(this);
         Time = new HostTimeProvider(this);
+        MachineStall = new MachineStall(this);
     }
 
     static readonly SharedHyperion Shared = new();
@@ -51,6 +52,8 @@ internal sealed class SimulatedHost
     public Network.SimulatedNetwork Network { get; }
 
     public HostTaskScheduler Tasks { get; }
+
+    public MachineStall MachineStall { get; }
 
     public ActorSystem? System { get; private set; }
 

@@ -19,8 +19,11 @@ internal sealed class SimulationExecutor(string id, SimulatedHost host) : Execut
 {
     public override void Execute(IRunnable run)
     {
-        var key = run is Mailbox { MessageQueue: SimulationQueue queue } ? queue.Key : host.NextTaskKey();
-        host.Kernel.Ready(host, key, run.Run);
+        var queue = (run as Mailbox)?.MessageQueue as SimulationQueue;
+        var key = queue?.Key ?? host.NextTaskKey();
+        if (queue is not null && host.MachineStall.Blocks(queue.Actor))
+            host.MachineStall.Hold(new Job(host, key, run.Run));
+        else host.Kernel.Ready(host, key, run.Run);
     }
 
     public override void Shutdown()

@@ -34,6 +34,8 @@ internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessa
     /// <summary>The same in every process.</summary>
     public ulong Key { get; }
 
+    public string Actor => _actor;
+
     public bool HasMessages => _waiting.Count > 0;
 
     public int Count => _waiting.Count;

@@ -19,6 +19,8 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
 
     public NetworkFaults Faults { get; set; } = NetworkFaults.None;
 
+    public LateArrivals Arrivals { get; init; } = new();
+
     public NetworkCounters Counters { get; } = new();
 
     /// <summary>For messages too large for a frame, which Akka.Remote drops silently.</summary>
@@ -144,7 +146,8 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         kernel.At(arrival, link.Key, null, deliver);
     }
 
-    void Deliver(Parcel parcel, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath)
+    void Deliver(Parcel parcel, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath,
+        bool wasInSocket = false)
     {
         if (parcel.Link.IsCut)
         {
@@ -168,11 +171,12 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
             return;
         }
 
+        if (!wasInSocket) Arrivals.Add(kernel.Now, kernel.Now - parcel.SentAt);
         if (host.IsPaused)
         {
             // It waits in the socket.
             kernel.At(kernel.Now, parcel.Link.Key, host,
-                () => Deliver(parcel, from, to, serializerId, manifest, senderPath));
+                () => Deliver(parcel, from, to, serializerId, manifest, senderPath, wasInSocket: true));
             return;
         }
 

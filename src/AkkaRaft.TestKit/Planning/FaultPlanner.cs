@@ -8,6 +8,7 @@ internal sealed class FaultPlanner
     readonly SimulationRandom _members;
     readonly SimulationRandom _recoveries;
     readonly SimulationRandom _upgrades;
+    readonly ApplicationPlanner _application;
     readonly FaultKinds _kinds;
     readonly int _nodes;
     readonly int _clients;
@@ -29,6 +30,7 @@ internal sealed class FaultPlanner
         _members = new SimulationRandom(seed, "members");
         _recoveries = new SimulationRandom(seed, "recoveries");
         _upgrades = new SimulationRandom(seed, "upgrades");
+        _application = new ApplicationPlanner(new SimulationRandom(seed, "application"), nodes, clients, duration);
         _kinds = Swarm(faults.Kinds);
         _good = [.. Enumerable.Range(0, nodes + 1).Select(_ => DrawGoodDisk())];
     }
@@ -46,6 +48,7 @@ internal sealed class FaultPlanner
         PlanMembers();
         PlanRecoveries();
         PlanUpgrades();
+        AddEpisodes(_application.Plan(_kinds));
         return _actions;
     }
 
@@ -53,8 +56,9 @@ internal sealed class FaultPlanner
     FaultKinds Swarm(FaultKinds kinds)
     {
         // Added later, in separate streams, so that a seed's other faults stay the same. Those in Always are never left
-        // out.
-        const FaultKinds Always = FaultKinds.Membership | FaultKinds.Recovery | FaultKinds.Upgrades;
+        // out here.
+        const FaultKinds Always = FaultKinds.Membership | FaultKinds.Recovery | FaultKinds.Upgrades
+            | FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods | FaultKinds.LongOutages;
         const FaultKinds Later = FaultKinds.LongAbsence | FaultKinds.WipedDisk | Always;
         var isWiped = (kinds & FaultKinds.WipedDisk) != 0 && _members.Chance(0.4);
         var members = (kinds & Always) | (isWiped ? FaultKinds.WipedDisk : FaultKinds.None);
@@ -354,39 +358,29 @@ internal sealed class FaultPlanner
 
     void PlanAbsences()
     {
-        if (!Has(FaultKinds.LongAbsence)) return;
-        foreach (var episode in new AbsencePlanner(_absences, _nodes, _duration).Plan())
-        {
-            _episodes++;
-            foreach (var action in episode) Add(action);
-        }
+        if (Has(FaultKinds.LongAbsence)) AddEpisodes(new AbsencePlanner(_absences, _nodes, _duration).Plan());
     }
 
     void PlanMembers()
     {
         if ((_kinds & (FaultKinds.Membership | FaultKinds.WipedDisk)) == 0) return;
-        foreach (var episode in new MembershipPlanner(_members, _nodes, _duration, Has(FaultKinds.Membership),
-            Has(FaultKinds.WipedDisk)).Plan())
-        {
-            _episodes++;
-            foreach (var action in episode) Add(action);
-        }
+        AddEpisodes(new MembershipPlanner(_members, _nodes, _duration, Has(FaultKinds.Membership),
+            Has(FaultKinds.WipedDisk)).Plan());
     }
 
     void PlanRecoveries()
     {
-        if (!Has(FaultKinds.Recovery)) return;
-        foreach (var episode in new RecoveryPlanner(_recoveries, _nodes, _duration).Plan())
-        {
-            _episodes++;
-            foreach (var action in episode) Add(action);
-        }
+        if (Has(FaultKinds.Recovery)) AddEpisodes(new RecoveryPlanner(_recoveries, _nodes, _duration).Plan());
     }
 
     void PlanUpgrades()
     {
-        if (!Has(FaultKinds.Upgrades)) return;
-        foreach (var episode in new UpgradePlanner(_upgrades, _nodes, _duration).Plan())
+        if (Has(FaultKinds.Upgrades)) AddEpisodes(new UpgradePlanner(_upgrades, _nodes, _duration).Plan());
+    }
+
+    void AddEpisodes(IEnumerable<IReadOnlyList<PlannedAction>> episodes)
+    {
+        foreach (var episode in episodes)
         {
             _episodes++;
             foreach (var action in episode) Add(action);

@@ -30,6 +30,9 @@ internal sealed record PlannedAction(TimeSpan At, string Code, Action<SimulatedC
     /// <summary>0 for none.</summary>
     public int RestartedClient { get; private init; }
 
+    /// <summary>0 for none.</summary>
+    public int MovedClient { get; init; }
+
     public bool IsOperation => Operation is not null;
 
     public static PlannedAction Of(TimeSpan at, PlannedOperation operation) => new(at, "", operation.Begin)

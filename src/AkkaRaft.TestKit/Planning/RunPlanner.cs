@@ -17,7 +17,7 @@ internal static class RunPlanner
             .Plan().Select(fault => fault with { At = InMicroseconds(fault.At) });
         List<PlannedAction> actions = [.. faults.Concat(PlanOperations(scenario, seed, nodes + spares, duration))
             .OrderBy(action => action.At)];
-        return new RunPlan
+        var plan = new RunPlan
         {
             Seed = seed,
             Nodes = nodes,
@@ -32,6 +32,8 @@ internal static class RunPlanner
             Duration = actions.Count > 0 && actions[^1].At > duration ? actions[^1].At : duration,
             HealWithin = scenario.HealTime,
         };
+        return new GapPlanner(new SimulationRandom(seed, "gaps"), nodes + spares)
+            .Insert(plan, scenario.FaultProfile.Kinds);
     }
 
     /// <summary>Scripts have no smaller unit.</summary>

@@ -39,7 +39,7 @@ internal static class PlanReductions
         return plan with
         {
             Clients = clients,
-            Actions = [.. plan.Actions.Select(action => action switch
+            Actions = [.. plan.Actions.Where(action => action.MovedClient <= clients).Select(action => action switch
             {
                 { Operation: { } operation } =>
                     PlannedAction.Of(action.At, operation with { Client = Instead(operation.Client) }),

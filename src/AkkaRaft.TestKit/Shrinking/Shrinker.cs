@@ -35,6 +35,8 @@ internal sealed class Shrinker
             Keep(_plan.AsScript(_failed), repeated);
             // First without actions: with fewer nodes it might need a fault.
             Try(_plan with { Actions = [], LastOperations = [], Duration = TimeSpan.Zero });
+            // Without a crash before it, a gap of hours would use up the budget.
+            LessTime(longerThan: 20.Seconds());
             RunPlan before;
             do
             {
@@ -58,7 +60,7 @@ internal sealed class Shrinker
         WeakerFaults();
         if (_plan.RestartStoppedNodes) Try(_plan with { RestartStoppedNodes = false });
         if (_plan.SharedDatabase) Try(_plan with { SharedDatabase = false });
-        LessTime();
+        LessTime(longerThan: TimeSpan.Zero);
     }
 
     void FewerNodes()
@@ -120,18 +122,17 @@ internal sealed class Shrinker
     }
 
     /// <summary>Shorter and rounder waits.</summary>
-    void LessTime()
+    void LessTime(TimeSpan longerThan)
     {
         for (var i = 0; i <= _plan.Actions.Count; i++)
         {
             var gap = _plan.GapBefore(i);
-            _ = Shorter(gap).Any(shorter => Try(_plan.WithGap(i, shorter)));
+            if (gap > longerThan) _ = Shorter(gap).Any(shorter => Try(_plan.WithGap(i, shorter)));
         }
     }
 
     static IEnumerable<TimeSpan> Shorter(TimeSpan gap)
     {
-        if (gap == TimeSpan.Zero) yield break;
         yield return TimeSpan.Zero;
         foreach (var round in RoundTimes)
         {

@@ -16,7 +16,11 @@ internal sealed partial class World
     {
         _invariants = invariants;
         Voters = Entries.Voters(nodes);
-        View = new ClusterView { Nodes = [.. Enumerable.Range(1, nodes).Select(number => new NodeView { Id = Entries.Node(number) })] };
+        View = new ClusterView
+        {
+            Nodes = [.. Enumerable.Range(1, nodes)
+                .Select(number => new NodeView { Id = Entries.Node(number), Monotonic = () => View!.Now })],
+        };
     }
 
     public ClusterView View { get; }
@@ -132,6 +136,18 @@ internal sealed partial class World
         var ended = new Operation(operation, 1, $"op {operation}", isQuery, TimeSpan.Zero, TimeSpan.Zero, outcome, null, new LogIndex(index));
         View.Clients.Add(ended);
         foreach (var invariant in _invariants) invariant.OnEnded(ended, View);
+        return this;
+    }
+
+    public World Waits(TimeSpan time)
+    {
+        View.Now += time;
+        return this;
+    }
+
+    public World Ends(Operation operation)
+    {
+        foreach (var invariant in _invariants) invariant.OnEnded(operation, View);
         return this;
     }
 

@@ -43,6 +43,8 @@ public sealed class HuntTests(ITestOutputHelper output)
         output.WriteLine($"hunt: together: {total}");
         total.Elections.ShouldBeGreaterThan(total.Runs, "each run has a first election, and faults make more");
         total.Crashes.ShouldBeGreaterThan(0);
+        total.LocalOperations.ShouldBeGreaterThan(0);
+        total.StateMachineStalls.ShouldBeGreaterThan(0);
         total.Cuts.ShouldBeGreaterThan(0);
         total.MessagesDuplicated.ShouldBeGreaterThan(0);
         total.WritesFailed.ShouldBeGreaterThan(0);

@@ -1,0 +1,83 @@
+namespace AkkaRaft.TestKit.Invariants;
+
+/// <summary>
+/// Under one leader the group clock advances exactly as that leader's machine clock: it is never frozen and never
+/// early. From one term to the next it advances by at most the time for which the earlier leader went on leading.
+/// </summary>
+internal sealed class GroupClockKeepsTime : ClusterInvariant
+{
+    readonly Dictionary<Term, Leadership> _terms = [];
+    readonly PerNode<Leading> _leading = new();
+
+    public override string Name => "The Group Clock Keeps Time";
+
+    public override string Section => "not in the paper";
+
+    public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
+    {
+        switch (effect)
+        {
+            case TellRole { To: RaftRole.Leader, Term: var term }:
+                _leading[node].Now = _terms[term] = new Leadership(node);
+                break;
+            case TellRole:
+                End(node);
+                break;
+            case AppendToLog append when _leading[node].Now is { } leadership:
+                var (previous, before) = (append.Previous, node.State!.MomentOf(append.Previous.Index));
+                foreach (var entry in append.Entries)
+                {
+                    if (entry.Moment.Format >= Formats.GroupClock) Judge(leadership, entry, previous, before, cluster);
+                    (previous, before) = (entry.Id, entry.Moment);
+                }
+
+                break;
+        }
+    }
+
+    public override void OnStep(NodeView node, ClusterView cluster)
+    {
+        if (node.State is null) End(node);
+    }
+
+    public override void OnCrashed(NodeView node, ClusterView cluster) => End(node);
+
+    void Judge(Leadership leadership, LogEntry entry, EntryId previous, LogMoment before, ClusterView cluster)
+    {
+        var clock = entry.Moment.Clock;
+        var latest = _terms.GetValueOrDefault(previous.Term)?.Reading ?? before.Clock;
+        Holds(clock <= latest, cluster,
+            $"the group clock is early: entry {entry.Id} of {leadership.Node} has {clock}, and the leader that wrote "
+            + $"entry {previous} at {before.Clock} has only led up to {latest}");
+        var least = leadership.Reading ?? before.Clock;
+        Holds(clock >= least, cluster,
+            $"the group clock was frozen under {leadership.Node}: entry {entry.Id} has {clock}, and by that leader's "
+            + $"own clock it is {least}");
+        leadership.Offset ??= clock - leadership.Node.Monotonic();
+    }
+
+    void End(NodeView node)
+    {
+        var leading = _leading[node];
+        leading.Now?.EndedAt = node.Monotonic();
+        leading.Now = null;
+    }
+
+    sealed class Leading
+    {
+        public Leadership? Now { get; set; }
+    }
+
+    sealed class Leadership(NodeView node)
+    {
+        public NodeView Node => node;
+
+        /// <summary>Group clock minus machine clock, from the first entry that has a group clock.</summary>
+        public TimeSpan? Offset { get; set; }
+
+        public TimeSpan? EndedAt { get; set; }
+
+        /// <summary>What the group clock of this term shows now, or showed at its end.</summary>
+        public TimeSpan? Reading => Offset + (EndedAt ?? node.Monotonic());
+    }
+}

@@ -1,0 +1,48 @@
+namespace AkkaRaft.TestKit.Kernel;
+
+/// <summary>Keeps a host's state machine from running, as a slow handler does. The node's other actors go on.</summary>
+/// <remarks>
+/// The stall ends when the node takes its next batch of commands, so that the machine applies a command while the node
+/// handles its retry. On real threads that race is common; at a time drawn in advance it would take a match to within
+/// microseconds.
+/// </remarks>
+internal sealed class MachineStall(SimulatedHost host)
+{
+    /// <summary>How much longer it lasts if no command arrives.</summary>
+    static readonly TimeSpan LongestOverrun = TimeSpan.FromSeconds(1);
+
+    readonly List<Job> _held = [];
+
+    string? _machine;
+    TimeSpan? _until;
+
+    public bool Blocks(string actor) => _until is not null && actor == _machine;
+
+    /// <summary>A machine that replaces this one is another actor, and runs.</summary>
+    public void Begin(string machine, TimeSpan duration)
+    {
+        if (machine != _machine) End();
+        _machine = machine;
+        var until = host.Kernel.Now + duration;
+        if (until <= _until) return;
+        _until = until;
+        host.Kernel.At(until + LongestOverrun, host.Key, host, () =>
+        {
+            if (_until == until) End();
+        });
+    }
+
+    public void Hold(Job job) => _held.Add(job);
+
+    public void OnCommands()
+    {
+        if (host.Kernel.Now >= _until) End();
+    }
+
+    public void End()
+    {
+        _until = null;
+        foreach (var job in _held) host.Kernel.Ready(host, job.Key, job.Run);
+        _held.Clear();
+    }
+}
