@@ -5,7 +5,8 @@ namespace AkkaRaft.Dispatch;
 
 /// <summary>
 /// An awake thread also takes the next work. Another one is woken only for work that waits longer than the patience, up
-/// to the number of processors, or when all awake threads are held up.
+/// to the number of processors, or when all awake threads are held up. When every thread is blocked, more are started
+/// for as long as that lasts: Akka.Remote may run here, and a starved one gets the process downed by its cluster.
 /// </summary>
 /// <remarks>A lock and a queue: SemaphoreSlim and BlockingCollection spin before they sleep.</remarks>
 internal sealed class FewThreads : ExecutorService
@@ -14,6 +15,9 @@ internal sealed class FewThreads : ExecutorService
 
     /// <summary>While there is work, a thread looks at the source so often.</summary>
     static readonly TimeSpan SourceEvery = TimeSpan.FromMicroseconds(200);
+
+    /// <summary>How long work or the source must have waited before threads are added.</summary>
+    static readonly TimeSpan StarvedAfter = TimeSpan.FromMilliseconds(50);
 
     // In BusySince, for a thread that is not awake.
     const long Sleeps = 0;
@@ -29,11 +33,13 @@ internal sealed class FewThreads : ExecutorService
 
     // After so long in one piece of work a thread is held up.
     readonly TimeSpan _heldUp;
-    readonly Worker[] _workers;
+    readonly int _leastThreads;
+    readonly List<Worker> _workers = [];
 
     // The thread that worked last is woken first: its caches are warm.
     readonly Stack<Worker> _asleep = new();
 
+    int _started;
     int _busy;
     int _waking;
     bool _ended;
@@ -56,16 +62,8 @@ internal sealed class FewThreads : ExecutorService
     {
         _patience = patience;
         _heldUp = patience > LookEvery ? patience : LookEvery;
-        _workers = [.. Enumerable.Range(0, threads).Select(_ => new Worker(this))];
-        foreach (var (place, worker) in _workers.Index())
-        {
-            // Unsafe: keeps no execution context of its first caller.
-            new Thread(() => Work(worker))
-            {
-                IsBackground = true,
-                Name = string.Create(CultureInfo.InvariantCulture, $"{id}-{place + 1}"),
-            }.UnsafeStart();
-        }
+        _leastThreads = threads;
+        lock (_gate) StartThreads(threads);
     }
 
     enum Duty
@@ -184,7 +182,43 @@ internal sealed class FewThreads : ExecutorService
     {
         lock (_gate)
         {
-            if ((HasWork || (IsSourceAlone && !_deputyHasSource)) && AreAllHeldUp(Now)) Call()?.Wake();
+            var now = Now;
+            if (!(HasWork || (IsSourceAlone && !_deputyHasSource)) || !AreAllHeldUp(now)) return;
+            if (_asleep.Count > 0 || _deputy is not null || _atSource is { BusySince: Sleeps }) Call()?.Wake();
+            else if (!_ended && IsStarved(now)) Grow();
+        }
+    }
+
+    bool IsStarved(long now) => Between(_work.TryPeek(out var next) || _last.TryPeek(out next) ? next.Since
+        : _leftSource, now) >= StarvedAfter;
+
+    // Doubles at most: what is queued may block too, and remoting's work may be behind all of it. An actor occupies
+    // one thread at a time, so the number of actors is the bound.
+    void Grow()
+    {
+        try
+        {
+            StartThreads(Math.Clamp(_work.Count, 1, _workers.Count));
+        }
+        catch (OutOfMemoryException)
+        {
+            // The system's limit on threads; the next look tries again.
+        }
+    }
+
+    void StartThreads(int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var worker = new Worker(this);
+            // Unsafe: keeps no execution context of its first caller.
+            new Thread(() => Work(worker))
+            {
+                IsBackground = true,
+                Name = string.Create(CultureInfo.InvariantCulture, $"{Id}-{++_started}"),
+            }.UnsafeStart();
+            _workers.Add(worker);
+            _waking++;
         }
     }
 
@@ -259,7 +293,7 @@ internal sealed class FewThreads : ExecutorService
     {
         t_me = me;
         using var bell = me.Bell;
-        var duty = Duty.Run;
+        var duty = Duty.Sleep;   // it counts as waking until here
         while ((duty = Next(me, duty, out var run, out var source)) != Duty.End)
         {
             if (duty == Duty.Run) run!.Run();
@@ -299,6 +333,12 @@ internal sealed class FewThreads : ExecutorService
             {
                 _deputy = me;
                 return Duty.Deputize;
+            }
+
+            if (_workers.Count > _leastThreads && _asleep.Count > 0)
+            {
+                _workers.Remove(me);
+                return Duty.End;
             }
 
             _asleep.Push(me);

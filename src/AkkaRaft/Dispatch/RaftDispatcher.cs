@@ -55,8 +55,7 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
         public override ExecutorService Produce(string id)
         {
             Latest = new FewThreads(id, threads, patience);
-            // Without patience there is nobody who looks too rarely.
-            if (patience > TimeSpan.Zero) Latest.LookWith(scheduler);
+            Latest.LookWith(scheduler);
             return Latest;
         }
     }

@@ -21,6 +21,10 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
           threads = 2
           patience = 1h
         }
+        small-dispatcher {
+          type = "AkkaRaft.Dispatch.RaftDispatcher, AkkaRaft"
+          threads = 2
+        }
         threadless-dispatcher {
           type = "AkkaRaft.Dispatch.RaftDispatcher, AkkaRaft"
           threads = 0
@@ -124,6 +128,24 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
         var free = ExpectMsg<Thread>(Patience);
         gate.Set();
         ExpectMsg<Thread>(Patience).ShouldNotBe(free);
+    }
+
+    [Theory]
+    [InlineData("small-dispatcher", false), InlineData("small-dispatcher", true), InlineData("eager-dispatcher", false)]
+    public async Task Blocked_actors_never_take_the_last_thread_and_added_threads_end(string dispatcher, bool inDisk)
+    {
+        const int blocked = 40;
+        using var gate = new ManualResetEventSlim();
+        for (var i = 0; i < blocked; i++) NewWorker(dispatcher).Tell(inDisk ? new Disk(gate) : gate, TestActor);
+        var free = CreateTestProbe();
+
+        NewWorker(dispatcher).Tell("go", free);
+
+        free.ExpectMsg<Thread>(Patience);
+        gate.Set();
+        var threads = ReceiveN(blocked, Patience).Cast<Thread>().Distinct().ToList();
+        threads.Count.ShouldBeGreaterThan(2);
+        await Eventually.Holds("two are left", () => threads.Count(thread => thread.IsAlive) <= 2);
     }
 
     [Fact]
