@@ -11,7 +11,7 @@ namespace AkkaRaft.Sockets;
 
 /// <summary>
 /// A connection. Who writes sends at once, on his own thread, unless that has much other work: then small frames are
-/// sent together. What the socket does not take waits.
+/// sent together. What the socket does not take waits; a full buffer applies backpressure to the writer.
 /// </summary>
 internal sealed class SocketHandle : AssociationHandle
 {
@@ -28,6 +28,7 @@ internal sealed class SocketHandle : AssociationHandle
     readonly FrameWriter _gathered;
     long _tookAt;
     bool _isWatched;
+    volatile bool _hasReceived;
 
     // Closing: nothing is taken any more, and what waits still goes. Closed: the socket is gone.
     volatile bool _closing;
@@ -55,6 +56,27 @@ internal sealed class SocketHandle : AssociationHandle
     /// <summary>Whether <see cref="Receive"/> may be called.</summary>
     public bool Reads => Volatile.Read(ref _reads) != 0;
 
+    /// <summary>Whether the peer has opened the connection.</summary>
+    public bool IsInbound { get; init; }
+
+    /// <summary>Whether the peer has connected and sent nothing. An ActorSystem sends its handshake at once.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            lock (_gate) return IsInbound && !_closed && Socket.Available == 0 && !_hasReceived;
+        }
+    }
+
+    /// <summary>Whether writes are refused until the peer has read some.</summary>
+    public bool IsFull
+    {
+        get
+        {
+            lock (_gate) return _waiting.Length >= Settings.MaxWaiting;
+        }
+    }
+
     /// <summary>Completes when the socket is closed.</summary>
     public TaskCompletionSource Gone { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -63,15 +85,20 @@ internal sealed class SocketHandle : AssociationHandle
     string Stalled => $"it has taken nothing for {SocketSettings.Section}.{SocketSettings.StalledKey} = "
         + $"{SettingText.Of(Settings.StalledAfter)}.";
 
-    /// <inheritdoc />
-    public override bool Write(ByteString payload)
+    /// <summary>False if the connection is closed or its buffer is full: Akka.Remote then keeps the message and
+    /// retries.</summary>
+    public override bool Write(ByteString payload) => Write(payload.Span, evenIfFull: false);
+
+    /// <param name="payload">Becomes one frame.</param>
+    /// <param name="evenIfFull">For part of a message that cannot be retried, such as a TLS record.</param>
+    public bool Write(ReadOnlySpan<byte> payload, bool evenIfFull)
     {
         lock (_gate)
         {
-            if (_closing) return false;
+            if (_closing || (_waiting.Length >= Settings.MaxWaiting && !evenIfFull)) return false;
             if (!_gathered.HasRoomFor(payload.Length)) SendGathered();
             var isFirst = _gathered.Frames.IsEmpty;
-            _gathered.Add(payload.Span);
+            _gathered.Add(payload);
             if (FewThreads.Backlog < MuchWork) SendGathered();
             else if (isFirst) FewThreads.RunLast(new ActionRunnable(SendGathered));
         }
@@ -150,6 +177,7 @@ internal sealed class SocketHandle : AssociationHandle
                 return false;
             }
 
+            _hasReceived = true;
             if (!Take(buffer.AsSpan(0, count))) return false;
             if (!untilEmpty && count < buffer.Length) return false;
         }
@@ -241,10 +269,7 @@ internal sealed class SocketHandle : AssociationHandle
         if (_waiting.Length == 0) _tookAt = _transport.Now;
         var isFirst = _waiting.Length == 0;
         _waiting.Add(frame[sent..]);
-        if (_waiting.Length > Settings.MaxWaiting)
-            Break($"more than {SocketSettings.Section}.{SocketSettings.MaxWaitingKey} = "
-                + $"{SettingText.OfBytes(Settings.MaxWaiting)} wait for it. It takes less than it is sent.");
-        if (!isFirst || _closed) return;
+        if (!isFirst) return;
         _transport.Io.Send(this);
         Watch(Settings.StalledAfter);
     }

@@ -20,7 +20,7 @@ internal sealed record SocketSettings
     public const string SslKey = "enable-ssl";
     public const string FrameKey = "maximum-frame-size";
 
-    const string AkkasOwn = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
+    public const string AkkasOwn = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
 
     /// <summary>As Akka.Remote's own transport.</summary>
     const int SmallestFrame = 32_000;
@@ -72,7 +72,7 @@ internal sealed record SocketSettings
 
     public required bool ReuseAddress { get; init; }
 
-    /// <summary>A peer for which more waits is disconnected.</summary>
+    /// <summary>Once a connection has buffered this much, it refuses further writes.</summary>
     public required long MaxWaiting { get; init; }
 
     /// <summary>A peer that takes nothing for so long is disconnected.</summary>
@@ -81,11 +81,14 @@ internal sealed record SocketSettings
     /// <summary>Whether the threads of the dispatcher read the sockets, where the system lets them.</summary>
     public required bool FewThreads { get; init; }
 
+    /// <summary><see cref="StalledAfter"/> of an ActorSystem, whichever transport it has.</summary>
+    public static TimeSpan StalledAfterOf(Config system) =>
+        ReaderOf(system.GetConfig(Section) ?? Config.Empty).Time(StalledKey);
+
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
     public static SocketSettings Create(Config config)
     {
-        var reader = new SettingsReader(config, Defaults.Value, key => $"{Section}.{key}",
-            "Akka.Remote's reference configuration");
+        var reader = ReaderOf(config);
         var host = reader.Text("hostname") is { Length: > 0 } given ? given : IPAddress.Any.ToString();
         var read = new SocketSettings
         {
@@ -113,9 +116,7 @@ internal sealed record SocketSettings
                 + "raft-tls over them (docs/security.md), and set it to off; or keep Akka.Remote's TLS with its own "
                 + $"transport: {TransportKey} = \"{AkkasOwn}\".");
         if (read.MaxFrame < SmallestFrame) reader.Add(FrameKey, $"it must be at least {SmallestFrame}B.");
-        if (read.MaxWaiting < read.MaxFrame)
-            reader.Add(MaxWaitingKey,
-                $"it must have room for a frame, {FrameKey} = {SettingText.OfBytes(read.MaxFrame)}.");
+        if (read.MaxWaiting <= 0) reader.Add(MaxWaitingKey, "it must be positive, such as 64MiB.");
         if (read.StalledAfter <= TimeSpan.Zero) reader.Add(StalledKey, "it must be positive, such as 20s.");
         if (read.ConnectTimeout <= TimeSpan.Zero) reader.Add("connection-timeout", "it must be positive, such as 15s.");
         string[] errors = [.. reader.Errors.Values.Order(StringComparer.Ordinal), .. Unused(config, reader.Keys)];
@@ -123,6 +124,9 @@ internal sealed record SocketSettings
             "The remoting of this ActorSystem refuses to start: its transport, AkkaRaft's plain sockets, cannot do "
             + "what the configuration says. Nothing was started.", errors);
     }
+
+    static SettingsReader ReaderOf(Config config) =>
+        new(config, Defaults.Value, key => $"{Section}.{key}", "Akka.Remote's reference configuration");
 
     static bool IsReused(string text) => text switch
     {

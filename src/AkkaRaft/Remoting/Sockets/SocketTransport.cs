@@ -6,6 +6,7 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using AkkaRaft.Settings;
+using AkkaRaft.Tls;
 
 namespace AkkaRaft.Sockets;
 
@@ -16,6 +17,9 @@ namespace AkkaRaft.Sockets;
 /// <remarks><c>akka.remote.dot-netty.tcp.transport-class = "AkkaRaft.Sockets.SocketTransport, AkkaRaft"</c></remarks>
 internal sealed class SocketTransport : Transport
 {
+    /// <summary>Accepted in any case, so that a process short of descriptors keeps its peers.</summary>
+    public const int FewConnections = 16;
+
     const int TcpLevel = 6;
     const int TcpUserTimeout = 18;
 
@@ -25,6 +29,7 @@ internal sealed class SocketTransport : Transport
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly HashSet<SocketHandle> _handles = new(ReferenceEqualityComparer.Instance);
     readonly TimeProvider _time;
+    readonly RefusalLog _refusals;
     readonly Lazy<SocketSettings> _settings;
     ISocketIo? _io;
     Socket? _server;
@@ -38,6 +43,7 @@ internal sealed class SocketTransport : Transport
         SchemeIdentifier = SocketAddresses.Scheme;
         Log = Logging.GetLogger(system, typeof(SocketTransport));
         _time = RaftSetup.Of((ExtendedActorSystem)system).TimeProvider;
+        _refusals = new RefusalLog(Log, _time);
         // A refusal is for Listen to tell.
         _settings = new Lazy<SocketSettings>(() => SocketSettings.Create(config));
         FlushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
@@ -45,6 +51,8 @@ internal sealed class SocketTransport : Transport
 
     /// <summary>Finds the addresses of a name. Null: as the operating system does.</summary>
     public Func<string, Task<IPAddress[]>>? Names { get; init; }
+
+    public DescriptorReserve Reserve { get; init; } = DescriptorReserve.OfProcess();
 
     public SocketSettings Settings => _settings.Value;
 
@@ -176,7 +184,7 @@ internal sealed class SocketTransport : Transport
         try
         {
             await Io.Connect(socket, SocketAddresses.ToCall(place), patience).ConfigureAwait(false);
-            return Open(socket, remote);
+            return Open(socket, remote, isInbound: false);
         }
         catch
         {
@@ -191,26 +199,47 @@ internal sealed class SocketTransport : Transport
         while (true)
         {
             Socket? socket = null;
+            bool isExhausted;
             try
             {
                 socket = await server.AcceptAsync().ConfigureAwait(false);
-                listener.Notify(new InboundAssociation(
-                    Open(socket, SocketAddresses.ToAkka(System.Name, socket.RemoteEndPoint))));
+                isExhausted = Reserve.Contains(socket) && Handles().Length >= FewConnections;
+                if (!isExhausted)
+                {
+                    listener.Notify(new InboundAssociation(
+                        Open(socket, SocketAddresses.ToAkka(System.Name, socket.RemoteEndPoint), isInbound: true)));
+                    continue;
+                }
+
+                socket.Dispose();
+                _refusals.Say($"A connection was refused: the process may have {Reserve.Limit} open files, and the "
+                    + $"last {Reserve.Size} are reserved for other uses. Connections that have sent nothing are "
+                    + "closed to make room. Raise the limit (ulimit -n), or find out what connects to this port.");
             }
             catch (Exception failed)
             {
                 socket?.Dispose();
                 if (_isShutDown) return;
                 // Such as too many open files: others may still be served, and later this one, too.
-                Log.Warning("{0}", $"A connection could not be accepted: {failed.Message}");
-                var pause = new TaskCompletionSource();
-                if (!After(PauseAfterFailure, () => pause.TrySetResult())) return;
-                await pause.Task.ConfigureAwait(false);
+                _refusals.Say($"A connection could not be accepted: {failed.Message}");
+                isExhausted = failed is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets };
             }
+
+            // Listed before the pause, which gives a real peer the time to send its handshake.
+            var candidates = isExhausted ? Handles() : [];
+            var pause = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (!After(PauseAfterFailure, () => pause.TrySetResult())) return;
+            await pause.Task.ConfigureAwait(false);
+            foreach (var idle in candidates.Where(handle => handle.IsIdle)) idle.End(DisassociateInfo.Unknown);
         }
     }
 
-    SocketHandle Open(Socket socket, Address remote)
+    SocketHandle[] Handles()
+    {
+        lock (_handles) return [.. _handles];
+    }
+
+    SocketHandle Open(Socket socket, Address remote, bool isInbound)
     {
         socket.Blocking = false;
         socket.NoDelay = Settings.NoDelay;
@@ -221,7 +250,7 @@ internal sealed class SocketTransport : Transport
                 BitConverter.GetBytes((int)Settings.StalledAfter.TotalMilliseconds));
         // The port makes each connection another one: Akka.Remote compares them by their addresses.
         var local = SocketAddresses.ToAkka(System.Name, Settings.Host, ((IPEndPoint)socket.LocalEndPoint!).Port);
-        var handle = new SocketHandle(this, socket, local, remote);
+        var handle = new SocketHandle(this, socket, local, remote) { IsInbound = isInbound };
         lock (_handles)
         {
             ObjectDisposedException.ThrowIf(_isShutDown, this);

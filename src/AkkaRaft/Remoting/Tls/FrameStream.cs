@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaRaft.Sockets;
 using Google.Protobuf;
 
 namespace AkkaRaft.Tls;
@@ -108,7 +109,11 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         while (!buffer.IsEmpty)
         {
             var count = Math.Min(buffer.Length, LargestFrame);
-            if (!below.Write(ByteString.CopyFrom(buffer[..count]))) throw new IOException("the connection is closed");
+            // An encrypted record cannot be retried, so TlsHandle applies backpressure before it encrypts.
+            var isTaken = below is SocketHandle socket
+                ? socket.Write(buffer[..count], evenIfFull: true)
+                : below.Write(ByteString.CopyFrom(buffer[..count]));
+            if (!isTaken) throw new IOException("the connection is closed");
             buffer = buffer[count..];
         }
     }

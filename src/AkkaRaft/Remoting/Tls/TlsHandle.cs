@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Net.Security;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaRaft.Sockets;
 using Google.Protobuf;
 
 namespace AkkaRaft.Tls;
@@ -33,6 +34,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     /// <inheritdoc />
     public override bool Write(ByteString payload)
     {
+        if (WrappedHandle is SocketHandle { IsFull: true }) return false;
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         try
@@ -51,6 +53,8 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         {
             // Half a payload may be sent: the rest would be unreadable.
             lock (_writing) _broken = true;
+            // Akka.Remote takes false for backpressure, and would retry for ever.
+            WrappedHandle.Disassociate("a TLS record could not be sent", _log);
             return false;
         }
         finally

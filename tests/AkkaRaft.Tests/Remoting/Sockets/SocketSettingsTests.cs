@@ -62,7 +62,7 @@ public sealed class SocketSettingsTests
     [InlineData("hostnam = x", "Is hostname meant?")]
     [InlineData("byte-order = middle-endian", "it must be big-endian or little-endian")]
     [InlineData("maximum-frame-size = 1000b", "it must be at least 32000B")]
-    [InlineData("max-waiting-bytes = 100000b", "it must have room for a frame")]
+    [InlineData("max-waiting-bytes = 0b", "it must be positive")]
     [InlineData("stalled-after = 0s", "it must be positive")]
     public void What_cannot_be_done_is_refused_with_the_way_out(string hocon, params string[] says)
     {

@@ -108,22 +108,6 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Peer_for_which_too_much_waits_is_left_and_the_log_says_so(string fewThreads)
-    {
-        using var deaf = new RawPeer();
-        var here = await Start(fewThreads, "max-waiting-bytes = 1MiB");
-        var caller = await here.Call(deaf.Port);
-        using var peer = await deaf.Accept();
-
-        while (caller.Write(new byte[100_000]))
-        {
-        }
-
-        await caller.Ended.Task.WaitAsync(Patience);
-        await _said.Has($"127.0.0.1:{deaf.Port}", "more than akka.remote.dot-netty.tcp.max-waiting-bytes = 1MiB wait");
-    }
-
-    [Theory, InlineData("on"), InlineData("off")]
     public async Task Peer_that_is_killed_while_much_waits_is_noticed(string fewThreads)
     {
         using var killed = new RawPeer();
@@ -310,6 +294,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
         {
         }
 
+        caller.Close();
         await caller.Ended.Task.WaitAsync(Patience);
         other.Close();
         await other.Ended.Task.WaitAsync(Patience);

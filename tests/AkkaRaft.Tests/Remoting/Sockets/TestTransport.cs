@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Remote.Transport;
 using AkkaRaft.Sockets;
+using AkkaRaft.Tls;
 using Google.Protobuf;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
@@ -9,10 +10,10 @@ namespace AkkaRaft.Tests.Remoting.Sockets;
 /// <summary>The transport without Akka.Remote over it.</summary>
 internal sealed class TestTransport : IAssociationEventListener, IAsyncDisposable
 {
-    readonly SocketTransport _transport;
+    readonly Transport _transport;
     readonly List<TestConnection> _incoming = [];
 
-    TestTransport(SocketTransport transport) => _transport = transport;
+    TestTransport(Transport transport) => _transport = transport;
 
     public Address Address { get; private set; } = Address.AllSystems;
 
@@ -30,11 +31,14 @@ internal sealed class TestTransport : IAssociationEventListener, IAsyncDisposabl
     public Action? OnPayload { get; set; }
 
     public static async Task<TestTransport> Start(
-        ActorSystem system, string hocon = "", Func<string, Task<IPAddress[]>>? names = null)
+        ActorSystem system, string hocon = "", Func<string, Task<IPAddress[]>>? names = null,
+        bool hasTls = false, DescriptorReserve? reserve = null)
     {
         var config = ConfigurationFactory.ParseString(hocon)
             .WithFallback(ConfigurationFactory.ParseString("hostname = 127.0.0.1, port = 0, tcp-reuse-addr = off"));
-        var test = new TestTransport(new SocketTransport(system, config) { Names = names });
+        var sockets = new SocketTransport(system, config)
+            { Names = names, Reserve = reserve ?? DescriptorReserve.OfProcess() };
+        var test = new TestTransport(hasTls ? new TlsTransport(sockets, (ExtendedActorSystem)system) : sockets);
         (test.Address, var listener) = await test._transport.Listen();
         listener.SetResult(test);
         return test;
