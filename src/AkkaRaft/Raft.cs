@@ -1,4 +1,3 @@
-using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -7,6 +6,7 @@ using AkkaRaft.Journals;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
+using AkkaRaft.Sockets;
 using AkkaRaft.Tracing;
 
 namespace AkkaRaft;
@@ -174,6 +174,7 @@ public sealed class Raft : IExtension
                 Codec = PayloadCodec.Get(_system),
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
+                ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
                 Observer = NodeObservers.Of(_setup.Observer, trace is null ? null : new ProtocolTrace(trace)),
@@ -187,22 +188,7 @@ public sealed class Raft : IExtension
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, stores));
-            // Before the phases that end services: another node leads already while the application answers its last
-            // requests.
-            CoordinatedShutdown.Get(_system)
-                .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind,
-                    $"hand-over-{NodePath.GroupName(settings.GroupId)}", async () =>
-            {
-                if (settings.TransferOnStop) await group.TransferBeforeStop();
-                return Done.Instance;
-            });
-            CoordinatedShutdown.Get(_system)
-                .AddTask(CoordinatedShutdown.PhaseServiceRequestsDone, $"stop-{NodePath.GroupName(settings.GroupId)}",
-                    async () =>
-            {
-                await group.Stop();
-                return Done.Instance;
-            });
+            GroupShutdown.Register(_system, group);
             return group;
         }
         catch

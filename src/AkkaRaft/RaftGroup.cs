@@ -19,7 +19,7 @@ public sealed class RaftGroup
         WhenReady = ready.Task;
         WhenStopped = stopped.Task;
         var client = RaftClientSettings.Create(system);
-        Client = RaftClient.Create(system, client
+        Client = RaftClient.CreateShared(system, client
             .WithClusterId(settings.ClusterId)
             .WithGroupId(settings.GroupId)
             .WithSystemName(system.Name)
@@ -122,7 +122,13 @@ public sealed class RaftGroup
     /// <summary>Gives the address of a node from an address book; null if the book has none now.</summary>
     internal void Hint(NodeId node, string? address) => _group.Tell(new PeerAddressHint(node, address));
 
-    /// <summary>Stops the node; CoordinatedShutdown does it too.</summary>
+    internal Task<RaftNodeStopped> StopWithoutTransfer()
+    {
+        _group.Tell(new StopNode { MayTransfer = false });
+        return WhenStopped;
+    }
+
+    /// <summary>Stops the node; CoordinatedShutdown does it too, after the application's actors.</summary>
     /// <remarks>A leader first transfers its leadership, unless <c>akka.raft.transfer-on-stop</c> is off. The journals
     /// finish their writes, within <c>akka.raft.stop-timeout</c>. Waiting requests end with what is known of
     /// them.</remarks>

@@ -48,7 +48,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     Type? _lastRead;
 
     RaftClient(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
-        Func<NodeAddress, ICanTell> resolve)
+        Func<NodeAddress, ICanTell> resolve, bool isShared)
     {
         _system = system;
         _codec = codec;
@@ -57,8 +57,11 @@ public sealed partial class RaftClient : IAsyncDisposable
         Settings = settings;
         try
         {
-            _actor = system.ActorOf(RaftDispatcher.Run(RaftClientActor.Props(settings, _intake, resolve)),
-                ClientNames.Of(system).Next());
+            var props = RaftDispatcher.Run(RaftClientActor.Props(settings, _intake, resolve));
+            var name = ClientNames.Of(system).Next();
+            _actor = isShared
+                ? ((ExtendedActorSystem)system).SystemActorOf(props, $"shared-{name}")
+                : system.ActorOf(props, name);
         }
         catch (InvalidOperationException ends)
         {
@@ -74,14 +77,21 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <param name="settings">The cluster, its contact points, and limits.</param>
     /// <exception cref="RaftSettingsException">Lists what is wrong, also with the system's settings.</exception>
     /// <exception cref="ClientClosedException">The system ends.</exception>
-    public static RaftClient Create(ActorSystem system, RaftClientSettings settings)
+    public static RaftClient Create(ActorSystem system, RaftClientSettings settings) =>
+        Create(system, settings, isShared: false);
+
+    /// <summary>A client that outlives the application's actors, which may use it while they stop.</summary>
+    internal static RaftClient CreateShared(ActorSystem system, RaftClientSettings settings) =>
+        Create(system, settings, isShared: true);
+
+    static RaftClient Create(ActorSystem system, RaftClientSettings settings, bool isShared)
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
         ConfigWarnings.Tell(system, settings.Warnings);
         ClientRemotingChecks.Check(system, settings);
         Raft.Get(system);   // makes the serializers known, also where no node runs
-        var client = Create(system, settings, PayloadCodec.Get(system), Nodes(system, settings));
+        var client = Create(system, settings, PayloadCodec.Get(system), Nodes(system, settings), isShared);
         Open.Add(client, null);
         return client;
     }
@@ -106,10 +116,10 @@ public sealed partial class RaftClient : IAsyncDisposable
     }
 
     internal static RaftClient Create(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
-        Func<NodeAddress, ICanTell> resolve)
+        Func<NodeAddress, ICanTell> resolve, bool isShared = false)
     {
         settings.Validate();
-        return new RaftClient(system, settings, codec, resolve);
+        return new RaftClient(system, settings, codec, resolve, isShared);
     }
 
     /// <summary>Proposes a command, and completes when it is committed and applied (thesis 6.3).</summary>

@@ -137,6 +137,7 @@ internal sealed partial class RaftNode
             Reads = _options.Reads,
             IsNews = Notices.Of(Context.System).IsNew,
             Reconnect = _options.Reconnect,
+            ReconnectAfter = _options.ReconnectAfter,
         };
         FollowConfiguration();
         _told = _followed;

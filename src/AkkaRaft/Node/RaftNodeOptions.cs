@@ -30,6 +30,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Closes the connection to an address; the next message opens another one.</summary>
     public Action<string> Reconnect { get; init; } = _ => { };
 
+    /// <inheritdoc cref="PeerLinks.ReconnectAfter" />
+    public TimeSpan ReconnectAfter { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>64 random bits.</summary>

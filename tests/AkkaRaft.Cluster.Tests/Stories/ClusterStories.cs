@@ -10,7 +10,8 @@ namespace AkkaRaft.Cluster.Tests.Stories;
 public sealed class ClusterStories
 {
     /// <summary>So that only the leaving itself can cause the hand-over.</summary>
-    const string NoHandOverOnStop = "akka.coordinated-shutdown.phases { before-service-unbind.enabled = off, service-requests-done.enabled = off }";
+    const string NoHandOverOnStop = "akka.coordinated-shutdown.phases "
+        + "{ before-service-unbind.enabled = off, before-actor-system-terminate.enabled = off }";
 
     [Fact]
     public async Task A_leader_that_is_told_to_leave_from_elsewhere_hands_over_first()

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Akka;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Tests.Groups;
 using AkkaRaft.Hosting.Tests.Options;
@@ -51,6 +53,56 @@ public sealed class StoppingTests : HostedTest
         await host.StopAsync();
 
         log.Told.ShouldContain(line => line.Contains("AddAkka was called after the web server"));
+    }
+
+    [Fact]
+    public async Task The_node_and_its_client_outlive_the_actors_of_the_application()
+    {
+        var host = await App.Start(akka => akka.WithRaft<Tally>(App.Alone()));
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
+        await group.Propose<long>(new Increase(0), HostedApp.Patience);
+        var writes = new ConcurrentQueue<Task<long>>();
+        Action write = () =>
+        {
+            var written = group.Propose<long>(new Increase(1), HostedApp.Patience);
+            writes.Enqueue(written);
+            Task.WaitAny(written);
+        };
+        foreach (var phase in new[]
+            { CoordinatedShutdown.PhaseServiceStop, CoordinatedShutdown.PhaseBeforeActorSystemTerminate })
+        {
+            CoordinatedShutdown.Get(system)
+                .AddTask(phase, "write", () => Task.Run(write).ContinueWith(_ => Done.Instance));
+        }
+
+        system.ActorOf(Props.Create(() => new WritesWhenStopped(write)));
+
+        await host.StopAsync();
+
+        await system.WhenTerminated.WaitAsync(HostedApp.Patience);
+        (await Task.WhenAll(writes)).ShouldBe([1, 2, 3], ignoreOrder: true);
+        (await group.WhenStopped).Cause.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_shutdown_that_leaves_the_ActorSystem_running_stops_the_node()
+    {
+        var host = await App.Start(akka => akka.WithRaft<Tally>(App.Alone()).AddHocon(
+            "akka.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }",
+            HoconAddMode.Prepend));
+        using var system = host.Services.GetRequiredService<ActorSystem>();
+        var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
+
+        await host.StopAsync();
+
+        (await group.WhenStopped.WaitAsync(HostedApp.Patience)).Cause.ShouldBeNull();
+        system.WhenTerminated.IsCompleted.ShouldBeFalse();
+    }
+
+    sealed class WritesWhenStopped(Action write) : ReceiveActor
+    {
+        protected override void PostStop() => write();
     }
 
     /// <summary>It takes no snapshots, for which the journal's plug-in has no store.</summary>

@@ -72,6 +72,7 @@ public abstract class NodeTestKit : TestKit
             Codec = new TextCodec(),
             NodeAt = nodeAt ?? (address => Peers[address].Ref),
             Reconnect = Reconnected.Add,
+            ReconnectAfter = ReconnectAfter,
             Time = new SchedulerTime((TestScheduler)Sys.Scheduler, () => _stoodStill),
             Entropy = () => ++_entropy,
             Observer = Observer,
@@ -119,6 +120,8 @@ public abstract class NodeTestKit : TestKit
 
     /// <summary>Addresses whose connections the node has closed.</summary>
     protected List<string> Reconnected { get; } = [];
+
+    protected TimeSpan ReconnectAfter { get; set; }
 
     /// <summary>The process pauses: the clock goes on, and no timer fires.</summary>
     protected void StandsStill(int milliseconds) => _stoodStill += TimeSpan.FromMilliseconds(milliseconds);

@@ -17,6 +17,21 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
         Reconnected.ShouldBe([Address(2), Address(2)]);
     }
 
+    /// <summary>The application's messages to a paused peer are queued in that connection.</summary>
+    [Fact]
+    public void The_connection_of_a_silent_peer_is_kept_for_as_long_as_the_transport_keeps_it()
+    {
+        ReconnectAfter = TimeSpan.FromSeconds(40);
+        StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
+        OpenChildren();
+        Recover(Settings(3));
+
+        Pass(seconds: 39);
+        Reconnected.ShouldBeEmpty();
+        Pass(seconds: 3);
+        Reconnected.ShouldBe([Address(2)]);
+    }
+
     void Pass(int seconds)
     {
         for (var tick = 0; tick < 40 * seconds; tick++) Advance(25);

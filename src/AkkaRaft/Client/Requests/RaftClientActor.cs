@@ -55,6 +55,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     protected override void PreStart()
     {
         foreach (var type in WatchedEvents) Context.System.EventStream.Subscribe(Self, type);
+        // A shared client stops right after the application's actors, while remoting can still close its session.
+        var application = ((ExtendedActorSystem)Context.System).Guardian;
+        if (!Context.Parent.Equals(application)) Context.Watch(application);
     }
 
     protected override void PostStop()
@@ -112,6 +115,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case QuarantinedEvent gone:
                 OnNodeGone(gone.Address);
                 break;
+            case Terminated:
+                Context.Stop(Self);
+                return;
             case AllDeadLetters letter:
                 OnUndelivered(letter.Message);
                 break;

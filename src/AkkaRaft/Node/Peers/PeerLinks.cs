@@ -60,6 +60,10 @@ internal sealed class PeerLinks
 
     public Action<string> Reconnect { get; init; } = _ => { };
 
+    /// <summary>The silence before <see cref="Reconnect"/>, which also drops what the application has queued for the
+    /// peer. Less than twice <see cref="TestPause"/> has no effect.</summary>
+    public TimeSpan ReconnectAfter { get; init; }
+
     public Func<string, bool> IsNews { get; init; } = _ => true;
 
     public TimeSpan? HeardAt(NodeId node) => _peers.TryGetValue(node, out var peer) ? peer.HeardAt : null;
@@ -272,6 +276,7 @@ internal sealed class PeerLinks
     /// </summary>
     void TestConnection(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
+        if (peer.IsTested && now - peer.TestedAt < ReconnectAfter - TestPause) return;
         peer.TestedAt = now;
         if (!peer.IsTested) NodeAt(WayTo(id, peer)).Tell(new Identify(Test + id), self);
         else Reconnect(WayTo(id, peer));
