@@ -25,7 +25,11 @@ public static class RaftHostingExtensions
         services.TryAddSingleton(options);
         services.TryAddSingleton<NodeFailures>();
         if (services.All(service => service.ServiceType != typeof(HostDrain)))
+        {
+            SettingsCheck.AddTo(services);
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
+        }
+
         services.TryAddSingleton(_ => new HostedGroups(TimeProvider.System));
         services.TryAddSingleton(typeof(IRaft<>), typeof(InjectedRaft<>));
         services.TryAddKeyedSingleton(typeof(IRaft<>), KeyedService.AnyKey, typeof(InjectedRaftOfKey<>));

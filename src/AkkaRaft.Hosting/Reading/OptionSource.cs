@@ -61,6 +61,13 @@ internal sealed class OptionSource
     {
         var items = value.GetChildren().ToList();
         var isList = option.Type == typeof(IList<string>);
+        // IConfiguration keeps both, and does not tell which of its sources came later.
+        if (isList && items.Count > 0 && value.Value is { Length: > 0 } whole)
+        {
+            _errors.Add($"{PathOf(option)} = {whole}: it is also set as a list, from {items[0].Path} on. Remove one of "
+                + "them; an environment variable does not replace a list of appsettings.json.");
+        }
+
         if (isList && items.Count > 0 && items.All(item => item.Value is not null))
             Set(option, items.Select(item => item.Value!));
         else if (items.Count > 0)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Health;
@@ -18,21 +19,22 @@ internal static class GroupStarts
         where TMachine : RaftStateMachine
     {
         RemotingDefaults.AddAddress(akka, options);
-        var declared = new DeclaredGroup(typeof(TMachine));
+        var declared = new DeclaredGroup(typeof(TMachine), config => NodeSettings(config, akka, options));
         NodeChecks.Add(akka, NameOf(akka, options), declared);
         return Add(akka, declared, (system, resolver) =>
         {
             // Made anew by the resolver whenever the node starts its state machine again.
-            var group = Raft.Get(system).Start(resolver.Props<TMachine>(), NodeSettings(system, akka, options));
+            var group = Raft.Get(system)
+                .Start(resolver.Props<TMachine>(), NodeSettings(system.Settings.Config, akka, options));
             if (resolver.GetService(typeof(NodeFailures)) is NodeFailures failures) _ = failures.Watch(group);
             return new HostedGroup(group.Settings.GroupId, group.Client, group);
         });
     }
 
     public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options) =>
-        Add(akka, new DeclaredGroup(typeof(T)), (system, _) =>
+        Add(akka, new DeclaredGroup(typeof(T), config => ClientSettings(config, akka, options)), (system, _) =>
         {
-            var client = RaftClient.Create(system, ClientSettings(system, akka, options));
+            var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config, akka, options));
             return new HostedGroup(client.Settings.GroupId, client, null);
         });
 
@@ -43,11 +45,18 @@ internal static class GroupStarts
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 
+    /// <summary>Checks the settings of all groups without an ActorSystem, which would open its port.</summary>
+    /// <exception cref="RaftSettingsException">Lists the errors of the first group that has any.</exception>
+    public static void Validate(AkkaConfigurationBuilder akka)
+    {
+        foreach (var declared in Declared.GetOrCreateValue(akka)) declared.Validate(RemotingDefaults.HoconOf(akka));
+    }
+
     static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder akka, DeclaredGroup declared,
         Func<ActorSystem, IDependencyResolver, HostedGroup> start)
     {
-        RemotingDefaults.Add(akka);
         var all = Declared.GetOrCreateValue(akka);
+        if (all.Count == 0) RemotingDefaults.Add(akka);
         all.Add(declared);
         return akka.WithActors((system, _, resolver) =>
         {
@@ -62,10 +71,10 @@ internal static class GroupStarts
         options.Values.GetString(SettingKeys.GroupId, null)
         ?? RemotingDefaults.HoconOf(akka).GetString($"akka.raft.{SettingKeys.GroupId}", "default");
 
-    static RaftSettings NodeSettings(ActorSystem system, AkkaConfigurationBuilder akka, OptionSource options)
+    static RaftSettings NodeSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options)
     {
         var group = options.Values.GetString(SettingKeys.GroupId, null);
-        var byHocon = group is null ? RaftSettings.Create(system) : RaftSettings.Create(system, group);
+        var byHocon = RaftSettings.Create(system, group, null);
         var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), $"akka.raft.groups.\"{byHocon.GroupId}\"",
             "akka.raft");
         var settings = RaftSettings.Create(system, group, hocon.With(options));
@@ -73,12 +82,12 @@ internal static class GroupStarts
         return settings;
     }
 
-    static RaftClientSettings ClientSettings(ActorSystem system, AkkaConfigurationBuilder akka, OptionSource options)
+    static RaftClientSettings ClientSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options)
     {
         var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), "akka.raft.client");
-        var settings = RaftClientSettings.Create(system, hocon.With(options));
+        var settings = RaftClientSettings.OfSystem(system, hocon.With(options));
         Refuse("The client refuses to start:", options.Errors,
-            hocon.Contradictions(options, RaftClientSettings.Create(system), settings), settings.Errors());
+            hocon.Contradictions(options, RaftClientSettings.OfSystem(system, null), settings), settings.Errors());
         return settings;
     }
 

@@ -1,16 +1,21 @@
+using Akka.Configuration;
+
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>A started group; <paramref name="Node"/> is null if it runs in other processes only.</summary>
 internal sealed record HostedGroup(GroupId Id, RaftClient Client, RaftGroup? Node);
 
 /// <summary>One call of <c>WithRaft</c> or <c>WithRaftClient</c>.</summary>
-internal sealed class DeclaredGroup(Type type)
+internal sealed class DeclaredGroup(Type type, Action<Config> validate)
 {
     readonly TaskCompletionSource<HostedGroup> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Type Type => type;
 
     public Task<HostedGroup> WhenStarted => _started.Task;
+
+    /// <exception cref="RaftSettingsException">The group cannot start with this configuration.</exception>
+    public void Validate(Config system) => validate(system);
 
     public void Started(HostedGroup group) => _started.SetResult(group);
 }

@@ -5,6 +5,7 @@ using Akka.Hosting;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Node;
 using AkkaRaft.Settings;
+using AkkaRaft.Sockets;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -13,6 +14,7 @@ internal static class RemotingDefaults
 {
     const string Provider = "akka.actor.provider";
     const string Remoting = "akka.remote.dot-netty.tcp";
+    const string Detector = "akka.remote.transport-failure-detector";
 
     static readonly TimeSpan LongestOfNodes = TimeSpan.FromMinutes(1);
 
@@ -22,6 +24,10 @@ internal static class RemotingDefaults
         var defaults = new HoconBlock();
         var isClustered = IsClustered(akka);
         defaults.Set(Provider, isClustered ? "cluster" : "remote");
+        defaults.Set(SocketSettings.TransportKey, $"{typeof(HostedTransport).FullName}, AkkaRaft.Hosting");
+        // Closing a connection drops the messages queued for it. Raft retries its own; an application may not.
+        if (HasOwnRemoting(akka))
+            defaults.Set($"{Remoting}.{SocketSettings.StalledKey}", SettingText.Of(RemotingTimeout(HoconOf(akka))));
         // The host stops Akka, after the web server. By itself Akka would stop at once at a SIGTERM.
         defaults.Set("akka.coordinated-shutdown.run-by-clr-shutdown-hook", "off");
         defaults.Set("akka.coordinated-shutdown.exit-clr", "off");
@@ -54,6 +60,14 @@ internal static class RemotingDefaults
 
     /// <summary>The HOCON that the application has added until now.</summary>
     public static Config HoconOf(AkkaConfigurationBuilder akka) => akka.Configuration.GetOrElse(Config.Empty);
+
+    static bool HasOwnRemoting(AkkaConfigurationBuilder akka) =>
+        akka.ActorRefProvider.HasValue || HoconOf(akka).HasPath(Provider);
+
+    /// <summary>The silence after which Akka.Remote itself closes a connection.</summary>
+    static TimeSpan RemotingTimeout(Config hocon) =>
+        hocon.GetTimeSpan($"{Detector}.acceptable-heartbeat-pause", TimeSpan.FromSeconds(120))
+        + hocon.GetTimeSpan($"{Detector}.heartbeat-interval", TimeSpan.FromSeconds(4));
 
     static bool IsClustered(AkkaConfigurationBuilder akka) =>
         akka.ActorRefProvider.HasValue

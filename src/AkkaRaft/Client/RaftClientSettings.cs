@@ -90,7 +90,7 @@ public sealed record RaftClientSettings
     public static RaftClientSettings Create(ActorSystem system)
     {
         ArgumentNullException.ThrowIfNull(system);
-        return Create(system, null);
+        return OfSystem(system.Settings.Config, null);
     }
 
     /// <summary>
@@ -104,9 +104,9 @@ public sealed record RaftClientSettings
     }
 
     /// <summary>As the other, with values that the application gives elsewhere than in HOCON.</summary>
-    internal static RaftClientSettings Create(ActorSystem system, GivenSettings? given) =>
+    internal static RaftClientSettings OfSystem(Config system, GivenSettings? given) =>
         Create(RaftSettings.SectionOf(system), given) with
-            { Misread = ConfigWarnings.Misread(system.Settings.Config).ToImmutableArray() };
+            { Misread = ConfigWarnings.Misread(system).ToImmutableArray() };
 
     static RaftClientSettings Create(Config config, GivenSettings? given)
     {

@@ -218,7 +218,7 @@ public sealed partial class RaftSettings
     public static RaftSettings Create(ActorSystem system)
     {
         ArgumentNullException.ThrowIfNull(system);
-        return Of(system, null);
+        return Of(system.Settings.Config, null);
     }
 
     /// <summary>The settings of one group: <c>akka.raft.groups.GROUP</c> over <c>akka.raft</c>.</summary>
@@ -228,7 +228,7 @@ public sealed partial class RaftSettings
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentException.ThrowIfNullOrEmpty(group);
-        return Of(system, group);
+        return Of(system.Settings.Config, group);
     }
 
     /// <summary>The settings of a block of HOCON.</summary>
@@ -244,7 +244,7 @@ public sealed partial class RaftSettings
     /// <param name="system">Keys that neither has get their defaults.</param>
     /// <param name="group">Null for the group that <c>akka.raft.group</c> names.</param>
     /// <param name="given">They stand over HOCON's.</param>
-    internal static RaftSettings Create(ActorSystem system, string? group, GivenSettings given) =>
+    internal static RaftSettings Create(Config system, string? group, GivenSettings? given) =>
         Of(system, group, given);
 
     /// <summary>Refuses settings that cannot work.</summary>
@@ -311,9 +311,8 @@ public sealed partial class RaftSettings
     }
 
     /// <exception cref="RaftSettingsException"><c>akka.raft</c> is a value, not a block.</exception>
-    internal static Config SectionOf(ActorSystem system)
+    internal static Config SectionOf(Config config)
     {
-        var config = system.Settings.Config;
         if (!config.HasPath(Section)) return Config.Empty;
         if (AkkaHocon.Loops(config).FirstOrDefault(loop => loop.Path == Section) is { Path: not null } loop)
             throw Unreadable(loop.Written, AkkaHocon.Misread);
@@ -326,10 +325,10 @@ public sealed partial class RaftSettings
             new("The settings cannot be read. Nothing was started.", [$"{Section} = {value}: {why}"]);
     }
 
-    static RaftSettings Of(ActorSystem system, string? group, GivenSettings? given = null)
+    static RaftSettings Of(Config system, string? group, GivenSettings? given = null)
     {
         var settings = Read(SectionOf(system), group, given);
-        settings._misread = ConfigWarnings.Misread(system.Settings.Config);
+        settings._misread = ConfigWarnings.Misread(system);
         return settings;
     }
 }

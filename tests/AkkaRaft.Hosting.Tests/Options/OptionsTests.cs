@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Event;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Reading;
@@ -41,6 +43,31 @@ public sealed class OptionsTests : HostedTest
             "Raft:NodeId = \"\": it is required and has no default.",
             "Raft:ElectionTimeoutMin = 5ms: it must be at least four times akka.raft.heartbeat-interval = 100ms.",
         ]);
+    }
+
+    /// <summary>The port is taken, so an ActorSystem would fail with another error.</summary>
+    [Theory, InlineData("Members", "nonsense"), InlineData("NodeId", "")]
+    public async Task Invalid_settings_are_refused_before_a_port_is_opened(string key, string value)
+    {
+        using var taken = new TcpListener(IPAddress.Loopback, 0);
+        taken.Start();
+        var port = ((IPEndPoint)taken.LocalEndpoint).Port;
+        var host = App.Build(
+            With($"akka.remote.dot-netty.tcp {{ hostname = 127.0.0.1, port = {port} }}", [(key, value)]));
+
+        var refused = await host.StartAsync().ShouldThrowAsync<RaftSettingsException>();
+
+        refused.Errors.ShouldContain(error => error.StartsWith($"Raft:{key} = "));
+    }
+
+    [Fact]
+    public async Task A_list_that_is_also_set_as_one_value_is_refused()
+    {
+        var errors = await Refused("", ("NodeId", "1"), ("ClusterId", "story"), ("DataDir", App.Folder),
+            ("Members:0", $"1={_address}"), ("Members", "[\"1=127.0.0.1:1\"]"));
+
+        errors.ShouldHaveSingleItem()
+            .ShouldStartWith("Raft:Members = [\"1=127.0.0.1:1\"]: it is also set as a list, from Raft:Members:0 on.");
     }
 
     [Fact]

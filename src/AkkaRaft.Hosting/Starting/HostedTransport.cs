@@ -1,0 +1,50 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote.Transport;
+using AkkaRaft.Sockets;
+
+namespace AkkaRaft.Hosting.Starting;
+
+/// <summary>
+/// The transport of an application that names none: AkkaRaft's sockets if they support all of its settings, otherwise
+/// DotNetty. It decides when remoting starts, since settings may still be added after <c>WithRaft</c>.
+/// </summary>
+internal sealed class HostedTransport : Transport
+{
+    readonly Transport _chosen;
+
+    /// <summary>Called by Akka.Remote.</summary>
+    public HostedTransport(ActorSystem system, Config config)
+    {
+        (System, Config) = (system, config);
+        try
+        {
+            SocketSettings.Create(config);
+            _chosen = new SocketTransport(system, config);
+        }
+        catch (RaftSettingsException unsupported)
+        {
+            Logging.GetLogger(system, typeof(Raft)).Warning("{0}",
+                "Akka.Remote keeps its own transport, DotNetty, because AkkaRaft's faster sockets do not support "
+                + $"these settings: {string.Join(" ", unsupported.Errors)} To keep DotNetty without this warning, set "
+                + $"{SocketSettings.TransportKey} = \"{SocketSettings.AkkasOwn}\" before WithRaft.");
+            _chosen = (Transport)Activator.CreateInstance(
+                Type.GetType(SocketSettings.AkkasOwn, throwOnError: true)!, system, config)!;
+        }
+    }
+
+    public override string SchemeIdentifier => _chosen.SchemeIdentifier;
+
+    public override long MaximumPayloadBytes => _chosen.MaximumPayloadBytes;
+
+    public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _chosen.Listen();
+
+    public override bool IsResponsibleFor(Address remote) => _chosen.IsResponsibleFor(remote);
+
+    public override Task<AssociationHandle> Associate(Address remoteAddress) => _chosen.Associate(remoteAddress);
+
+    public override Task<bool> Shutdown() => _chosen.Shutdown();
+
+    public override Task<bool> ManagementCommand(object message) => _chosen.ManagementCommand(message);
+}
