@@ -40,6 +40,9 @@ public sealed class RaftOptions
     /// <inheritdoc cref="RaftSettings.RestAfter" />
     public TimeSpan? RestAfter { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.ScrubInterval" />
+    public TimeSpan? ScrubInterval { get; set; }
+
     /// <inheritdoc cref="RaftSettings.MaxCommandSize" />
     public int? MaxCommandSize { get; set; }
 

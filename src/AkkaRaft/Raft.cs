@@ -182,6 +182,7 @@ public sealed class Raft : IExtension
                 Addresses = stores.Addresses,
                 Activity = activity,
                 Claim = stores.Claim,
+                BeginScrub = stores.BeginScrub,
                 // In a database another process may go on as this node at any time, and must be looked for anyway.
                 Pulses = stores.Claim.IsWatched || _setup.Reads < Formats.OwnLog ? null : _pulses.Value,
                 Reads = _setup.Reads,

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
+using AkkaRaft.Journals;
 using AkkaRaft.Node;
 
 namespace AkkaRaft;
@@ -16,12 +17,16 @@ public sealed class RaftSetup : Setup
         Entropy = entropy;
     }
 
+    RaftSetup(RaftSetup other) : this(other.TimeProvider, other.Entropy) =>
+        (Observer, OwnsJournals, Reads, DataFolder) =
+            (other.Observer, other.OwnsJournals, other.Reads, other.DataFolder);
+
     /// <summary>The clock of the system's nodes and clients. Default the machine's.</summary>
     /// <remarks>Its timestamps measure waits; its UTC time stamps entries.</remarks>
-    public TimeProvider TimeProvider { get; }
+    public TimeProvider TimeProvider { get; private init; }
 
     /// <summary>Gives 64 random bits per call, from several threads. Default the operating system's.</summary>
-    public Func<ulong> Entropy { get; }
+    public Func<ulong> Entropy { get; private init; }
 
     /// <summary>Observes the system's nodes; may be null.</summary>
     internal INodeObserver? Observer { get; private init; }
@@ -32,6 +37,9 @@ public sealed class RaftSetup : Setup
     /// <summary>The newest format that the nodes say they read: of an older release they have no pulses.</summary>
     internal int Reads { get; private init; } = Formats.Newest;
 
+    /// <summary>In place of <c>akka.raft.data-dir</c> and of the journal's plug-in; may be null.</summary>
+    internal IDataFolder? DataFolder { get; private init; }
+
     /// <summary>The system's clock and the operating system's randomness.</summary>
     public static RaftSetup Create() => new(TimeProvider.System, FromOperatingSystem);
 
@@ -39,24 +47,23 @@ public sealed class RaftSetup : Setup
     public RaftSetup WithTimeProvider(TimeProvider value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return new RaftSetup(value, Entropy) { Observer = Observer, OwnsJournals = OwnsJournals, Reads = Reads };
+        return new RaftSetup(this) { TimeProvider = value };
     }
 
     /// <summary>A copy with another source of randomness.</summary>
     public RaftSetup WithEntropy(Func<ulong> value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return new RaftSetup(TimeProvider, value) { Observer = Observer, OwnsJournals = OwnsJournals, Reads = Reads };
+        return new RaftSetup(this) { Entropy = value };
     }
 
-    internal RaftSetup WithObserver(INodeObserver value) =>
-        new(TimeProvider, Entropy) { Observer = value, OwnsJournals = OwnsJournals, Reads = Reads };
+    internal RaftSetup WithObserver(INodeObserver value) => new(this) { Observer = value };
 
-    internal RaftSetup WithOwnJournals(bool value) =>
-        new(TimeProvider, Entropy) { Observer = Observer, OwnsJournals = value, Reads = Reads };
+    internal RaftSetup WithOwnJournals(bool value) => new(this) { OwnsJournals = value };
 
-    internal RaftSetup WithReads(int value) =>
-        new(TimeProvider, Entropy) { Observer = Observer, OwnsJournals = OwnsJournals, Reads = value };
+    internal RaftSetup WithReads(int value) => new(this) { Reads = value };
+
+    internal RaftSetup WithDataFolder(IDataFolder? value) => new(this) { DataFolder = value };
 
     /// <summary>What the system was created with, or the defaults.</summary>
     internal static RaftSetup Of(ActorSystem system)

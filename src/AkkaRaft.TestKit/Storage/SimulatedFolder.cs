@@ -71,7 +71,6 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
 
     public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done)
     {
-        var replaced = _files.GetValueOrDefault(name);
         var bytes = content.ToArray();
         _making[name] = () => { };
         Run(() =>
@@ -82,14 +81,19 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
                 return;
             }
 
-            var file = new SimulatedFile(this, bytes.Length);
-            file.Write(bytes, 0);
-            file.BeginSync();
-            file.EndSync(isDurable: true);
-            _files[name] = file;
-            NamesAreDurable(name);
+            ReplaceNow(name, bytes);
             done(null);
         });
+    }
+
+    public void ReplaceNow(string name, ReadOnlySpan<byte> content)
+    {
+        var file = new SimulatedFile(this, content.Length);
+        file.Write(content, 0);
+        file.BeginSync();
+        file.EndSync(isDurable: true);
+        _files[name] = file;
+        NamesAreDurable(name);
     }
 
     public void Delete(string name)

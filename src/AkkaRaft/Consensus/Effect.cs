@@ -10,6 +10,11 @@ internal sealed record Send(NodeId To, RaftMessage Message) : Effect;
 internal sealed record PersistTerm(Term Term, NodeId? VotedFor) : Effect;
 
 /// <summary>
+/// Store the lower floor; null ends the repair. Nothing waits for that: after a crash the old one is safe too.
+/// </summary>
+internal sealed record PersistFloor(VoteFloor? Floor) : Effect;
+
+/// <summary>
 /// Make the log durable as what is stored up to <paramref name="Previous"/>, then <paramref name="Entries"/>, then
 /// nothing: one record, so that no crash comes between cutting and writing (B30). Then say
 /// <see cref="EntriesPersisted"/>.

@@ -62,6 +62,9 @@ internal sealed record SnapshotNotStored(SnapshotMark At) : Input;
 /// </summary>
 internal sealed record RequestSnapshot(long RequestId, LogIndex AtLeast) : Input;
 
+/// <summary>The store has found that this snapshot cannot be read any more.</summary>
+internal sealed record SnapshotCorrupt(StoredSnapshot Snapshot) : Input;
+
 /// <summary>Answers <see cref="SendSnapshotChunk"/>: the snapshot is deleted or damaged.</summary>
 internal sealed record SnapshotGone(NodeId To, TransferId Transfer) : Input;
 

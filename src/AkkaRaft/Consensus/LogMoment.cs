@@ -17,8 +17,11 @@ internal static class Formats
     /// </summary>
     public const int OwnLog = 4;
 
+    /// <summary>Nodes store their vote twice, and repair corrupt data from their peers.</summary>
+    public const int SelfRepair = 5;
+
     /// <summary>What this version of the library reads.</summary>
-    public const int Newest = OwnLog;
+    public const int Newest = SelfRepair;
 }
 
 /// <summary>

@@ -16,6 +16,7 @@ internal sealed class NodeState
         TermAndVote = new TermAndVote(recovered.Term, recovered.VotedFor);
         Log = new RaftLog(recovered.Base, recovered.Entries);
         Snapshot = recovered.Snapshot;
+        if (recovered.Floor is { } floor) Repair = new RepairState(floor, recovered.RepairId);
         var mark = Snapshot?.Mark ?? new SnapshotMark(EntryId.Zero, recovered.FirstConfiguration);
         Invariant.Holds(recovered.Base.Index <= mark.Last.Index && Log.Matches(mark.Last));
         // What the snapshot covers is committed, and the state machine has it.
@@ -31,7 +32,8 @@ internal sealed class NodeState
         LeaderContact = now.Monotonic;
         var begins = now.Monotonic + recovered.OthersSpeakFor;
         // Before a restart it may have promised a leader to vote for no other. A new node or an only voter has not.
-        if (recovered.Term > Term.Zero && !IsOnlyVoter) Promise(begins);
+        // A log that has lost its end may show an old configuration, in which this node was the only voter.
+        if (recovered.Term > Term.Zero && (!IsOnlyVoter || Repair is not null)) Promise(begins);
         ElectionDeadline = begins + (IsOnlyVoter ? TimeSpan.Zero : ElectionPriority.Wait(options, Random, 0));
     }
 
@@ -65,6 +67,12 @@ internal sealed class NodeState
 
     public RaftLog Log { get; }
 
+    /// <summary>Null unless the node has lost data and is getting it again.</summary>
+    public RepairState? Repair { get; set; }
+
+    /// <summary>Whether a log that ends there has all that this node may have acknowledged and lost.</summary>
+    public bool ReachesFloor(EntryId last) => Repair?.Floor.IsReachedBy(last) ?? true;
+
     public ConfigurationHistory Configurations { get; }
 
     public LogMoment LastMoment => MomentOf(Log.Last.Index);
@@ -84,7 +92,7 @@ internal sealed class NodeState
     /// must not silence the only up-to-date voter (B21, B72). After a restart nothing in the log is known to be
     /// committed.
     /// </summary>
-    public bool MayCampaign => !WasToldRemoved && Configurations.MayVote(Self, CommitIndex);
+    public bool MayCampaign => !WasToldRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, CommitIndex);
 
     /// <summary>
     /// Another node knows of this one's removal, the log here does not (B23). Until a leader is heard.
@@ -141,6 +149,9 @@ internal sealed class NodeState
     // ----- Snapshots (Raft 7) -----
 
     public StoredSnapshot? Snapshot { get; set; }
+
+    /// <summary>Set while <see cref="Snapshot"/> is corrupt on disk: when to take one in its place.</summary>
+    public TimeSpan? ReplaceSnapshotAt { get; set; }
 
     public SnapshotMark? Taking { get; set; }
 
@@ -242,6 +253,11 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
     public EntryId Base { get; init; } = EntryId.Zero;
 
     public StoredSnapshot? Snapshot { get; init; }
+
+    public VoteFloor? Floor { get; init; }
+
+    /// <summary>See <see cref="RepairState"/>.</summary>
+    public ulong RepairId { get; init; } = 1;
 
     /// <summary>
     /// How long this node's previous process may still send, lead and promise; zero if it surely ended.

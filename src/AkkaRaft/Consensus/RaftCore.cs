@@ -52,6 +52,9 @@ internal sealed class RaftCore
             case RequestSnapshot request:
                 SnapshotTaking.OnRequest(_node, request, effects);
                 break;
+            case SnapshotCorrupt corrupt:
+                SnapshotTaking.OnCorrupt(_node, corrupt.Snapshot, effects);
+                break;
             case SnapshotGone gone:
                 SnapshotSending.OnGone(_node, gone, effects);
                 break;
@@ -100,6 +103,7 @@ internal sealed class RaftCore
                 throw new ArgumentOutOfRangeException(nameof(input), input, "The core does not know this input.");
         }
 
+        Repairing.Settle(_node, effects);
         Resting.Settle(_node);
         if (_node.TermAndVote.NextWrite() is { } changed) effects.Add(changed);
     }

@@ -77,6 +77,9 @@ internal sealed record AppendEntries(
 
     /// <summary>By the leader's monotonic clock, with <see cref="Clock"/>.</summary>
     public TimeSpan SentAt { get; init; }
+
+    /// <summary>In heartbeats to a peer that reports a repair.</summary>
+    public RepairAnswer? Repair { get; init; }
 }
 
 internal enum AppendOutcome
@@ -105,6 +108,9 @@ internal sealed record AppendEntriesReply(
 {
     /// <summary>The follower's <c>akka.raft.election-priority</c>, for a leadership transfer.</summary>
     public int Priority { get; init; } = ElectionPriority.Default;
+
+    /// <summary>The id of the follower's repair (<see cref="Repairing"/>); 0 for none.</summary>
+    public ulong Repair { get; init; }
 
     public static AppendEntriesReply Accepted(NodeId from, Term term, long round, LogIndex match, LogIndex verified) =>
         new(from, term, AppendOutcome.Accepted, round, match, verified, EntryId.Zero, EntryId.Zero);

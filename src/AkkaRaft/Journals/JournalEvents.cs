@@ -17,7 +17,20 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
 
     /// <summary>While this is set, no node runs on these journals: an operator must decide.</summary>
     public LostRows? Lost { get; init; }
+
+    /// <summary>Null before the group uses format 5; from then on the <see cref="VoteFile"/> has a copy.</summary>
+    public RepairBasis? Basis { get; init; }
+
+    /// <summary>Counts the changes that have a copy.</summary>
+    public long Revision { get; init; }
+
+    public VoteFloor? Floor { get; init; }
 }
+
+/// <summary>What a repair must know, and only the lost log would tell.</summary>
+/// <param name="History">The <see cref="Configuration.RecoveryMark"/> of the node's data.</param>
+/// <param name="IsOnlyVoter">Then no other node can lead, and give it what it has lost.</param>
+internal readonly record struct RepairBasis(ulong History, bool IsOnlyVoter);
 
 /// <summary>LogJournal's first event.</summary>
 internal sealed record LogStarted(StorageId Storage) : JournalEvent

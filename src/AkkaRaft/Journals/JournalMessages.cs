@@ -29,6 +29,20 @@ internal sealed record TermJournalRecovered(NodeIdentity? Identity, Term Term, N
 {
     /// <summary>Confirmed data that the journals lost.</summary>
     public LostRows? Lost { get; init; }
+
+    /// <summary>Null if the node cannot repair itself.</summary>
+    public RepairBasis? Basis { get; init; }
+
+    public VoteFloor? Floor { get; init; }
+
+    /// <summary>Only one copy has all this: the node must not act on it before <see cref="RewriteTerm"/>.</summary>
+    public bool HasOneCopy { get; init; }
+
+    /// <summary>What became of the other copy; null if a crash came between the two writes.</summary>
+    public NodeFault? Fault { get; init; }
+
+    /// <summary>The write-ahead log looks intact, and is older than the copy: it lacks entries too.</summary>
+    public bool IsLogOutdated { get; init; }
 }
 
 /// <summary>Node to TermJournal; null: the journals' content counts. Answered by <see cref="LossStored"/>.</summary>
@@ -51,6 +65,12 @@ internal sealed record LogJournalRecovered(StorageId? Storage, IReadOnlyList<Log
     /// <summary>See <see cref="KeepHistory"/>.</summary>
     public ulong? History { get; init; }
 
+    /// <summary>If set, the entries are only those before the fault.</summary>
+    public NodeFault? Fault { get; init; }
+
+    /// <summary>With a <see cref="Fault"/>: where the intact log ended; null if that is not known.</summary>
+    public EntryId? LostLast { get; init; }
+
     public EntryId Last => Entries is [.., var last] ? last.Id : Base;
 }
 
@@ -70,7 +90,10 @@ internal sealed record LogCreated(StorageId Storage) : INoSerializationVerificat
 /// Journal to node: the journal stops. A failed write may still be on disk, so the node starts over from its journals.
 /// </summary>
 internal sealed record StorageFailed(JournalKind Journal, string What, Exception Cause)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    public NodeFault Fault => NodeFault.Of(Journal, $"{Journal} journal: {What}", Cause);
+}
 
 /// <summary>LogJournal to node: old events take room until the next deletion.</summary>
 internal sealed record CompactionFailed(long ToSequenceNr, Exception Cause) : INoSerializationVerificationNeeded;

@@ -7,6 +7,9 @@ internal sealed record JournalOptions
     /// <summary>Whether a deletion costs nothing and shares the next write's sync.</summary>
     public bool DeletesBeside { get; init; }
 
+    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    public VoteFile? Vote { get; init; }
+
     /// <summary>Most bytes of entries in one event; a larger single entry is still written.</summary>
     public int MaxEventBytes { get; init; } = 1024 * 1024;
 

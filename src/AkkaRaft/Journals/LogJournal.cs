@@ -35,10 +35,11 @@ internal sealed class LogJournal : NodeJournal
     (LogIndex UpTo, long Before) _deletable;
     (int Writes, long Bytes) _sinceDeletion;
     bool _deleting;
+    bool _keepsOldData;
     TimeSpan _nextDeletion;
     long _lastWriteId = -1;
 
-    LogReplay? _replay = new();
+    SalvagingReplay? _replay = new();
 
     // After all requested writes.
     LogOutline _outline = new();
@@ -62,15 +63,21 @@ internal sealed class LogJournal : NodeJournal
         Remember(stored);
     }
 
+    protected override void Miss(MissingEvents missing)
+    {
+        _replay!.Miss(missing);
+        _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsMark: false));
+    }
+
     protected override object Recovered()
     {
         // From now on the node holds the entries.
-        if (_replay!.End(out var log) is { } reason) throw Unreadable(reason);
-        (_storage, _history) = (_replay.Storage, _replay.History);
-        _outline = _replay.Outline;
-        _lastStart = _replay.Start;
+        if (_replay!.End(out var found) is { } reason) throw Unreadable(reason);
+        (_storage, _history) = (found.Storage, found.History);
+        _outline = _replay.Result.Outline;
+        _lastStart = _replay.Result.Start;
         _replay = null;
-        return new LogJournalRecovered(_storage, log.Entries) { Base = log.Base, History = _history };
+        return found;
     }
 
     protected override ulong LastStart => _lastStart;
@@ -105,6 +112,12 @@ internal sealed class LogJournal : NodeJournal
                 // Compacts nothing. Later marks repeat the history, as this one will be deleted.
                 _history = keep.History;
                 Enqueue(CompactedTo(_outline.Base));
+                return true;
+            case RewriteLog rewrite:
+                Rewrite(rewrite);
+                return true;
+            case KeepOldData or ReleaseOldData:
+                _keepsOldData = message is KeepOldData;
                 return true;
             case DeleteMessagesSuccess:
                 _deleting = false;
@@ -149,9 +162,14 @@ internal sealed class LogJournal : NodeJournal
                     && oldest.Last <= compact.UpTo.Index) Store(CompactedTo(compact.UpTo), null);
                 else WriteNext();
                 break;
-            case LogCompacted { History: { } history } mark:
+            case LogCompacted mark:
                 Dequeue();
-                Store(mark, new HistoryKept(history));
+                Store(mark, mark.History is { } history ? new HistoryKept(history) : null);
+                break;
+            case Rewritten done:
+                Dequeue();
+                Context.Parent.Tell(done, Self);
+                WriteNext();
                 break;
             case null when _options.DeletesBeside:
                 break;
@@ -200,6 +218,18 @@ internal sealed class LogJournal : NodeJournal
         Check(request.WriteId);
         _outline.Restart(request.Base);
         Enqueue(request);
+    }
+
+    // A crash in between leaves a shorter log, which the floor covers too.
+    void Rewrite(RewriteLog request)
+    {
+        (_storage, _keepsOldData) = (request.Storage, true);
+        Restart(new RestartLog(_lastWriteId + 1, request.Base));
+        Enqueue(CompactedTo(request.Base));
+        if (request.Entries.Count > 0) Append(new AppendToLog(_lastWriteId + 1, request.Base, request.Entries));
+        Enqueue(Rewritten.Instance);
+        // The writer's own numbers are still free.
+        _lastWriteId = -1;
     }
 
     void Compact(CompactLog request)
@@ -285,8 +315,8 @@ internal sealed class LogJournal : NodeJournal
     bool IsDeletionDue => _sinceDeletion.Bytes >= BytesBetweenDeletions
         || (_sinceDeletion.Writes >= WritesBetweenDeletions && _options.Time.GetElapsedTime(0) >= _nextDeletion);
 
-    bool MayDelete =>
-        _events.TryPeek(out var oldest) && oldest.SequenceNr < _deletable.Before && oldest.Last <= _deletable.UpTo;
+    bool MayDelete => !_keepsOldData
+        && _events.TryPeek(out var oldest) && oldest.SequenceNr < _deletable.Before && oldest.Last <= _deletable.UpTo;
 
     static long SizeOf(EntriesAppended appended) => appended.Entries.Sum(entry => (long)entry.Size);
 

@@ -1,5 +1,7 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
+using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Journals;
 
@@ -51,6 +53,9 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
     /// <summary>Throws if the event contradicts earlier ones.</summary>
     protected abstract void Replay(JournalEvent stored);
 
+    /// <summary>Events that were stored are corrupt or gone; the replay goes on behind them.</summary>
+    protected abstract void Miss(MissingEvents missing);
+
     /// <summary>Returns the message for the node.</summary>
     protected abstract object Recovered();
 
@@ -98,6 +103,29 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
     }
 
+    /// <summary>Writes to another place than the journal, in its turn; a failure is one of the journal.</summary>
+    protected void WriteElsewhere(string place, Action<Action<Exception?>> write)
+    {
+        Invariant.Holds(!IsWriting);
+        IsWriting = true;
+        var self = Self;
+        DiskWait.Begin();
+        try
+        {
+            write(failure => self.Tell(new ConfirmHeldBack(() =>
+            {
+                IsWriting = false;
+                if (failure is not null) Fail($"Writing {place} failed", failure);
+                else if (IsFinishing) End();
+                else WriteNext();
+            })));
+        }
+        finally
+        {
+            DiskWait.End();
+        }
+    }
+
     /// <summary>For tests: delays an ack.</summary>
     protected virtual TimeSpan DelayOf(JournalEvent stored) => TimeSpan.Zero;
 
@@ -107,6 +135,10 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         {
             case JournalEvent stored:
                 ReplayInOrder(stored);
+                break;
+            case MissingEvents missing:
+                _lastReplayed = LastSequenceNr;
+                Miss(missing);
                 break;
             case RecoveryCompleted:
                 OnRecoveryCompleted();
@@ -206,7 +238,8 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             if (_claim.IsWatched) Claim(found);
             else Context.Parent.Tell(found, Self);
         }
-        catch (RaftInvariantException damaged)
+        catch (Exception damaged) when (damaged is RaftInvariantException or JournalRefusedException or IOException
+            or UnauthorizedAccessException or SerializationException)
         {
             OnRecoveryFailure(damaged);
         }

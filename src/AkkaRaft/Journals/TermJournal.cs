@@ -5,7 +5,8 @@ namespace AkkaRaft.Journals;
 
 /// <summary>
 /// Keeps identity, term and vote (Raft figure 2). Each change is one event, so no crash comes between the old vote and
-/// the new one (B05).
+/// the new one (B05). From format 5 on, each change goes to the <see cref="VoteFile"/> first, and is acknowledged when
+/// both have it: so either copy alone has all that the node ever said.
 /// </summary>
 internal sealed class TermJournal : NodeJournal
 {
@@ -15,11 +16,24 @@ internal sealed class TermJournal : NodeJournal
     readonly ClusterId _cluster;
     readonly GroupId _group;
     readonly NodeId _node;
+    readonly VoteFile? _file;
 
     // After all requested writes.
     NodeIdentity? _identity;
     Term _term;
     NodeId? _vote;
+
+    RepairBasis? _basis;
+    VoteFloor? _floor;
+    long _revision;
+
+    // Of the last event, and what the file has.
+    long _journalRevision;
+    TermChanged? _copied;
+
+    // During the replay: the first gap, and whether no state has followed the last one.
+    MissingEvents? _missing;
+    bool _isEndMissing;
 
     ulong _lastStart;
     LostRows? _lost;
@@ -27,6 +41,8 @@ internal sealed class TermJournal : NodeJournal
     NodeIdentity? _identityToStore;
     PersistTerm? _newestTerm;
     bool _lossToStore;
+    bool _stateToStore;
+    bool _mustRewrite;
 
     // Since the last write of the identity.
     int _changes;
@@ -41,6 +57,7 @@ internal sealed class TermJournal : NodeJournal
         _cluster = cluster;
         _group = group;
         _node = node;
+        _file = options.Vote;
     }
 
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, JournalOptions options) =>
@@ -61,13 +78,14 @@ internal sealed class TermJournal : NodeJournal
                 _changes = 0;
                 break;
             case TermChanged { Term: var term, VotedFor: var vote } changed:
-                if (_identity is null) throw Unreadable($"term {term} is stored before the node's identity");
+                if (_identity is null && _missing is null)
+                    throw Unreadable($"term {term} is stored before the node's identity");
                 if (!MayBecome(term, vote))
                     throw Unreadable($"term {term} with vote \"{vote}\" follows term {_term} with vote \"{_vote}\"");
-                _term = term;
-                _vote = vote;
+                Take(changed);
                 _lastStart = changed.Start;
-                _lost = changed.Lost;
+                _journalRevision = changed.Revision;
+                _isEndMissing = false;
                 _changes++;
                 break;
             default:
@@ -75,7 +93,33 @@ internal sealed class TermJournal : NodeJournal
         }
     }
 
-    protected override object Recovered() => new TermJournalRecovered(_identity, _term, _vote) { Lost = _lost };
+    protected override void Miss(MissingEvents missing) => (_missing, _isEndMissing) = (_missing ?? missing, true);
+
+    protected override object Recovered()
+    {
+        var (copy, fault) = ReadCopy();
+        if (_missing is { } missing)
+        {
+            // It may have voted, and does not know for whom: it must not take part under this storage id again.
+            if (copy is null && (_isEndMissing || _identity is null))
+                throw (Exception?)missing.Cause ?? fault?.Cause as ReadErrorException
+                    ?? (Exception)new JournalRefusedException($"term and vote are lost: {missing.What}",
+                        WaysOut.OfLostEnd);
+            fault = new NodeFault(JournalKind.Term, FaultKind.Corrupt, missing.What, missing.Cause);
+        }
+
+        var isSame = copy is null ? _basis is null : _identity is not null && copy.State == Changed;
+        // The file is written first, so it is at most one change ahead of an intact journal.
+        var isOutdated = _missing is null && copy?.State.Revision > _journalRevision + 1;
+        if (copy is not null) Merge(copy);
+        return new TermJournalRecovered(_identity, _term, _vote)
+        {
+            Lost = _lost, Basis = _basis, Floor = _floor, HasOneCopy = !isSame || _missing is not null,
+            Fault = !isOutdated ? fault
+                : new NodeFault(JournalKind.Log, FaultKind.Corrupt, $"the log is older than {_file!.Path}"),
+            IsLogOutdated = isOutdated,
+        };
+    }
 
     protected override ulong LastStart => _lastStart;
 
@@ -98,6 +142,20 @@ internal sealed class TermJournal : NodeJournal
             case StoreLoss { Lost: var lost }:
                 _lost = lost;
                 _lossToStore = true;
+                Revise();
+                return true;
+            case StoreBasis { Basis: var basis }:
+                if (_file is null || _basis == basis) return true;
+                (_basis, _stateToStore) = (basis, true);
+                Revise();
+                return true;
+            case PersistFloor { Floor: var floor }:
+                (_floor, _stateToStore) = (floor, true);
+                Revise();
+                return true;
+            case RewriteTerm rewrite:
+                (_floor, _basis, _mustRewrite) = (rewrite.Floor, rewrite.Basis ?? _basis, true);
+                Revise();
                 return true;
             case DeleteMessagesSuccess or DeleteMessagesFailure:
                 // The next deletion includes what this one left.
@@ -112,7 +170,12 @@ internal sealed class TermJournal : NodeJournal
     protected override void WriteNext()
     {
         if (_deleting) return;
-        if (_identityToStore is { } identity)
+        if (_basis is not null && _copied != Changed)
+        {
+            _copied = Changed;
+            WriteElsewhere(_file!.Path, done => _file.Store(_identity!, _copied, done));
+        }
+        else if (_identityToStore is { } identity)
         {
             _identityToStore = null;
             Write(new IdentityRecorded(identity) { Start = ThisStart }, new IdentityStored(identity));
@@ -120,18 +183,20 @@ internal sealed class TermJournal : NodeJournal
         else if (_lossToStore)
         {
             _lossToStore = false;
-            Write(Changed, new LossStored(_lost), DeleteWhatIsBefore);
+            WriteState(new LossStored(_lost));
         }
         else if (_newestTerm is { } change)
         {
             _newestTerm = null;
-            Write(Changed, new TermPersisted(change.Term, change.VotedFor), DeleteWhatIsBefore);
+            WriteState(new TermPersisted(change.Term, change.VotedFor));
         }
-        else if (_rewrittenAt is not null)
+        else if (_rewrittenAt is not null || _stateToStore)
         {
-            Write(Changed, null, DeleteWhatIsBefore);
+            var isRewritten = _mustRewrite && _rewrittenAt is not null;
+            _mustRewrite &= !isRewritten;
+            WriteState(isRewritten ? Rewritten.Instance : null);
         }
-        else if (_changes >= MaxChanges)
+        else if (_changes >= MaxChanges || _mustRewrite)
         {
             // The second copy is stored before the first one is deleted.
             Write(new IdentityRecorded(_identity!) { Start = ThisStart }, null, () => _rewrittenAt = LastSequenceNr);
@@ -142,10 +207,53 @@ internal sealed class TermJournal : NodeJournal
     {
         _identityToStore = null;
         _newestTerm = null;
-        _lossToStore = false;
+        _lossToStore = _stateToStore = _mustRewrite = false;
     }
 
-    TermChanged Changed => new(_term, _vote) { Start = ThisStart, Lost = _lost };
+    TermChanged Changed => new(_term, _vote)
+        { Start = ThisStart, Lost = _lost, Basis = _basis, Floor = _floor, Revision = _revision };
+
+    void Take(TermChanged state) => (_term, _vote, _lost, _basis, _floor, _revision) =
+        (state.Term, state.VotedFor, state.Lost, state.Basis, state.Floor, state.Revision);
+
+    // However often a write fails, the file gets no more than one revision ahead of the journal.
+    void Revise()
+    {
+        if (_basis is not null) _revision = Math.Max(_revision, _journalRevision + 1);
+    }
+
+    void WriteState(object? acknowledgement)
+    {
+        (_journalRevision, _stateToStore) = (_revision, false);
+        Write(Changed, acknowledgement, DeleteWhatIsBefore);
+    }
+
+    (VoteCopy? Copy, NodeFault? Fault) ReadCopy()
+    {
+        if (_file is null && _basis is not null)
+            throw new JournalRefusedException("it was moved out of its data folder, which has its second copy",
+                WaysOut.OfLostEnd);
+        try
+        {
+            var copy = _file?.Read();
+            return (copy, copy is null && _basis is not null
+                ? new NodeFault(JournalKind.Term, FaultKind.Corrupt, $"{_file!.Path} is gone")
+                : null);
+        }
+        catch (Exception unreadable) when (unreadable is InvalidDataException or ReadErrorException)
+        {
+            return (null, new NodeFault(JournalKind.Term, FaultKind.Corrupt, $"{_file!.Path} is corrupt", unreadable));
+        }
+    }
+
+    void Merge(VoteCopy copy)
+    {
+        if (!IsOurs(copy.Identity) || (_identity is { } known && !AreSame(known, copy.Identity)))
+            throw Unreadable($"{_file!.Path} is of another storage than the journal");
+        _identity = copy.Identity;
+        _copied = copy.State;
+        if (copy.State.Revision >= _revision) Take(copy.State);
+    }
 
     void Store(NodeIdentity identity)
     {
@@ -177,6 +285,7 @@ internal sealed class TermJournal : NodeJournal
         _term = change.Term;
         _vote = change.VotedFor;
         _newestTerm = change;
+        Revise();
     }
 
     // A term never falls, and a vote stands for its term (Raft 5.2).

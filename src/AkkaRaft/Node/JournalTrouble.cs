@@ -82,5 +82,5 @@ internal sealed class JournalTrouble(RaftSettings settings)
 
     /// <summary>Short enough for a status.</summary>
     public static string Describe(string what, Exception? cause) =>
-        QuotedError.Short($"{what}: {StorageFailure.Words(cause)}");
+        QuotedError.Short(cause is null ? what : $"{what}: {StorageFailure.Words(cause)}");
 }

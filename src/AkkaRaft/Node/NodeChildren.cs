@@ -19,6 +19,8 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
 
     public IActorRef SnapshotStore { get; private set; } = ActorRefs.Nobody;
 
+    public IActorRef Scrubber { get; private set; } = ActorRefs.Nobody;
+
     public bool AllGone => _alive.Count == 0;
 
     public void Open()
@@ -43,13 +45,29 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         if (LogJournal.IsNobody() && !TermJournal.IsNobody()) LogJournal = Start(options.LogJournal, "log-journal");
     }
 
+    /// <summary>The first pass comes at a random time: not all nodes and groups read their disks at once.</summary>
+    public void StartScrub()
+    {
+        if (options.BeginScrub is not { } begin) return;
+        var interval = options.Settings.ScrubInterval;
+        var first = interval * (0.5 + (options.Entropy() % 1024 / 2048.0));
+        Scrubber = Start(Node.Scrubber.Props(begin, SnapshotStore, first, interval), "scrubber");
+    }
+
+    public IActorRef Of(JournalKind store) => store switch
+    {
+        JournalKind.Term => TermJournal,
+        JournalKind.Log => LogJournal,
+        _ => SnapshotStore,
+    };
+
     /// <summary>Lets the journals finish their writes, but ignores their messages.</summary>
     public void Close()
     {
         foreach (var journal in _alive.Where(child => !child.Equals(Machine)))
             journal.Tell(FinishJournal.Instance, context.Self);
         if (_alive.Contains(Machine)) context.Stop(Machine);
-        TermJournal = LogJournal = SnapshotStore = Machine = ActorRefs.Nobody;
+        TermJournal = LogJournal = SnapshotStore = Machine = Scrubber = ActorRefs.Nobody;
     }
 
     public string Overdue => string.Join(", ", _alive.Select(child => child.Path.Name));

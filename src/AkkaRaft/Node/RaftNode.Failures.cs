@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 internal sealed partial class RaftNode
 {
     // Set while a leader transfers leadership before it starts over.
-    (string What, Exception? Cause)? _failed;
+    NodeFault? _failed;
 
     // The durable end of the log at that time.
     LogIndex _openedWith;
@@ -17,13 +17,13 @@ internal sealed partial class RaftNode
     /// A leader first transfers leadership, which saves its followers an election timeout. Meanwhile it leads without a
     /// disk, which Raft allows: only what its followers store counts.
     /// </summary>
-    State<RaftRole, NodeData> OnJournalFailed(string what, Exception? cause)
+    State<RaftRole, NodeData> OnJournalFailed(NodeFault fault)
     {
         if (_failed is not null) return Stay();
-        if (!LeadsOthers || cause is RaftInvariantException || !_options.Claim.IsCurrent) return StartOver(what, cause);
+        if (!LeadsOthers || fault.Cause is RaftInvariantException || !_options.Claim.IsCurrent) return StartOver(fault);
 
         var hadBegun = TransfersBeforeStop;
-        _failed = (what, cause);
+        _failed = fault;
         if (!hadBegun) BeginTransferBeforeStop();
         return Stay();
     }
@@ -32,20 +32,21 @@ internal sealed partial class RaftNode
     /// The failed write may still be on disk, so nothing in memory can be trusted: the node starts over from its
     /// journals, as after a crash. It retries while time may mend the failure, up to the limit in its settings.
     /// </summary>
-    State<RaftRole, NodeData> StartOver(string what, Exception? cause)
+    State<RaftRole, NodeData> StartOver(NodeFault fault)
     {
         _failed = null;
+        var (_, kind, what, cause) = fault;
+        if (kind is FaultKind.Corrupt or FaultKind.ReadError && _core is { State.Log: var log }) _repairs.Remember(log);
         var now = Now.Monotonic;
         var told = JournalTrouble.Describe(what, cause);
         var failingFor = _trouble.Failed(told, now, _core is null ? null : _readySince);
         Publish(new Events.JournalFailed(what, cause, _trouble.Failures, _settings.JournalMaxRestarts));
 
-        if (StorageFailure.WayOut(cause) is { } way)
-            return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
-                $"Node \"{_settings.NodeId}\" stops: {told.TrimEnd('.')}. {way}", cause));
-
-        if (_trouble.Failures > _settings.JournalMaxRestarts)
+        if (Decide(fault, hasState: false, _trouble.Failures - 1) == Recovery.Stop)
         {
+            if (StorageFailure.WayOut(cause) is { } way)
+                return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
+                    $"Node \"{_settings.NodeId}\" stops: {told.TrimEnd('.')}. {way}", cause));
             return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
                 $"Node \"{_settings.NodeId}\" stops: its journal failed {_trouble.Failures} times in a row ({told}). "
                 + $"What it acknowledged is in {_options.DataPlace} and at its peers. Mend the storage (disk full? "
@@ -69,6 +70,84 @@ internal sealed partial class RaftNode
 
         LeaveProtocol("its journal failed", RaftRole.Recovering);
         return GoTo(RaftRole.Recovering).Using(NodeData.Idle);
+    }
+
+    Recovery Decide(NodeFault fault, bool hasState, int failures) => RecoveryPolicy.For(fault,
+        new Circumstances(_core is not null, _core is not null && _repairs.Basis is not null, failures,
+            _settings.JournalMaxRestarts) { HasState = hasState });
+
+    /// <summary>A running node's data cannot be read. Returns null if the node goes on.</summary>
+    /// <param name="fault">What was found.</param>
+    /// <param name="replaceable">The snapshot that it was found in, unless the state machine needs that.</param>
+    State<RaftRole, NodeData>? OnCorruption(NodeFault fault, StoredSnapshot? replaceable)
+    {
+        // During a repair the corrupt events are kept on purpose.
+        if (fault.Component != JournalKind.Snapshots && _core!.State.Repair is not null) return null;
+        var recovery = fault.Kind == FaultKind.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
+        if (recovery is Recovery.StartOver or Recovery.Stop) return OnJournalFailed(fault);
+        if (fault.Kind != FaultKind.Transient) _repairs.Found(fault);
+        _log.Warning("node {0}: {1}. {2}", _settings.NodeId, fault, recovery == Recovery.NewSnapshot
+            ? "The node goes on, and takes a new snapshot from memory. Have the disk checked."
+            : "The node goes on with what it has in memory, but may be unable to start again. Take a backup, and have "
+            + "the disk checked.");
+        if (recovery == Recovery.NewSnapshot) Step(new SnapshotCorrupt(replaceable!));
+        return null;
+    }
+
+    void TellOfRepair(RepairPlan plan)
+    {
+        if (plan.Fault is not { } fault) return;
+        _repairs.Found(fault);
+        _log.Warning("node {0}: its data is corrupt: {1}. {2} Have the disk checked.", _settings.NodeId, fault,
+            plan.NeedsPeers
+                ? $"It may have acknowledged {plan.Floor}, continues after entry {plan.Log!.Last}, and gets the rest "
+                + "from a leader. Until then it does not campaign, and votes only for nodes that have all of it."
+                : "Nothing is lost: the node writes it again.");
+    }
+
+    State<RaftRole, NodeData> ReopenRewritten()
+    {
+        if (!_repairs.Rewrote())
+            return StartOver(new NodeFault(JournalKind.Log, FaultKind.Transient, "what it repairs is corrupt again"));
+        LeaveProtocol("it has rewritten corrupt data", RaftRole.Recovering);
+        return Stay().Using(NodeData.Idle);
+    }
+
+    void JoinRepairs(StartupStep.Ready ready)
+    {
+        _repairs.Joined(ready.Basis);
+        _children.StartScrub();
+        // The part of the log that told the history may be lost.
+        if (ready.Recovered.Floor is not null) Keep(ready.Basis!.Value.History);
+        else ReleaseData();
+    }
+
+    void EndRepair()
+    {
+        _log.Info("node {0}: its repair is complete, at entry {1}", _settings.NodeId, _core!.State.Log.Last);
+        ReleaseData();
+    }
+
+    void ReleaseData()
+    {
+        if (_options.BeginScrub is null) return;
+        _children.LogJournal.Tell(ReleaseOldData.Instance);
+        _children.SnapshotStore.Tell(ReleaseOldData.Instance);
+    }
+
+    /// <summary>
+    /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
+    /// its data or leads it. During a repair its log is too old to tell the basis.
+    /// </summary>
+    void KeepBasis()
+    {
+        var state = _core!.State;
+        if (_options.BeginScrub is null || state.Repair is not null
+            || state.MomentOf(LogIndex.Min(state.CommitIndex, state.Log.Durable)).Format < Formats.SelfRepair) return;
+        var basis = new RepairBasis(_admission!.OwnHistory ?? 0, state.IsOnlyVoter);
+        if (basis == _repairs.Basis) return;
+        _repairs.Basis = basis;
+        _children.TermJournal.Tell(new StoreBasis(basis));
     }
 
     string Limit => _settings.JournalMaxRestarts == int.MaxValue

@@ -11,9 +11,10 @@ internal sealed record NodeData(Startup? Startup)
 {
     public static readonly NodeData Idle = new(Startup: null);
 
-    public static NodeData Starting(RaftNodeOptions options) =>
+    public static NodeData Starting(RaftNodeOptions options, RecoveredLog? remembered = null, int failures = 0) =>
         new(new Startup(options.Settings, options.Address, options.DataPlace, options.SnapshotStore is not null,
-            options.Entropy) { Claim = options.Claim, Codec = options.Codec });
+            options.Entropy)
+            { Claim = options.Claim, Codec = options.Codec, Remembered = remembered, Failures = failures });
 }
 
 /// <summary>How a node starts, starts over after a journal failure, and stops.</summary>
@@ -27,26 +28,28 @@ internal sealed partial class RaftNode
             case TermJournalRecovered when Sender.Equals(_children.TermJournal) && _children.LogJournal.IsNobody():
                 SetTimer(OpenLogTimer, OpenLog.Instance, _options.Claim.OthersSpeakFor, repeat: false);
                 return Advance(e.StateData.Startup!, e.FsmEvent);
+            case TermJournalRecovered { Floor: not null } when Sender.Equals(_children.TermJournal):
+                _children.LogJournal.Tell(KeepOldData.Instance);
+                return Advance(e.StateData.Startup!, e.FsmEvent);
             case OpenLog:
                 _children.OpenLog();
                 return Stay();
             case TermJournalRecovered or IdentityStored or LossStored when Sender.Equals(_children.TermJournal):
             case LogJournalRecovered or LogCreated when Sender.Equals(_children.LogJournal):
             case MachineStarted or SnapshotRestored when Sender.Equals(_children.Machine):
-            case SnapshotsRecovered when Sender.Equals(_children.SnapshotStore):
+            case SnapshotsRecovered or SnapshotUnreadable when Sender.Equals(_children.SnapshotStore):
+            case Rewritten when IsStorage(Sender):
                 return Advance(e.StateData.Startup!, e.FsmEvent);
             case Written { Input: EntriesPersisted begun } when Sender.Equals(_children.LogJournal):
                 return Advance(e.StateData.Startup!, begun);
-            case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):
-                return BeginStopping(Unreadable(unreadable));
             case StorageFailed failed when IsStorage(Sender):
-                return OnJournalFailed($"{failed.Journal} journal: {failed.What}", failed.Cause);
+                return OnJournalFailed(failed.Fault);
             case Terminated gone:
                 return OnChildGone(gone.ActorRef);
             case ReopenJournals:
                 _trouble.Retry();
                 _children.Open();
-                return Stay().Using(NodeData.Starting(_options));
+                return Stay().Using(NodeData.Starting(_options, _repairs.Remembered, _trouble.Failures));
             case StopOverdue:
                 return OnStopOverdue();
             case StopNode:
@@ -82,6 +85,14 @@ internal sealed partial class RaftNode
                 case StartupStep.Store store:
                     _children.TermJournal.Tell(new StoreIdentity(store.Identity));
                     return Stay();
+                case StartupStep.Rewrite rewrite:
+                    if (rewrite.Request is RewriteTerm) TellOfRepair(rewrite.Plan);
+                    _children.Of(rewrite.Where).Tell(rewrite.Request);
+                    return Stay();
+                case StartupStep.Reopen:
+                    return ReopenRewritten();
+                case StartupStep.Retry retry:
+                    return StartOver(retry.Fault);
                 case StartupStep.Ready ready:
                     return Join(ready);
                 default:
@@ -139,6 +150,7 @@ internal sealed partial class RaftNode
             Reconnect = _options.Reconnect,
             ReconnectAfter = _options.ReconnectAfter,
         };
+        JoinRepairs(ready);
         FollowConfiguration();
         _told = _followed;
         _options.Observer?.Joined(_core);
@@ -174,7 +186,7 @@ internal sealed partial class RaftNode
         {
             if (child.Equals(_children.Machine))
                 return CanRenewMachine(child, cause) ? Stay() : BeginStopping(WhyMachineEnded(cause));
-            return OnJournalFailed($"{what} ended", cause);
+            return OnJournalFailed(NodeFault.Of(JournalKind.Log, $"{what} ended", cause));
         }
 
         if (!_children.AllGone) return Stay();

@@ -13,7 +13,8 @@ internal sealed partial class RaftNode
     /// <summary>
     /// Journals may hold less than this node had confirmed to a peer: a database failed over to a standby without the
     /// newest rows, or an old copy of a folder was put back. Then the node could vote twice, or count for entries that
-    /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut.
+    /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut. What a floor covers is
+    /// being repaired.
     /// </summary>
     string? WhatIsMissing(Greeting greeting)
     {
@@ -23,7 +24,8 @@ internal sealed partial class RaftNode
         var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
             : confirmed.Term < begun.Term ? null
             : confirmed.IsVote && begun.VotedFor != greeting.Header.From ? $"its vote of term {confirmed.Term}"
-            : confirmed.Stored > last ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
+            : confirmed.Stored > LogIndex.Max(last, begun.Floor?.Last.Index ?? last)
+                ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
             : null;
         if (what is null) return null;
         _options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, last)));

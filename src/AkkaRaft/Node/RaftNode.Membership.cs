@@ -38,10 +38,10 @@ internal sealed partial class RaftNode
             // A recovered node votes alone, and takes its configuration's history. Larger configurations in its log may
             // be of a history in which it had no part.
             var isSurvivor = _followed.Voters is [var only] && only.Id == _settings.NodeId && _admission.IsNamed;
-            if (isSurvivor && _admission.History is not null) Keep(_followed.RecoveryMark);
+            if (isSurvivor && _admission.History is not null && state.Repair is null) Keep(_followed.RecoveryMark);
         }
 
-        _admission!.HasData = state.Log.Last != EntryId.Zero;
+        _admission!.HasData = state.Log.Last != EntryId.Zero || state.Repair is not null;
         return isOther || state.IsRemoved != _toldRemoved;
     }
 
@@ -225,6 +225,8 @@ internal sealed partial class RaftNode
         _core!.State.LeaderIsAlive
         || Now.Monotonic - _core.State.LeaderContact < ElectionsBeforeGivingUp * _settings.ElectionTimeoutMax);
 
-    RaftNodeException? WhyReplaced(IdentityRefused refused) => _admission!.WhyReplaced(
-        refused, hasLeader: _core!.State.Leader is not null, _core.State.Configurations.EffectiveIndex);
+    // During a repair the configuration here is too old to tell whether the peer lags.
+    RaftNodeException? WhyReplaced(IdentityRefused refused) => _core!.State.Repair is not null ? null
+        : _admission!.WhyReplaced(
+            refused, hasLeader: _core!.State.Leader is not null, _core.State.Configurations.EffectiveIndex);
 }

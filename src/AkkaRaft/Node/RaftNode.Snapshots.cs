@@ -32,7 +32,7 @@ internal sealed partial class RaftNode
                 break;
             case BeginReceiving begin:
                 _children.SnapshotStore.Tell(begin);
-                if (begin.FeedsMachine) RestoreMachine(begin.Snapshot);
+                if (begin.FeedsMachine) RestoreMachine(begin.Snapshot, begin.Transfer);
                 break;
             case Consensus.RenewMachine:
                 RenewMachine();
@@ -108,9 +108,9 @@ internal sealed partial class RaftNode
         Publish(new Events.SnapshotTaken(taken.Last, taken.Length, Now.Monotonic - _takingSince));
     }
 
-    void RestoreMachine(StoredSnapshot snapshot)
+    void RestoreMachine(StoredSnapshot snapshot, TransferId? coming = null)
     {
-        _children.SnapshotStore.Tell(new BeginReading(snapshot, _children.Machine));
+        _children.SnapshotStore.Tell(new BeginReading(snapshot, _children.Machine, coming));
         _children.Machine.Tell(new RestoreSnapshot(snapshot, _children.SnapshotStore, _options.SnapshotPlace));
     }
 
@@ -132,8 +132,4 @@ internal sealed partial class RaftNode
         Step(new MachineRenewed(incoming.Transfer));
         return true;
     }
-
-    RaftNodeException Unreadable(SnapshotUnreadable unreadable) =>
-        new(RaftNodeFailure.SnapshotUnreadable,
-            $"Node \"{_settings.NodeId}\" stops: {unreadable.What} {SnapshotErrors.WaysOut}", unreadable.Cause);
 }

@@ -27,6 +27,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     readonly Effects _effects = new();
     readonly AddressHints _hints;
     readonly JournalTrouble _trouble;
+    readonly RepairRecord _repairs = new();
     readonly NodeMetrics _metrics;
     readonly TracedCommands _traced;
     readonly ulong _incarnation;
@@ -115,6 +116,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 _backups!.OnTick(Now.Monotonic, Self);
                 WatchClients();
                 TellFormat();
+                KeepBasis();
                 Agree();
                 TellWhenJournalsWork();
                 break;
@@ -132,7 +134,8 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 return BeginStopping(why);
             case Greeting greeting:
                 if (!Accepts(greeting.Header, greeting.IsReply)) break;
-                if (WhatIsMissing(greeting) is { } missing) return StartOver(missing, null);
+                if (WhatIsMissing(greeting) is { } missing)
+                    return StartOver(new NodeFault(JournalKind.Log, FaultKind.Transient, missing));
                 Step(new PeerSpoke(greeting.Header.From));
                 _agreement!.Hear(greeting.Header, greeting.Abilities);
                 _peers!.OnGreeting(greeting, _memory.BeforeStartOf(greeting.Header), Self);
@@ -174,12 +177,17 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 OnFlush();
                 break;
             case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):
-                return BeginStopping(Unreadable(unreadable));
+                if (OnCorruption(unreadable.Fault, unreadable.IsBeingRestored ? null : unreadable.Snapshot) is { } next)
+                    return next;
+                break;
+            case NodeFault found when Sender.Equals(_children.Scrubber):
+                if (OnCorruption(found, null) is { } following) return following;
+                break;
             case StorageFailed failed when IsStorage(Sender):
                 _children.Forget(Sender);
-                return OnJournalFailed($"{failed.Journal} journal: {failed.What}", failed.Cause);
+                return OnJournalFailed(failed.Fault);
             case LedWithFailure when _failed is { } failure:
-                return StartOver(failure.What, failure.Cause);
+                return StartOver(failure);
             case Terminated gone:
                 return OnChildGone(gone.ActorRef);
             case StopNode { MayTransfer: true } when CanTransferBeforeStop:
@@ -263,6 +271,10 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 break;
             case PersistTerm persist:
                 _children.TermJournal.Tell(new Write(persist));
+                break;
+            case PersistFloor floor:
+                _children.TermJournal.Tell(new Write(floor));
+                if (floor.Floor is null) EndRepair();
                 break;
             case AppendToLog append:
                 _latency.Began(append.WriteId, Now.Monotonic);

@@ -46,6 +46,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Moves of members while there was no leader.</summary>
     public AddressFile? Addresses { get; init; }
 
+    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    public Func<LogScrub>? BeginScrub { get; init; }
+
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Null for a node that never rests.</summary>

@@ -32,7 +32,19 @@ internal abstract record StartupStep
 
         /// <summary>From the snapshot.</summary>
         public Abilities? Agreed { get; init; }
+
+        /// <summary>Null if the node cannot repair itself yet.</summary>
+        public RepairBasis? Basis { get; init; }
     }
+
+    /// <summary>A step of the <paramref name="Plan"/>, whose first one begins it.</summary>
+    public sealed record Rewrite(RepairPlan Plan, JournalKind Where, object Request) : StartupStep;
+
+    /// <summary>The plan is carried out: the start begins again with what is stored now.</summary>
+    public sealed record Reopen : StartupStep;
+
+    /// <summary>The fault may pass.</summary>
+    public sealed record Retry(NodeFault Fault) : StartupStep;
 
     /// <summary>The log does not continue the snapshot, and must begin behind it.</summary>
     public sealed record RestartTheLog(EntryId Base) : StartupStep;
@@ -64,16 +76,32 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     bool _marking;
     bool _storing;
     bool _recording;
+    SnapshotUnreadable? _unreadable;
+    (RepairPlan Plan, IEnumerator<(JournalKind Store, object Request)> Steps)? _repair;
 
     /// <summary>Null if nobody will apply the stored commands.</summary>
     public IPayloadCodec? Codec { get; init; }
 
     public JournalClaim Claim { get; init; } = new();
 
+    /// <summary>See <see cref="RepairRecord.Remembered"/>.</summary>
+    public RecoveredLog? Remembered { get; init; }
+
+    /// <summary>Consecutive failures before this start.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>An operator looks at the data, and may accept a loss that no node would.</summary>
+    public bool IsOffline { get; init; }
+
     public StartupStep On(object answer)
     {
+        if (_repair is not null) return answer is Rewritten ? NextOfRepair() : StartupStep.Wait.Instance;
         switch (answer)
         {
+            case SnapshotUnreadable unreadable:
+                _unreadable = unreadable;
+                _snapshots ??= new SnapshotsRecovered(null);
+                break;
             case TermJournalRecovered term:
                 _term = term;
                 _identity = term.Identity;
@@ -117,8 +145,9 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             return _identity is null
                 ? throw RefuseLoss(missing)
                 : Once(ref _recording, new StartupStep.RecordLoss(missing));
-        if (_identity is null) return FirstStart();
-        if (_logStorage != _identity.Storage)
+        if (_identity is null)
+            return (_log.Fault ?? _unreadable?.Fault) is { } fault ? Unrepaired(fault, null) : FirstStart();
+        if (_logStorage != _identity.Storage && (_logStorage is not null || _term.Basis is null) && _log.Fault is null)
             throw Refuse($"the log belongs to storage {_logStorage?.ToString() ?? "(none: the log is gone)"}, the "
                 + $"node to storage {_identity.Storage}",
                 "Restore both journals from the same backup, or remove the node and add it again with an empty "
@@ -129,21 +158,58 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         if (reached > _term.Term) throw Refuse($"the log reaches term {reached}, the stored term is {_term.Term}",
             "Restore both journals from the same backup, or remove the node and add it again with an empty folder.");
         Check(_identity);
+        if (Repair(_term with { Identity = _identity }, _log with { Storage = _logStorage }) is { } step) return step;
         CheckSnapshots(_machine, _snapshots.Newest);
         return PutTogether(_log, _snapshots.Newest) ?? new StartupStep.Ready(_identity, Recovered(_term, _identity),
             new MachineTypes(_machine, Codec), _machine.TakesSnapshots && hasSnapshots)
-                { History = _log.History, Agreed = _agreed, Obsolete = _obsolete };
+                { History = _log.History, Agreed = _agreed, Obsolete = _obsolete, Basis = _term.Basis };
+    }
+
+    /// <summary>Null if nothing is corrupt.</summary>
+    StartupStep? Repair(TermJournalRecovered term, LogJournalRecovered log)
+    {
+        var hasPeers = IsOffline || term.Basis is { IsOnlyVoter: false };
+        if (RepairPlan.Of(term, log, _snapshots!.Newest, _unreadable, Remembered) is not { } plan)
+        {
+            var last = RecoveredLog.Of(_snapshots.Newest, log.Base, log.Entries)!.Last;
+            return hasPeers || term.Floor is not { } floor || floor.IsReachedBy(last) ? null
+                : throw Refuse($"its repair was interrupted: it may have acknowledged {floor}, its log ends at {last}, "
+                    + "and no other node votes", WaysOut.OfCorruption);
+        }
+
+        // Without a new log, only a copy of the vote is written again.
+        var canRepair = plan.Log is null || (term.Basis is not null && (hasPeers || !plan.NeedsPeers));
+        if (plan.Fault is { } fault && Decide(fault, canRepair) != Recovery.Repair) return Unrepaired(fault, term);
+        _repair = (plan, plan.Steps.GetEnumerator());
+        return NextOfRepair();
+    }
+
+    StartupStep NextOfRepair() => _repair is var (plan, steps) && steps.MoveNext()
+        ? new StartupStep.Rewrite(plan, steps.Current.Store, steps.Current.Request)
+        : new StartupStep.Reopen();
+
+    Recovery Decide(NodeFault fault, bool canRepair) => RecoveryPolicy.For(fault, new Circumstances(IsRunning: false,
+        canRepair, IsOffline ? ReadErrorException.MaxAttempts : Failures, IsOffline ? 0 : int.MaxValue));
+
+    StartupStep Unrepaired(NodeFault fault, TermJournalRecovered? term)
+    {
+        if (Decide(fault, canRepair: false) == Recovery.StartOver) return new StartupStep.Retry(fault);
+        var why = fault.Kind == FaultKind.Permanent ? ""
+            : term?.Basis is null ? " It cannot repair itself: that needs a data folder, and format 5."
+            : " It cannot repair itself: no other node votes.";
+        var reason = fault.Component == JournalKind.Snapshots ? RaftNodeFailure.SnapshotUnreadable
+            : RaftNodeFailure.RefusedToStart;
+        throw new RaftNodeException(reason, $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} cannot be used: "
+            + $"{fault}.{why} Nothing was changed. "
+            + (term?.Basis is null || reason == RaftNodeFailure.SnapshotUnreadable
+                ? SnapshotErrors.WaysOut + " Without a peer, restore a backup."
+                : WaysOut.OfCorruption), fault.Cause);
     }
 
     /// <summary>Repairs what a crash left between snapshot and log; null when done.</summary>
     StartupStep? PutTogether(LogJournalRecovered log, StoredSnapshot? snapshot)
     {
-        _recovered ??= RecoveredLog.Of(snapshot, log.Base, log.Entries) ?? throw Refuse(
-            $"the log begins behind entry {log.Base}, and "
-            + $"{(snapshot is null ? "there is no snapshot" : $"the newest snapshot ends at entry {snapshot.Last}")}: "
-            + "the entries in between were acknowledged, and are missing here",
-            "Put back a copy of the whole data-dir that was made after the node last ran, or remove the node and add "
-            + "it again with an empty folder.");
+        _recovered ??= RecoveredLog.Of(snapshot, log.Base, log.Entries)!;
         if (_recovered.MustRestart && !_logIsRight)
             return Once(ref _restarting, new StartupStep.RestartTheLog(_recovered.Base));
         if (snapshot is not null && !_machineIsRight)
@@ -175,6 +241,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         new(term.Term, term.VotedFor, identity.FirstConfiguration, _recovered!.Entries) 
         {
             Storage = identity.Storage, Base = _recovered.Base, Snapshot = _snapshots!.Newest,
+            Floor = term.Floor, RepairId = term.Floor is null ? 1 : Math.Max(1, entropy()),
         };
 
     void CheckSnapshots(MachineStarted machine, StoredSnapshot? snapshot)

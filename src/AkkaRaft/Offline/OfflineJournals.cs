@@ -15,6 +15,7 @@ internal sealed class OfflineJournals : UntypedActor
     TermJournalRecovered? _term;
     LogJournalRecovered? _log;
     SnapshotsRecovered? _snapshots;
+    SnapshotUnreadable? _unreadable;
     StoreOffline? _current;
     TaskCompletionSource? _closed;
     Exception? _failure;
@@ -73,6 +74,10 @@ internal sealed class OfflineJournals : UntypedActor
                 Fail(new RaftStorageException($"{failed.What} ({_stores.Place}): {failed.Cause.Message}",
                     failed.Cause));
                 break;
+            case SnapshotUnreadable { Fault.Kind: FaultKind.Corrupt, Snapshot: null } directory:
+                (_snapshots, _unreadable) = (new SnapshotsRecovered(null), directory);
+                TellContents();
+                break;
             case SnapshotUnreadable unreadable:
                 Fail(new RaftStorageException($"{unreadable.What} {SnapshotErrors.WaysOut}", unreadable.Cause));
                 break;
@@ -95,7 +100,7 @@ internal sealed class OfflineJournals : UntypedActor
     void TellContents()
     {
         if (_term is not null && _log is not null && _snapshots is not null)
-            _read.TrySetResult(new OfflineContents(_term, _log, _snapshots));
+            _read.TrySetResult(new OfflineContents(_term, _log, _snapshots, _unreadable));
     }
 
     void Begin(StoreOffline request)
@@ -137,7 +142,7 @@ internal sealed class OfflineJournals : UntypedActor
 }
 
 internal sealed record OfflineContents(TermJournalRecovered Term, LogJournalRecovered Log,
-    SnapshotsRecovered Snapshots);
+    SnapshotsRecovered Snapshots, SnapshotUnreadable? Unreadable);
 
 /// <summary><paramref name="IsDone"/> recognizes the answer.</summary>
 internal sealed record StoreOffline(JournalKind Where, object What, Predicate<object> IsDone,

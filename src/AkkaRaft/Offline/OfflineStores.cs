@@ -62,6 +62,9 @@ internal sealed class OfflineStores : IAsyncDisposable
     /// <summary>Lets the node start without its lost data.</summary>
     public Task ForgetLoss() => Store(JournalKind.Term, new StoreLoss(null), answer => answer is LossStored);
 
+    /// <summary>A step of a repair.</summary>
+    public Task Rewrite(JournalKind where, object request) => Store(where, request, answer => answer is Rewritten);
+
     public Task Begin(StorageId storage) =>
         Store(JournalKind.Log, new CreateLog(storage), answer => answer is LogCreated);
 

@@ -26,8 +26,9 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         using var held = FolderLock.Take(place);
         try
         {
-            var found = LogScan.Read(new DiskFolder(place),
-                (owner, number) => LogStorage.IsAbandoned(dataDir, owner, number));
+            var data = new DataFolder(dataDir);
+            var found = LogScan.Read(data.Log,
+                contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
             found.Close();
             return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
                 found.Segments.Sum(segment => segment.Live),
@@ -63,7 +64,8 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 
     /// <summary>Nodes whose folders say that their data is in the log, and the log has none.</summary>
     static IEnumerable<RaftOfflineJournal> GoneFrom(LogContents contents, string dataDir) =>
-        Directory.EnumerateDirectories(dataDir).Order(StringComparer.Ordinal).Select(LogMark.Read).OfType<LogMark>()
+        Directory.EnumerateDirectories(dataDir).Order(StringComparer.Ordinal)
+            .Select(folder => LogMark.Read(new DiskFolder(folder))).OfType<LogMark>()
             .Where(mark => mark.State == LogMarkState.There && !contents.Groups.ContainsKey(mark.Number))
             .Select(mark => Of(mark.Owner, "log", 1, 0) with { Damage = "the log has nothing of this node" });
 

@@ -49,7 +49,7 @@ public sealed partial class RaftOfflineNode
     static async Task Fill(RaftSettings settings, OfflineStores stores, BackupFile file, Func<ulong> entropy)
     {
         if (stores.Contents is not { Term.Identity: null, Log: { Entries.Count: 0, Storage: null },
-            Snapshots.Newest: null }) throw NotEmpty(stores.Place);
+            Snapshots.Newest: null, Unreadable: null }) throw NotEmpty(stores.Place);
 
         if (!stores.HasSnapshots)
             throw new RaftStorageException("There is no place for the snapshot: "

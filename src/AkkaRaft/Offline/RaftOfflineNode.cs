@@ -19,13 +19,16 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     RecoveredState _recovered;
     NodeState _state;
     EntryId? _restart;
+    RepairPlan? _repair;
     long _writes = 1;
 
     // Reports are compared: keep the list while its content is the same.
     IReadOnlyList<RaftMember> _moved = [];
 
-    RaftOfflineNode(OfflineStores stores, RaftSetup setup, StartupStep.Ready found, EntryId? restart)
+    RaftOfflineNode(OfflineStores stores, RaftSetup setup, StartupStep.Ready found, EntryId? restart,
+        RepairPlan? repair)
     {
+        _repair = repair;
         _stores = stores;
         _setup = setup;
         _identity = found.Identity;
@@ -57,6 +60,8 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
                     state.CommitIndex),
                 Moved = Moved(state.Configuration),
                 Lost = _lost is { } lost ? new RaftLostRows(lost.Term, lost.Last) : null,
+                Corruption = _repair?.Fault?.ToString(),
+                MayHaveAcknowledged = state.ReachesFloor(last) ? null : $"{state.Repair!.Floor}",
             };
         }
     }
@@ -81,10 +86,10 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         try
         {
             var setup = RaftSetup.Of(system);
-            var (found, restart) = PutTogether(settings, stores, setup);
+            var (found, restart, repair) = PutTogether(settings, stores, stores.Contents, setup);
             return found is null
                 ? throw NothingThere(settings, $"{stores.Place} holds nothing of it")
-                : new RaftOfflineNode(stores, setup, found, restart);
+                : new RaftOfflineNode(stores, setup, found, restart, repair);
         }
         catch
         {
@@ -109,6 +114,10 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(survivors);
         var entry = EntryOf(survivors);
         await Mend();
+        // A floor stays: the new entry reaches it, and without that entry the node must not start alone.
+        if (_stores.Contents.Term.Basis is not null)
+            await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
+                new RepairBasis(entry.Configuration.RecoveryMark, IsOnlyVoter: true)));
         // The term before its entry (B08).
         await _stores.Persist(new PersistTerm(entry.Term, _identity.Node));
         await _stores.Append(new AppendToLog(_writes++, _state.Log.Last, [entry]));
@@ -119,9 +128,11 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         return Report;
     }
 
-    // Finishes an interrupted snapshot installation, as a start would.
+    // Discards what is corrupt, and finishes an interrupted snapshot installation, as a start would.
     async Task Mend()
     {
+        foreach (var (where, request) in _repair?.Steps ?? []) await _stores.Rewrite(where, request);
+        _repair = null;
         if (_restart is not { } behind) return;
         await _stores.Append(new RestartLog(0, behind));
         _restart = null;
@@ -141,14 +152,14 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     public ValueTask DisposeAsync() => _stores.DisposeAsync();
 
     /// <summary>The state after a start; null without data.</summary>
-    static (StartupStep.Ready? Found, EntryId? Restart) PutTogether(RaftSettings settings, OfflineStores stores,
-        RaftSetup setup)
+    static (StartupStep.Ready? Found, EntryId? Restart, RepairPlan? Repair) PutTogether(RaftSettings settings,
+        OfflineStores stores, OfflineContents contents, RaftSetup setup)
     {
-        var startup = new Startup(settings, "", stores.Place, stores.HasSnapshots, setup.Entropy);
+        var startup = new Startup(settings, "", stores.Place, stores.HasSnapshots, setup.Entropy) { IsOffline = true };
         // A loss must not stop an inspection.
-        startup.On(stores.Contents.Term with { Lost = null });
-        startup.On(stores.Contents.Log);
-        startup.On(stores.Contents.Snapshots);
+        startup.On(contents.Term with { Lost = null });
+        startup.On(contents.Log);
+        startup.On((object?)contents.Unreadable ?? contents.Snapshots);
         var step = startup.On(new MachineStarted([], [], []) { TakesSnapshots = stores.HasSnapshots });
         EntryId? restart = null;
         while (true)
@@ -162,12 +173,23 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
                 case StartupStep.RestoreTheMachine { Snapshot: var snapshot }:
                     step = startup.On(new SnapshotRestored(snapshot.Last));
                     break;
+                case StartupStep.Rewrite { Plan: var plan }:
+                    return PutTogether(settings, stores, After(plan, contents), setup) with { Repair = plan };
                 case StartupStep.Ready ready:
-                    return (ready, restart);
+                    return (ready, restart, null);
                 default:
-                    return (null, null);
+                    return (null, null, null);
             }
         }
+    }
+
+    /// <summary>What the stores will hold when the plan is carried out.</summary>
+    static OfflineContents After(RepairPlan plan, OfflineContents before)
+    {
+        var term = before.Term with { Floor = plan.Floor, HasOneCopy = false, IsLogOutdated = false };
+        return plan.Log is not { } log ? before with { Term = term } : new OfflineContents(term,
+            new LogJournalRecovered(term.Identity!.Storage, log.Entries) { Base = log.Base },
+            new SnapshotsRecovered(plan.Snapshot), null);
     }
 
     ConfigurationEntry EntryOf(IReadOnlyCollection<NodeId> survivors)

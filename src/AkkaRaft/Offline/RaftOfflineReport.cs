@@ -40,13 +40,24 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// <summary>Confirmed data that the journals lost: the node refuses to start. Null if no loss is known.</summary>
     public RaftLostRows? Lost { get; init; }
 
+    /// <summary>What is corrupt, with file and offset. The report is of the rest. Null if all is intact.</summary>
+    public string? Corruption { get; init; }
+
+    /// <summary>
+    /// Up to where the node may have acknowledged entries that it has lost, as text; null if it lacks none. It waits
+    /// for a leader that has them.
+    /// </summary>
+    public string? MayHaveAcknowledged { get; init; }
+
     /// <summary>One line for a log.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, storage {Storage}, {Place}: ")
         + FormattableString.Invariant($"term {Term}, last entry {LastEntry}, log begins behind {Base}")
         + (SnapshotLast is { } last ? $", snapshot up to {last}" : "") + $"; {Configuration}"
         + (Moved.Count == 0 ? "" : $"; moved: {string.Join(", ", Moved)}")
-        + (Lost is { } lost ? FormattableString.Invariant($"; had stored {lost}") : "");
+        + (Lost is { } lost ? FormattableString.Invariant($"; had stored {lost}") : "")
+        + (Corruption is null ? "" : $"; corrupt: {Corruption}")
+        + (MayHaveAcknowledged is null ? "" : $"; may have acknowledged {MayHaveAcknowledged}");
 }
 
 /// <summary>What a node had confirmed before its database lost rows.</summary>

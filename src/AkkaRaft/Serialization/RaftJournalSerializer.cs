@@ -53,6 +53,23 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         }
     }
 
+    public static IMessage Write(VoteCopy copy) => new Proto.VoteCopy
+    {
+        Version = Formats.SelfRepair,
+        Group = copy.Group,
+        Identity = (Proto.IdentityRecorded)Write(new IdentityRecorded(copy.Identity)),
+        State = (Proto.TermChanged)Write(copy.State),
+    };
+
+    /// <exception cref="SerializationException">A newer release wrote it.</exception>
+    public static VoteCopy ReadVoteCopy(byte[] bytes)
+    {
+        var copy = Parsers.VoteCopy.ParseFrom(bytes);
+        WireChecks.Version(copy.Version);
+        return new VoteCopy(copy.Group, Read(WireChecks.Present(copy.Identity, "identity")).Identity,
+            Read(WireChecks.Present(copy.State, "term")));
+    }
+
     static IMessage Write(object o)
     {
         switch (o)
@@ -82,6 +99,12 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
                         Last = WireChecks.Index(lost.Last.Value, "last entry that was lost").Value,
                     };
                 if (changed.VotedFor is { } votedFor) written.VotedFor = WireChecks.Node(votedFor.Value).Value;
+                if (changed.Basis is not { } basis) return written;
+                // Release 0.2 must refuse it: it would ignore the floor, and not update the second copy.
+                written.Version = Formats.SelfRepair;
+                written.Revision = changed.Revision;
+                (written.History, written.IsOnlyVoter) = basis;
+                if (changed.Floor is { } floor) written.Floor = EntryFormat.Write(floor.Last);
                 return written;
             case LogStarted started:
                 return new Proto.LogStarted
@@ -152,6 +175,9 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
             Lost = e.Lost is { } lost
                 ? new LostRows(WireChecks.Term(lost.Term), WireChecks.Index(lost.Last, "last entry that was lost"))
                 : null,
+            Revision = e.Revision,
+            Basis = e.Version >= Formats.SelfRepair ? new RepairBasis(e.History, e.IsOnlyVoter) : null,
+            Floor = e.Floor is { } floor ? new VoteFloor(EntryFormat.Read(floor, "floor")) : null,
         };
     }
 

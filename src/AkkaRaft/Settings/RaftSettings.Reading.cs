@@ -65,6 +65,7 @@ public sealed partial class RaftSettings
         ElectionTimeoutMax = reader.Time(SettingKeys.ElectionTimeoutMax);
         TickInterval = reader.Time(SettingKeys.TickInterval);
         RestAfter = reader.Time(SettingKeys.RestAfter);
+        ScrubInterval = reader.Time(SettingKeys.ScrubInterval);
         MaxCommandSize = reader.Bytes(SettingKeys.MaxCommandSize);
         AppendMaxEntries = reader.Count(SettingKeys.AppendMaxEntries);
         AppendMaxBytes = reader.Bytes(SettingKeys.AppendMaxBytes);

@@ -44,6 +44,10 @@ public sealed partial class RaftSettings
     public RaftSettings WithRestAfter(TimeSpan value) =>
         With(SettingKeys.RestAfter, copy => copy.RestAfter = value);
 
+    /// <inheritdoc cref="ScrubInterval" />
+    public RaftSettings WithScrubInterval(TimeSpan value) =>
+        With(SettingKeys.ScrubInterval, copy => copy.ScrubInterval = value);
+
     /// <inheritdoc cref="MaxCommandSize" />
     public RaftSettings WithMaxCommandSize(int value) =>
         With(SettingKeys.MaxCommandSize, copy => copy.MaxCommandSize = value);

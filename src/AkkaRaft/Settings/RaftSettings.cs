@@ -62,6 +62,9 @@ public sealed partial class RaftSettings
     /// <summary>A group without work for so long exchanges no heartbeats of its own. Default 1 s.</summary>
     public TimeSpan RestAfter { get; private set; }
 
+    /// <summary>How often the node verifies the checksums of its data in the data folder. Default 1 h.</summary>
+    public TimeSpan ScrubInterval { get; private set; }
+
     /// <summary>The most bytes of a serialized command or query. Default 64 KiB.</summary>
     public int MaxCommandSize { get; private set; }
 
@@ -104,7 +107,7 @@ public sealed partial class RaftSettings
     /// <summary>The most messages of peers that wait for a durable term. Default 256.</summary>
     public int MaxDeferredMessages { get; private set; }
 
-    /// <summary>The newest format that the group may use. Default 3, the newest.</summary>
+    /// <summary>The newest format that the group may use. Default 5, the newest.</summary>
     public int MaxFormat { get; private set; }
 
     /// <summary>The most requests that wait for the next batch. Default 20,000.</summary>

@@ -14,6 +14,7 @@ internal static class SettingKeys
     public const string ElectionTimeoutMax = "election-timeout-max";
     public const string TickInterval = "tick-interval";
     public const string RestAfter = "rest-after";
+    public const string ScrubInterval = "scrub-interval";
     public const string MaxCommandSize = "max-command-size";
     public const string AppendMaxEntries = "append-max-entries";
     public const string AppendMaxBytes = "append-max-bytes";

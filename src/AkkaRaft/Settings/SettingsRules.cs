@@ -127,6 +127,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckTime(SettingKeys.ElectionTimeoutMax, settings.ElectionTimeoutMax);
         CheckTime(SettingKeys.TickInterval, settings.TickInterval);
         CheckTime(SettingKeys.RestAfter, settings.RestAfter);
+        CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
         CheckTime(SettingKeys.PeerUnreachableWarningAfter, settings.PeerUnreachableWarningAfter);
         CheckTime(SettingKeys.GreetingInterval, settings.GreetingInterval);
         CheckTime(SettingKeys.StopTimeout, settings.StopTimeout);

@@ -39,6 +39,8 @@ internal static class Trace
         StoreSnapshotChunk c => $"stores transfer {c.Transfer}, {c.Bytes.Length} bytes from {c.Offset}",
         AbandonReceiving a => $"abandons transfer {a.Transfer}",
         RestoreMachine r => $"{(r.HasBegun ? "goes on restoring" : "restores")} machine from {r.Snapshot.Last}",
+        PersistFloor { Floor: null } => "ends its repair",
+        PersistFloor p => $"lowers its floor to {p.Floor}",
         RenewMachine => "begins with another machine",
         ProposalAppended p => $"proposal {p.ProposalId} appended as {p.Entry}",
         ProposalRefused p => $"proposal {p.ProposalId} refused: {p.Reason}",

@@ -36,7 +36,7 @@ public sealed class LogStorageTests
         using var second = ActorSystem.Create("second", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(cluster.ConfigOf(1)));
 
         Should.Throw<RaftStorageException>(() => Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other")))).Message.ShouldContain("in use");
-        LogMark.Read(Path.Combine(group.Settings.DataDir, "other")).ShouldBeNull();
+        LogMark.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
     }
 
     /// <summary>As when a node is started while its folder is still being copied.</summary>
@@ -70,14 +70,14 @@ public sealed class LogStorageTests
     {
         using var data = new TempFolder();
         var group = Path.Combine(data.Path, "orders");
-        LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeTrue();
+        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeTrue();
 
         Directory.CreateSymbolicLink(group, Path.Combine(data.Path, "unmounted"));
-        LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeFalse();
+        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
 
         File.Delete(group);
         Directory.CreateSymbolicLink(group, group);
-        LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeFalse();
+        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }
 
     /// <summary>Its node refuses to start, and says that the file can be put back.</summary>
@@ -87,7 +87,7 @@ public sealed class LogStorageTests
         using var data = new TempFolder();
         MovedFile.Store(NodeStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
 
-        LogStorage.IsAbandoned(data.Path, "test/orders/1", 7).ShouldBeFalse();
+        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }
 
     [Fact]

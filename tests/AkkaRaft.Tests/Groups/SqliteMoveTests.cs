@@ -165,5 +165,5 @@ public sealed class SqliteMoveTests
 
     static RaftSettings Small(RaftSettings settings) => settings.WithSnapshotEntries(8).WithSnapshotTrailingEntries(2);
 
-    static bool IsInTheLog(LocalCluster cluster) => LogMark.Read(cluster.FolderOf(1))?.State == LogMarkState.There;
+    static bool IsInTheLog(LocalCluster cluster) => LogMark.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkState.There;
 }

@@ -44,6 +44,8 @@ internal sealed class TestDisk(string path) : IDiskFolder
         else done(Failed());
     }
 
+    public void ReplaceNow(string name, ReadOnlySpan<byte> content) => _folder.ReplaceNow(name, content);
+
     static IOException Failed() => new("The disk failed.");
 
     public void Delete(string name) => _folder.Delete(name);

@@ -51,5 +51,6 @@ public sealed class LocalMessagesTests
         "ClientReply", "LeaderHint", "PeerHeader", "NodeIdentity", "NodeData", "RaftNodeOptions", "Ready", "Store", "MarkLog", "Wait", "JournalOptions", "SnapshotOptions", "SnapshotSlot", "SnapshotDirectory", "StoredRow",
         "IdentityRecorded", "TermChanged", "LogStarted", "LogCompacted", "LogRestarted", "EntriesAppended", "NodeAddress", "Attempt", "ClientBatch",
         "QueryTerms", "SessionResult", "SessionTableImage", "MovedMember", "Confirmed", "LostRows", "LogGroup", "LogMark", "SegmentLogOptions",
+        "VoteCopy",
     ];
 }

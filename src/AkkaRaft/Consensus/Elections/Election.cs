@@ -102,6 +102,7 @@ internal static class Election
             return VoteRefusal.NotAdmitted;
         if (request.Kind == ElectionKind.Vote && node.TermAndVote.VotedFor is { } votedFor && votedFor != request.From)
             return VoteRefusal.AlreadyVoted;
+        if (!node.ReachesFloor(request.LastEntry)) return VoteRefusal.LogBehind;
         return request.LastEntry.IsAtLeastAsUpToDateAs(node.Log.Last) ? VoteRefusal.None : VoteRefusal.LogBehind;
     }
 

@@ -15,6 +15,7 @@ internal static class FollowerReplication
         CheckForm(request);
         HearLeader(node, request, effects);
         node.LastRound = Math.Max(node.LastRound, request.Round);
+        Repairing.OnAnswer(node, request.Repair, effects);
         LocalReads.OnHeard(node, request.CommitIndex, effects);
 
         if (!node.Log.Matches(request.Previous))
@@ -22,7 +23,7 @@ internal static class FollowerReplication
             // The hint jumps over a whole term, so that a long divergence takes one round per term (Raft 5.3).
             var hint = node.Log.LastPossibleMatch(request.Previous);
             var conflict = AppendEntriesReply.Conflict(node.Self, node.Term, node.LastRound, request.Previous, hint);
-            effects.Send(request.From, conflict with { Priority = node.Options.ElectionPriority });
+            effects.Send(request.From, Signed(node, conflict));
             return;
         }
 
@@ -94,7 +95,10 @@ internal static class FollowerReplication
 
     // Never stored: after a cut or a new term it would speak for other entries (B34, B37, B38).
     static void Acknowledge(NodeState node, Effects effects) =>
-        effects.Send(node.Leader!.Value, AppendEntriesReply.Accepted(
+        effects.Send(node.Leader!.Value, Signed(node, AppendEntriesReply.Accepted(
             node.Self, node.Term, node.LastRound, LogIndex.Min(node.Verified, node.Log.Durable),
-            node.Verified) with { Priority = node.Options.ElectionPriority });
+            node.Verified)));
+
+    static AppendEntriesReply Signed(NodeState node, AppendEntriesReply reply) =>
+        reply with { Priority = node.Options.ElectionPriority, Repair = node.Repair?.Id ?? 0 };
 }

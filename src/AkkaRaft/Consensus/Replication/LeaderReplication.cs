@@ -82,7 +82,7 @@ internal static class LeaderReplication
             }
 
             effects.Send(peer.Node, new AppendEntries(node.Self, node.Term, leader.Round, previous, [],
-                node.CommitIndex) { Clock = clock, SentAt = node.Now.Monotonic });
+                node.CommitIndex) { Clock = clock, SentAt = node.Now.Monotonic, Repair = peer.RepairToTell });
         }
     }
 
@@ -103,6 +103,7 @@ internal static class LeaderReplication
         peer.Followed(node.Arrival.Earliest);
         peer.Priority = reply.Priority;
         MemberStorages.OnAnswer(leader, reply);
+        Repairing.OnReport(node, peer, reply.Repair, effects);
         if (reply.Outcome == AppendOutcome.Accepted)
         {
             if (reply.Match > node.Log.Last.Index || reply.Verified > node.Log.Last.Index)

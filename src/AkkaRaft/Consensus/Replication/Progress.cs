@@ -14,7 +14,7 @@ internal enum ProgressState
 
 /// <summary>
 /// What a leader knows of one peer in one term (Raft figure 2). Messages come late, twice or never, so only
-/// <see cref="Next"/> ever goes back, and never to or below <see cref="Match"/> (B35).
+/// <see cref="Next"/> ever goes back, and never to or below <see cref="Match"/> (B35), unless the peer reports a loss.
 /// </summary>
 internal sealed class Progress
 {
@@ -51,12 +51,20 @@ internal sealed class Progress
     public long AckedRound { get; private set; }
 
     /// <summary>An answer to an earlier round is from another node that had the same name (B93).</summary>
-    public long FirstRound { get; init; }
+    public long FirstRound { get; set; }
 
     /// <summary>The same for snapshot transfers.</summary>
-    public long FirstTransfer { get; init; }
+    public long FirstTransfer { get; set; }
 
     public int Priority { get; set; } = ElectionPriority.Default;
+
+    /// <summary>By its last reply.</summary>
+    public bool IsRepairing { get; set; }
+
+    /// <summary>The answer to the last repair that the peer reported.</summary>
+    public RepairAnswer? Repair { get; private set; }
+
+    public RepairAnswer? RepairToTell => IsRepairing ? Repair : null;
 
     public bool ProbeSent { get; private set; }
 
@@ -104,6 +112,15 @@ internal sealed class Progress
     {
         Heard(now);
         AckedRound = Math.Max(AckedRound, round);
+    }
+
+    /// <summary>The peer has lost entries: nothing is known of its log, and earlier replies do not count.</summary>
+    public void StartOver(RepairAnswer repair, long firstRound, long firstTransfer)
+    {
+        (Repair, FirstRound, FirstTransfer) = (repair, firstRound, firstTransfer);
+        (Match, Next) = (LogIndex.Zero, repair.Last.Index.Next);
+        FollowsSnapshot = false;
+        Become(ProgressState.Probe);
     }
 
     public void Sent(LogIndex last, int entries, int bytes)
@@ -166,7 +183,8 @@ internal sealed class Progress
     /// <summary>The peer has caught up, or has had its time.</summary>
     public void FollowsAsOthers() => FollowsSnapshot = false;
 
-    public void NeedsSnapshot(LogIndex compacted, OutgoingSnapshot transfer)
+    /// <summary>Without a <paramref name="transfer"/> it waits for one.</summary>
+    public void NeedsSnapshot(LogIndex compacted, OutgoingSnapshot? transfer)
     {
         Become(ProgressState.Snapshot);
         FollowsSnapshot = false;

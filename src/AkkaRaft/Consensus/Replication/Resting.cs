@@ -93,6 +93,7 @@ internal static class Resting
         node.CommitIndex == node.Log.Last.Index && node.Applied == node.CommitIndex && !node.Log.IsWriting
         && node.TermAndVote.IsVoteDurable && node.Deferred.Count == 0 && node.PendingReads == 0
         && !node.IsInstalling && node.Taking is null && node.SnapshotRequests.Count == 0
+        && node.Repair is null && node.ReplaceSnapshotAt is null
         && node.Leadership is null or { Transfer: null, Change: null, Retires: null };
 
     /// <summary>
@@ -107,7 +108,7 @@ internal static class Resting
     static bool HasAll(NodeState node, Progress peer) =>
         peer.State == ProgressState.Replicate && peer.Match == node.Log.Last.Index
         && peer.AckedRound >= node.Rest.QuietFrom
-        && ReadsPulses(node, peer.Node);
+        && !peer.IsRepairing && ReadsPulses(node, peer.Node);
 
     static bool ReadsPulses(NodeState node, NodeId peer) =>
         node.FormatsRead.GetValueOrDefault(peer, Formats.First) >= Formats.OwnLog;

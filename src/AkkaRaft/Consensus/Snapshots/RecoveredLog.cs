@@ -6,6 +6,8 @@ namespace AkkaRaft.Consensus;
 /// </summary>
 internal sealed record RecoveredLog(EntryId Base, IReadOnlyList<LogEntry> Entries, bool MustRestart)
 {
+    public EntryId Last => Entries is [.., var last] ? last.Id : Base;
+
     /// <returns>Null if there is a gap between the two: entries that this node acknowledged are lost here.</returns>
     public static RecoveredLog? Of(StoredSnapshot? snapshot, EntryId @base, IReadOnlyList<LogEntry> entries)
     {

@@ -164,6 +164,7 @@ internal static class SnapshotReceiving
     static void Install(NodeState node, StoredSnapshot snapshot, bool isTakenIn, Effects effects)
     {
         node.Snapshot = snapshot;
+        node.ReplaceSnapshotAt = null;
         var restart = node.Log.Install(snapshot.Last);
         SnapshotTaking.Retain(node, effects);
         if (restart is null && !isTakenIn)

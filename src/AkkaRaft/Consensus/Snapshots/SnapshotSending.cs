@@ -12,6 +12,12 @@ internal static class SnapshotSending
         var leader = node.Leadership!;
         // the log never begins after the snapshot
         Invariant.Holds(node.Snapshot is not null && node.Snapshot.Last.Index >= node.Log.Base.Index);
+        if (node.ReplaceSnapshotAt is not null)
+        {
+            peer.NeedsSnapshot(node.Log.Base.Index, null);
+            return;
+        }
+
         peer.NeedsSnapshot(node.Log.Base.Index,
             new OutgoingSnapshot(new TransferId(node.Term, ++leader.LastTransfer), node.Snapshot!, node.Now.Monotonic));
         SnapshotTaking.Retain(node, effects);

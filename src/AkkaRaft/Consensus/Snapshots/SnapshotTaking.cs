@@ -36,6 +36,18 @@ internal static class SnapshotTaking
         effects.Add(new TakeSnapshot(node.Taking));
     }
 
+    /// <summary>
+    /// The state machine has all that the snapshot had, so the node takes another one, also at the same index. Peers
+    /// that were being sent the corrupt one get the next when they are heard again.
+    /// </summary>
+    public static void OnCorrupt(NodeState node, StoredSnapshot corrupt, Effects effects)
+    {
+        if (corrupt == node.Snapshot) node.ReplaceSnapshotAt ??= node.Now.Monotonic;
+        foreach (var peer in node.Leadership?.Peers.Values.Where(peer => peer.Transfer?.Snapshot == corrupt) ?? [])
+            peer.GiveUpTransfer();
+        TakeIfDue(node, effects);
+    }
+
     /// <summary>A due snapshot may have waited for the disk, and the state machine with it.</summary>
     public static void OnDurable(NodeState node, Effects effects)
     {
@@ -55,7 +67,8 @@ internal static class SnapshotTaking
         Invariant.Holds(taken.Mark == node.Taking);
         node.Taking = null;
         // A leader's snapshot that covers more may have come meanwhile (B54).
-        if (node.Snapshot is { } newest && newest.Last.Index >= taken.Last.Index)
+        var replaces = node.ReplaceSnapshotAt is not null && node.Snapshot!.Last == taken.Last;
+        if (node.Snapshot is { } newest && newest.Last.Index >= taken.Last.Index && !replaces)
         {
             Retain(node, effects);
             return;
@@ -63,6 +76,7 @@ internal static class SnapshotTaking
 
         Invariant.Holds(taken.Last.Index <= node.Applying && node.Log.Matches(taken.Last));
         node.Snapshot = taken;
+        node.ReplaceSnapshotAt = null;
         Retain(node, effects);
         Compact(node, effects);
         AnswerRequests(node, effects);
@@ -73,6 +87,8 @@ internal static class SnapshotTaking
     {
         Invariant.Holds(at == node.Taking);
         node.Taking = null;
+        if (node.ReplaceSnapshotAt is not null)
+            node.ReplaceSnapshotAt = node.Now.Monotonic + node.Options.ElectionTimeoutMax;
         node.SnapshotRequests.RemoveAll(request =>
         {
             if (request.AtLeast > at.Last.Index) return false;
@@ -135,18 +151,18 @@ internal static class SnapshotTaking
             && Kept(node).Count < MaxKept;
     }
 
-    static bool IsAskedFor(NodeState node) =>
-        node.Applying > LogIndex.Zero && node.SnapshotRequests.Exists(request => !IsEnough(node.Snapshot, request));
+    static bool IsAskedFor(NodeState node) => node.Now.Monotonic >= node.ReplaceSnapshotAt
+        || (node.Applying > LogIndex.Zero && node.SnapshotRequests.Exists(request => !IsEnough(node, request)));
 
     static void AnswerRequests(NodeState node, Effects effects) => node.SnapshotRequests.RemoveAll(request =>
     {
-        if (!IsEnough(node.Snapshot, request)) return false;
+        if (!IsEnough(node, request)) return false;
         effects.Add(new SnapshotRequestEnded(request.RequestId, node.Snapshot));
         return true;
     });
 
-    static bool IsEnough(StoredSnapshot? snapshot, RequestSnapshot request) =>
-        snapshot is not null && snapshot.Last.Index >= request.AtLeast;
+    static bool IsEnough(NodeState node, RequestSnapshot request) =>
+        node is { Snapshot: { } snapshot, ReplaceSnapshotAt: null } && snapshot.Last.Index >= request.AtLeast;
 
     /// <summary>
     /// A peer that gets its snapshot more slowly than the log grows would hold up the next one, and the log, for ever.

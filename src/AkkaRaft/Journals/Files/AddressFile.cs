@@ -44,7 +44,7 @@ internal sealed class AddressFile
         {
             DurableFolder.Create(folder);
             var lines = moved.Select(member => $"{member.Id}={member.To} {member.From}").Prepend(Head);
-            DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => $"{line}\n"))));
+            DurableFile.Replace(_path, CheckedFile.Seal(lines));
         }
         else if (File.Exists(_path))
         {
@@ -59,13 +59,14 @@ internal sealed class AddressFile
         try
         {
             if (!File.Exists(path)) return [];
-            return [.. File.ReadLines(path).Where(line => line.Length > 0 && line[0] != '#').Select(Parse)];
+            return [.. CheckedFile.ReadLines(File.ReadAllBytes(path)).Lines.Where(line => line[0] != '#').Select(Parse)];
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or FormatException
+            or InvalidDataException)
         {
             throw new RaftStorageException(
                 $"The file {path}, with the new addresses of members, cannot be read: {unreadable.Message} Nothing was "
-                + "changed. Repair the file, or delete it and run recover --addresses again.",
+                + "changed. Delete the file and run recover --addresses again.",
                 unreadable);
         }
     }

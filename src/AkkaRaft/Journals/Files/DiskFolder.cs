@@ -47,14 +47,18 @@ internal sealed class DiskFolder(string path) : IDiskFolder
     {
         try
         {
-            DurableFile.Replace(PathOf(name), content.Span);
-            done(null);
+            ReplaceNow(name, content.Span);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             done(failure);
+            return;
         }
+
+        done(null);
     }
+
+    public void ReplaceNow(string name, ReadOnlySpan<byte> content) => DurableFile.Replace(PathOf(name), content);
 
     public void Delete(string name) => File.Delete(PathOf(name));
 
@@ -96,11 +100,19 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         public int Read(Span<byte> target, long offset)
         {
             var read = 0;
-            while (read < target.Length)
+            try
             {
-                var part = RandomAccess.Read(_handle, target[read..], offset + read);
-                if (part == 0) break;
-                read += part;
+                while (read < target.Length)
+                {
+                    var part = RandomAccess.Read(_handle, target[read..], offset + read);
+                    if (part == 0) break;
+                    read += part;
+                }
+            }
+            catch (IOException failure)
+            {
+                throw new ReadErrorException(string.Create(CultureInfo.InvariantCulture,
+                    $"{path} cannot be read at byte {offset + read}: {failure.Message}"), failure);
             }
 
             return read;

@@ -15,6 +15,8 @@ internal sealed class GroupFolder : IDisposable
 
     public string Path { get; }
 
+    public IDiskFolder Files => new DiskFolder(Path);
+
     /// <summary>With <paramref name="isRestoring"/>, other opens fail until <see cref="Restored"/>.</summary>
     /// <exception cref="RaftStorageException">The folder is in use or not writable.</exception>
     public static GroupFolder Open(string dataFolder, GroupId group, NodeId node, bool isRestoring)

@@ -29,6 +29,11 @@ internal interface IDiskFolder
     /// </summary>
     void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done);
 
+    /// <summary>As <see cref="Replace"/>, but the caller waits for the disk.</summary>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    void ReplaceNow(string name, ReadOnlySpan<byte> content);
+
     /// <summary>After a power cut the file may be there again. Files that are open can still be read.</summary>
     /// <exception cref="IOException">It cannot be deleted.</exception>
     void Delete(string name);
@@ -40,7 +45,7 @@ internal interface IDiskFile : IDisposable
     long Length { get; }
 
     /// <summary>Reads until <paramref name="target"/> is full or the file ends; returns how much.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="ReadErrorException">The disk failed.</exception>
     int Read(Span<byte> target, long offset);
 
     /// <summary>Durable after the next successful <see cref="Sync"/>.</summary>

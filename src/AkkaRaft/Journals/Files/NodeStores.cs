@@ -36,6 +36,9 @@ internal sealed class NodeStores : IDisposable
 
     public JournalClaim Claim { get; }
 
+    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    public Func<LogScrub>? BeginScrub => _folder is LogStorage log ? log.BeginScrub : null;
+
     /// <summary>For messages.</summary>
     public string Place { get; }
 
@@ -44,7 +47,7 @@ internal sealed class NodeStores : IDisposable
     public static NodeStores Open(
         ActorSystem system, RaftSettings settings, TimeProvider time, bool isRestoring = false, bool isOffline = false)
     {
-        var folder = settings.JournalPluginId.Length > 0
+        var folder = settings.JournalPluginId.Length > 0 && RaftSetup.Of(system).DataFolder is null
             ? null
             : StorageChoice.Open(system, settings, isRestoring, isOffline);
         try
@@ -64,6 +67,7 @@ internal sealed class NodeStores : IDisposable
                 JournalPluginId = SqlPlugins.InPlaceOf(system, plugin),
                 Claim = claim,
                 DeletesBeside = folder is LogStorage,
+                Vote = (folder as LogStorage)?.Vote,
                 MaxEventBytes = settings.JournalMaxEventBytes,
                 BytesPerSecond = settings.TestingJournalBytesPerSecond,
                 Time = time,

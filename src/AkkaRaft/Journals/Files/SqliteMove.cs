@@ -58,8 +58,8 @@ internal sealed class SqliteMove
         try
         {
             RequireRoom();
-            mark.Store(_folder.Path);
-            storage = LogStorage.Open(_system, _settings, _folder, mark);
+            mark.Store(_folder.Files);
+            storage = LogStorage.Open(_system, new DataFolder(_settings.DataDir), mark, _folder);
             storage.AddTo(_system);
             Copy(connection, Persistence.Instance.Apply(_system).JournalFor(storage.JournalPluginId));
             if (System.IO.File.Exists(SqliteSnapshotFile.PathIn(_folder.Path)))
@@ -93,7 +93,7 @@ internal sealed class SqliteMove
     {
         try
         {
-            if (LogMark.Read(_folder.Path) is { State: LogMarkState.Moving } unfinished)
+            if (LogMark.Read(_folder.Files) is { State: LogMarkState.Moving } unfinished)
                 LogStorage.Discard(_system, _settings, _folder, unfinished);
         }
         catch (Exception failure)

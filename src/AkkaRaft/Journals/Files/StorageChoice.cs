@@ -9,13 +9,22 @@ internal static class StorageChoice
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     public static INodeStorage Open(ActorSystem system, RaftSettings settings, bool isRestoring, bool isOffline = false)
     {
+        var owner = LogMark.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
+        var setup = RaftSetup.Of(system);
+        // A simulated data folder has no SQLite files and no other process.
+        if (setup.DataFolder is { } simulated)
+        {
+            var files = simulated.Group(settings.GroupId);
+            return LogStorage.Open(system, simulated,
+                ReadMark(settings, files, owner) ?? LogMark.Begin(files, owner, setup.Entropy), null, isOffline);
+        }
+
         var folder = GroupFolder.Open(settings.DataDir, settings.GroupId, settings.NodeId, isRestoring);
         try
         {
-            var owner = $"{settings.ClusterId}/{settings.GroupId}/{settings.NodeId}";
             var isEmpty = !NodeStorage.Exists(folder.Path);
-            if (FindLog(settings, folder, owner, RaftSetup.Of(system).Entropy) is { } mark)
-                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkState.New);
+            if (FindLog(settings, folder, owner, setup.Entropy) is { } mark)
+                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkState.New, isOffline);
             if (!isOffline && UsesLog(settings) && SqliteMove.Run(system, settings, folder, owner) is { } moved)
                 return moved;
             return NodeStorage.Open(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
@@ -27,11 +36,12 @@ internal static class StorageChoice
         }
     }
 
-    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark mark, bool isNew)
+    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark mark, bool isNew,
+        bool isOffline)
     {
         try
         {
-            return LogStorage.Open(system, settings, folder, mark);
+            return LogStorage.Open(system, new DataFolder(settings.DataDir), mark, folder, isOffline);
         }
         catch (RaftStorageException) when (isNew)
         {
@@ -49,24 +59,20 @@ internal static class StorageChoice
     static LogMark? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
         var file = NodeStorage.FileIn(folder.Path);
-        var mark = LogMark.Read(folder.Path);
-        if (mark is { } known && known.Owner != owner)
-            throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(folder.Path, LogMark.FileName), known.Owner,
-                owner);
+        var mark = ReadMark(settings, folder.Files, owner);
         if (mark?.State == LogMarkState.Moving)
         {
             if (!new SqliteJournalFile(file).IsGivenUp()) return null;
             // Only this was missing.
             mark = mark with { State = LogMarkState.There };
-            mark.Store(folder.Path);
+            mark.Store(folder.Files);
         }
 
         var isNew = !NodeStorage.Exists(folder.Path);
         if (mark is null)
         {
             if (!isNew || !UsesLog(settings)) return null;
-            mark = new LogMark(owner, Math.Max(1, entropy()), LogMarkState.New);
-            mark.Store(folder.Path);
+            mark = LogMark.Begin(folder.Files, owner, entropy);
         }
 
         if (isNew) MovedFile.Store(file);
@@ -74,9 +80,15 @@ internal static class StorageChoice
         return mark;
     }
 
+    static LogMark? ReadMark(RaftSettings settings, IDiskFolder files, string owner) =>
+        LogMark.Read(files) is not { } mark ? null
+        : mark.Owner == owner ? mark
+        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMark.FileName), mark.Owner,
+            owner);
+
     static RaftStorageException InTwoPlaces(RaftSettings settings, string file) => new(
         $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the log "
         + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
         + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
-        + $"{LogMark.FileName} beside it; if it last ran with the log, delete the file.");
+        + $"{LogMark.FileName} and {VoteFile.FileName} beside it; if it last ran with the log, delete the file.");
 }

@@ -11,6 +11,10 @@ internal sealed class EventStream
     int _count;
     bool _isSorted = true;
 
+    // The last entry of the Raft log after this event.
+    (long Sequence, EntryId Entry)? _last;
+    long _missingTo;
+
     public EventStream(ulong group, string name)
     {
         Group = group;
@@ -81,9 +85,22 @@ internal sealed class EventStream
     {
         Highest = Math.Max(Highest, highest);
         DeletedTo = Math.Max(DeletedTo, deletedTo);
+        if (DeletedTo >= _missingTo) Damage = null;
         if (!_isSorted) return;
         while (_count > 0 && _places[_first].Sequence <= DeletedTo) RemoveFirst();
     }
+
+    /// <summary>
+    /// After this event the Raft log ends with this entry. Later batches repeat that, so a node knows what it may have
+    /// acknowledged even if the event is lost.
+    /// </summary>
+    public void NoteLastEntry(long sequence, EntryId entry)
+    {
+        if (_last is not { } known || sequence >= known.Sequence) _last = (sequence, entry);
+    }
+
+    /// <summary>Null if it is not known for this event.</summary>
+    public EntryId? LastEntryAfter(long sequence) => _last?.Sequence == sequence ? _last.Value.Entry : null;
 
     public void DeleteAll()
     {
@@ -93,13 +110,13 @@ internal sealed class EventStream
 
     /// <summary>
     /// After all was read: puts the events in order. Numbers that are missing were lost at <paramref name="damages"/>;
-    /// unless <paramref name="isKnown"/>, others may be missing, too.
+    /// unless <paramref name="isKnown"/>, others may be missing, too. <paramref name="nextFile"/> is the number
+    /// of the next segment.
     /// </summary>
-    public void Settle(Func<string> damages, bool isKnown)
+    public void Settle(Func<string> damages, bool isKnown, int nextFile)
     {
         if (!_isSorted) Sort();
         Raise(Highest, DeletedTo);
-        Requested = Highest;
         var next = DeletedTo + 1;
         foreach (var place in Events)
         {
@@ -108,10 +125,17 @@ internal sealed class EventStream
         }
 
         if (next <= Highest) Damage = $"event {next} of {Name} is missing or damaged: {damages()}";
-        if (Damage is not null || isKnown) return;
-        Damage = $"events of {Name} behind {Highest} may be missing: {damages()}";
-        // The next one counts as lost: so each later start knows it, too.
-        Highest++;
+        if (!isKnown)
+        {
+            Damage ??= $"events of {Name} behind {Highest} may be missing: {damages()}";
+            // The following numbers count as lost, so each later start knows it too. No earlier run can have used a
+            // number beyond them: if the lost events become readable again, they come before all new ones.
+            Highest = Math.Max(Highest + (1L << 32), (long)nextFile << 33);
+        }
+
+        Requested = Highest;
+        _missingTo = Highest;
+        for (var at = _count - 1; at >= 0 && Events[at].Sequence == _missingTo; at--) _missingTo--;
     }
 
     /// <summary>The first event from this number on.</summary>

@@ -41,7 +41,7 @@ internal sealed class EventWriter(ActorSystem system)
         {
             if (rejection is not null) log.Add(stream, one.SequenceNr, Rejected, "", "", default);
             else log.Add(stream, one.SequenceNr, _events[next].Serializer, _events[next].Manifest,
-                one.WriterGuid ?? "", _events[next++].Payload.Span);
+                one.WriterGuid ?? "", _events[next++].Payload.Span, LastEntryAfter(one.Payload));
         }
 
         _pooled.ForEach(bytes => bytes.Dispose());
@@ -51,6 +51,13 @@ internal sealed class EventWriter(ActorSystem system)
         rejections.Add(rejection);
         return rejections;
     }
+
+    static EntryId? LastEntryAfter(object stored) => stored switch
+    {
+        EntriesAppended appended => appended.Entries[^1].Id,
+        LogRestarted restarted => restarted.Base,
+        _ => null,
+    };
 
     (int Serializer, string Manifest, ReadOnlyMemory<byte> Payload) Written(object payload)
     {

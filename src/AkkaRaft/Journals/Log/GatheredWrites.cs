@@ -12,7 +12,14 @@ internal sealed class GatheredWrites
 
     public List<(EventStream Stream, long To)> Deletions { get; } = [];
 
+    /// <summary>Where the Raft log ends after each new event; null if the event does not change that.</summary>
+    public List<(EventStream Stream, long Sequence, EntryId? Last)> LastEntries { get; } = [];
+
     public bool HasAny => !Batch.IsEmpty || _waiting.Count > 0;
+
+    /// <summary>Adds an event once more, as it stands at <paramref name="from"/>.</summary>
+    public void AddCopy(EventStream stream, EventPlace from, ReadOnlySpan<byte> record) =>
+        Events.Add((stream, from.Sequence, Batch.AddCopy(record), from.Length, from));
 
     public void WhenStored(Action<Exception?> done) => _waiting.Add(done);
 
@@ -27,6 +34,7 @@ internal sealed class GatheredWrites
         Batch.Clear();
         Events.Clear();
         Deletions.Clear();
+        LastEntries.Clear();
         var told = _waiting.ToArray();
         _waiting.Clear();
         foreach (var done in told) done(failure);

@@ -15,6 +15,9 @@ internal sealed class LogBatch
     /// <summary>Sequence, serializer, length of the manifest, length of the writer.</summary>
     public const int EventHeadBytes = 15;
 
+    /// <summary>What <see cref="AddClosingNotes"/> and <see cref="Finish"/> may add.</summary>
+    public const int NotesBytes = 3 * (RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes);
+
     const int RecordBytes = LogRecord.HeadBytes + 1;
     const int FirstBytes = 16 * 1024;
     const int MostKept = 4 * 1024 * 1024;
@@ -45,10 +48,28 @@ internal sealed class LogBatch
 
     public void AddStream(EventStream stream, long highest, long deletedTo)
     {
-        var rest = Begin(LogRecordKind.Stream, stream.Key, 2 * sizeof(long), out var at);
+        var last = stream.LastEntryAfter(highest);
+        var rest = Begin(LogRecordKind.Stream, stream.Key, (last is null ? 2 : 4) * sizeof(long), out var at);
         BinaryPrimitives.WriteInt64LittleEndian(rest, highest);
         BinaryPrimitives.WriteInt64LittleEndian(rest[sizeof(long)..], deletedTo);
+        if (last is { } entry)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(rest[(2 * sizeof(long))..], entry.Index.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(rest[(3 * sizeof(long))..], entry.Term.Value);
+        }
+
         End(at);
+    }
+
+    /// <summary>Says that the batch has no event and no deletion; twice, so that no flipped bit can hide it.</summary>
+    public void AddClosingNotes()
+    {
+        for (var copy = 0; copy < 2; copy++)
+        {
+            new BatchNote(IsClosing: true, 0)
+                .WriteTo(Begin(LogRecordKind.Stream, BatchNote.Key, BatchNote.RestBytes, out var at));
+            End(at);
+        }
     }
 
     public void AddGroup(ulong group, string owner)
@@ -59,7 +80,7 @@ internal sealed class LogBatch
         End(at);
     }
 
-    public static int MostBytesOf(EventStream stream) => RecordBytes + stream.Key.Length + (2 * sizeof(long));
+    public static int MostBytesOf(EventStream stream) => RecordBytes + stream.Key.Length + (4 * sizeof(long));
 
     public static int MostBytesOf(string owner) =>
         RecordBytes + sizeof(ulong) + 1 + Encoding.UTF8.GetByteCount(owner);
@@ -75,6 +96,7 @@ internal sealed class LogBatch
     /// <summary>What is to be written.</summary>
     public ReadOnlySpan<byte> Finish(long number, ulong log)
     {
+        if (Blankness > 0) NoteBlankness();
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(4), Length);
         BinaryPrimitives.WriteInt64LittleEndian(_bytes.AsSpan(8), number);
         BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(16), log);
@@ -98,6 +120,19 @@ internal sealed class LogBatch
         if (length < HeadBytes) return null;
         return (length, BinaryPrimitives.ReadInt64LittleEndian(from[8..]),
             BinaryPrimitives.ReadUInt64LittleEndian(from[16..]));
+    }
+
+    // The first sector has the head, and is never blank.
+    int Blankness => BatchNote.BlanknessOf(_bytes.AsSpan(0, Length)[Math.Min(Length, BatchNote.SectorBytes)..]);
+
+    void NoteBlankness()
+    {
+        var rest = Begin(LogRecordKind.Stream, BatchNote.Key, BatchNote.RestBytes, out var at);
+        // The note itself fills the last sector, whatever number it holds.
+        default(BatchNote).WriteTo(rest);
+        End(at);
+        new BatchNote(IsClosing: false, Blankness).WriteTo(rest);
+        End(at);
     }
 
     Span<byte> Begin(LogRecordKind kind, ReadOnlySpan<byte> key, int restBytes, out int at)

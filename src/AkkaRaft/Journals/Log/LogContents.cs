@@ -59,13 +59,22 @@ internal sealed class LogContents
             return;
         }
 
+        if (record.Group == 0) return;   // a BatchNote
         var stream = Find(record) ?? Stream(record.Group, record.Name);
         if (record.Kind == LogRecordKind.Event)
+        {
             stream.Add(new EventPlace(EventRecord.SequenceOf(record), segment, at, record.Whole.Length));
-        else if (record.Kind == LogRecordKind.Stream)
-            stream.Raise(BinaryPrimitives.ReadInt64LittleEndian(record.Rest),
-                BinaryPrimitives.ReadInt64LittleEndian(record.Rest[sizeof(long)..]));
+            return;
+        }
+
+        var highest = Number(record, 0);
+        stream.Raise(highest, Number(record, 1));
+        if (record.Rest.Length >= 4 * sizeof(long))
+            stream.NoteLastEntry(highest, new EntryId(new LogIndex(Number(record, 2)), new Term(Number(record, 3))));
     }
+
+    static long Number(LogRecord record, int place) =>
+        BinaryPrimitives.ReadInt64LittleEndian(record.Rest[(place * sizeof(long))..]);
 
     /// <summary>With this a segment begins: earlier ones can go without it.</summary>
     public void Tell(LogBatch batch)

@@ -8,6 +8,15 @@ internal sealed record LogGroup(string Owner, ulong Number)
     /// <summary>Whether its first record is durable: then the log must have something of it.</summary>
     public bool HasBegun { get; set; }
 
+    /// <summary>Whether its folder says so, with a checksum.</summary>
+    public bool IsMarked { get; set; }
+
+    /// <summary>Offline work sees what is left of corrupt journals, though no node could start on them.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Reads the group's <see cref="VoteFile"/>; null if it has no intact one.</summary>
+    public Func<VoteCopy?> ReadVote { get; init; } = () => null;
+
     /// <summary>Called when its first record is durable, before anybody hears of that.</summary>
     /// <exception cref="IOException">That cannot be noted.</exception>
     public Action WhenBegun { get; init; } = () => { };

@@ -20,35 +20,61 @@ internal sealed record LogMark(string Owner, ulong Number, LogMarkState State)
 {
     public const string FileName = "log.group";
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>False for a file of release 0.2, which has no checksum.</summary>
+    public bool IsChecked { get; init; } = true;
+
+    /// <summary>Why the file was of no use, if this is from the <see cref="VoteFile"/>.</summary>
+    public string? Fault { get; init; }
+
+    /// <summary>Null if there is none. If the file is corrupt or gone, the vote file says the same.</summary>
     /// <exception cref="RaftStorageException">It cannot be read.</exception>
-    public static LogMark? Read(string folder)
+    public static LogMark? Read(IDiskFolder folder)
     {
-        var path = Path.Combine(folder, FileName);
+        var path = Path.Combine(folder.Path, FileName);
         try
         {
-            var values = File.ReadLines(path).Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2)
-                .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
-            return new LogMark(values["owner"],
-                ulong.Parse(values["number"], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
-                Enum.Parse<LogMarkState>(values["state"]));
-        }
-        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
+            return CheckedFile.ReadAll(folder, FileName) is { } bytes ? Parse(bytes) : FromVote($"{path} is gone");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
-            or FormatException or KeyNotFoundException or ArgumentException or OverflowException)
+            or FormatException or KeyNotFoundException or ArgumentException or OverflowException
+            or InvalidDataException)
         {
-            throw new RaftStorageException($"The file {path}, which says where the node's data is, cannot be read: "
-                + $"{FileTrouble.Words(unreadable)}. Nothing was changed. Put back the whole data-dir as it was.",
-                unreadable);
+            return FromVote($"{path} cannot be read: {FileTrouble.Words(unreadable)}")
+                ?? throw new RaftStorageException($"The file {path}, which says where the node's data is, cannot be "
+                    + $"read: {FileTrouble.Words(unreadable)}. Nothing was changed. {WaysOut.OfLostEnd}", unreadable);
         }
+
+        LogMark? FromVote(string fault) => VoteFile.TryRead(folder) is { Identity: var node } copy
+            ? new LogMark(OwnerOf(node.Cluster, node.Group, node.Node), copy.Group, LogMarkState.There)
+                { Fault = fault }
+            : null;
+    }
+
+    public static string OwnerOf(ClusterId cluster, GroupId group, NodeId node) => $"{cluster}/{group}/{node}";
+
+    /// <summary>Stores the mark of a node without data.</summary>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public static LogMark Begin(IDiskFolder folder, string owner, Func<ulong> entropy)
+    {
+        var mark = new LogMark(owner, Math.Max(1, entropy()), LogMarkState.New);
+        mark.Store(folder);
+        return mark;
     }
 
     /// <summary>Durable when it returns.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
-    public void Store(string folder) => DurableFile.Replace(Path.Combine(folder, FileName),
-        Encoding.UTF8.GetBytes($"owner={Owner}\nnumber={Number:x16}\nstate={State}\n"));
+    public void Store(IDiskFolder folder) =>
+        folder.ReplaceNow(FileName, CheckedFile.Seal([$"owner={Owner}", $"number={Number:x16}", $"state={State}"]));
+
+    static LogMark Parse(byte[] bytes)
+    {
+        var (lines, isChecked) = CheckedFile.ReadLines(bytes);
+        var values = lines.Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2)
+            .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+        return new LogMark(values["owner"],
+            ulong.Parse(values["number"], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
+            Enum.Parse<LogMarkState>(values["state"])) { IsChecked = isChecked };
+    }
 }

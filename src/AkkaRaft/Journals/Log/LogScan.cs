@@ -2,7 +2,7 @@ namespace AkkaRaft.Journals;
 
 /// <summary>
 /// Reads a log as a crash or a power cut left it. Of what nobody was told of only the last batch can be torn: it is
-/// dropped whole. Anything else that cannot be read was stored once, and is damage.
+/// dropped whole (<see cref="LogTail"/>). Anything else that cannot be read was stored once, and is damage.
 /// </summary>
 internal sealed class LogScan
 {
@@ -26,7 +26,13 @@ internal sealed class LogScan
     // A file begins with the names of all groups. Of these others, earlier files have only remains.
     readonly HashSet<ulong> _unnamed = [];
 
+    // Corrupt ends of files. Their intact records count unless a later batch follows, which says what counts.
+    readonly List<(LogSegment Segment, int At, byte[] Bytes)> _tails = [];
+
+    readonly List<(EventStream Stream, EventPlace Place)> _lastEvents = [];
+
     byte[] _bytes = [];
+    int _lastStored;
     bool _knowsAllStreams = true;
 
     LogScan(IDiskFolder folder) => _folder = folder;
@@ -48,8 +54,17 @@ internal sealed class LogScan
     /// <summary>The highest number of a batch, torn ones included.</summary>
     public long LastNumber { get; private set; }
 
-    /// <summary>The last whole batch. It may be in the operating system's memory only.</summary>
-    public (LogSegment Segment, int Offset, int Length)? Last { get; private set; }
+    /// <summary>Whether any batch was stored.</summary>
+    public bool HasBatches => _lastStored > 0;
+
+    /// <summary>Those of the last batch. They may be in the operating system's memory only.</summary>
+    public IReadOnlyList<(EventStream Stream, EventPlace Place)> LastEvents => _lastEvents;
+
+    /// <summary>The bytes of a torn last batch.</summary>
+    public byte[] Dropped { get; private set; } = [];
+
+    /// <summary>The first one; a block that cannot be read counts as corrupt.</summary>
+    public ReadErrorException? ReadError { get; private set; }
 
     /// <summary>Where the last batch is torn; null if it is whole.</summary>
     public string? CutAt { get; private set; }
@@ -57,20 +72,21 @@ internal sealed class LogScan
     /// <summary>Where the log breaks off though more was stored; null if nothing says so.</summary>
     public string? LostEnd { get; private set; }
 
-    /// <summary>Leaves out the groups that are abandoned, by owner and number.</summary>
+    /// <summary><paramref name="forget"/> removes the groups that are abandoned.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="RaftInvariantException">A file is of another log.</exception>
     /// <exception cref="JournalRefusedException">A newer release wrote a file.</exception>
-    public static LogScan Read(IDiskFolder folder, Func<string, ulong, bool>? isAbandoned = null)
+    public static LogScan Read(IDiskFolder folder, Action<LogContents>? forget = null)
     {
         var scan = new LogScan(folder);
         try
         {
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
             foreach (var number in numbers) scan.Read(number);
+            scan.SalvageTails();
             if (SegmentWitness.In(folder) is [.., var newest]) scan.Hear(newest);
-            if (isAbandoned is not null) scan.Contents.Remove(isAbandoned);
+            forget?.Invoke(scan.Contents);
             scan.Settle();
             return scan;
         }
@@ -95,7 +111,7 @@ internal sealed class LogScan
         {
             var length = checked((int)file.Length);
             if (_bytes.Length < length) _bytes = GC.AllocateUninitializedArray<byte>(length);
-            var bytes = _bytes.AsSpan(0, file.Read(_bytes.AsSpan(0, length), 0));
+            var bytes = _bytes.AsSpan(0, Read(file, _bytes.AsSpan(0, length)));
             if (Accept(bytes, name))
             {
                 _segments.Add(new LogSegment(number, file, length));
@@ -116,6 +132,28 @@ internal sealed class LogScan
         file.Dispose();
     }
 
+    int Read(IDiskFile file, Span<byte> target, int offset = 0)
+    {
+        try
+        {
+            return file.Read(target, offset);
+        }
+        catch (ReadErrorException failure)
+        {
+            ReadError ??= failure;
+        }
+
+        if (target.Length <= SegmentLayout.Block) target.Fill(byte.MaxValue);
+        else
+        {
+            var half = SegmentLayout.Blocks(target.Length / 2);
+            Read(file, target[..half], offset);
+            Read(file, target[half..], offset + half);
+        }
+
+        return target.Length;
+    }
+
     /// <summary>Its first write was torn, or it is damaged: what the other files miss tells.</summary>
     void AddHeadless(string name)
     {
@@ -130,6 +168,9 @@ internal sealed class LogScan
         ulong? batches = null;
         for (var at = SegmentLayout.Block; at < bytes.Length && batches is null; at += SegmentLayout.Block)
             batches = LogBatch.ReadHead(bytes[at..])?.Log;
+        // Its only batch has a corrupt head.
+        if (head is not null && bytes.Length > SegmentLayout.Block
+            && LogTail.Of(bytes[SegmentLayout.Block..], null) != TailState.Torn) batches ??= head;
         if (batches is not { } mark) return false;
         if (Mark == 0) Mark = mark;
         if (Mark != mark || (head ?? mark) != mark)
@@ -142,7 +183,7 @@ internal sealed class LogScan
     {
         _unreadable.Clear();
         var before = 0L;
-        int? tornTo = null;
+        (int At, int Length)? broken = null;
         for (var at = SegmentLayout.Block; at < bytes.Length;)
         {
             if (LogBatch.ReadHead(bytes[at..]) is not var (length, number, mark) || mark != Mark || number <= before)
@@ -160,22 +201,51 @@ internal sealed class LogScan
             var end = (int)Math.Min(bytes.Length, at + (long)SegmentLayout.Blocks(length));
             if (length > bytes.Length - at || !IsWhole(bytes.Slice(at, length)))
             {
-                tornTo = at = Skip(bytes, at, end);
+                broken = (at, length);
+                at = Skip(bytes, at, end);
                 continue;
             }
 
             if (at == SegmentLayout.Block) BeginFile();
+            _lastEvents.Clear();
+            _tails.Clear();
             for (var next = at + LogBatch.HeadBytes; next < at + length;)
                 next += ReadRecord(segment, bytes[..(at + length)], next);
-            (Last, tornTo) = ((segment, at, length), null);
+            (_lastStored, broken) = (segment.Number, null);
             segment.End = at = end;
         }
 
         if (_unreadable is not [var (from, _), ..]) return;
         Doubt(segment, from);
-        // Nothing is written behind a batch before it is stored.
-        if (_unreadable[^1].To > tornTo) LostEnd = _damages[^1];
-        else CutAt = _damages[^1];
+        ReadTail(segment, bytes, broken?.At ?? segment.End, broken?.Length);
+    }
+
+    void ReadTail(LogSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
+    {
+        var state = LogTail.Of(bytes[at..], length);
+        var tail = bytes[at..Math.Min(bytes.Length, _unreadable[^1].To)];
+        if (state == TailState.Torn)
+        {
+            (CutAt, Dropped) = (_damages[^1], tail.ToArray());
+            return;
+        }
+
+        if (state == TailState.Corrupt) LostEnd = _damages[^1];
+        _lastStored = segment.Number;
+        // To the end of the file: the last record may end with blocks of zeros.
+        _tails.Add((segment, at, bytes[at..].ToArray()));
+    }
+
+    void SalvageTails()
+    {
+        foreach (var (segment, offset, bytes) in _tails)
+        {
+            var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0);
+            for (var at = 0; at < end;)
+                at += LogRecord.TryRead(bytes.AsSpan(at), out var record) ? Take(record, segment, offset + at) : 1;
+        }
+
+        _tails.Clear();
     }
 
     int Skip(ReadOnlySpan<byte> bytes, int from, int to)
@@ -204,6 +274,8 @@ internal sealed class LogScan
         foreach (var (from, to) in _unreadable)
         {
             Doubt(segment, from);
+            _tails.Clear();
+            _lastStored = segment.Number;
             for (var at = from; at < Math.Min(to, bytes.Length);)
                 at += LogRecord.TryRead(bytes[at..], out _) ? ReadRecord(segment, bytes, at) : 1;
         }
@@ -218,18 +290,22 @@ internal sealed class LogScan
         if (count > BatchesNamed) _knowsAllStreams = false;
     }
 
-    int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at)
+    int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at) =>
+        Take(LogRecord.ReadAgain(bytes[at..]), segment, at);
+
+    int Take(LogRecord record, LogSegment segment, int at)
     {
-        var record = LogRecord.ReadAgain(bytes[at..]);
         if (record.Kind == LogRecordKind.Group) _unnamed.Remove(record.Group);
         Contents.Read(record, segment, at);
+        if (record.Kind == LogRecordKind.Event && Contents.Find(record) is { } stream)
+            _lastEvents.Add((stream, stream.Events[^1]));
         return record.Whole.Length;
     }
 
     /// <summary>A file begins with the state of all groups and streams.</summary>
     void BeginFile()
     {
-        (_knowsAllStreams, CutAt, LostEnd) = (true, null, null);
+        (_knowsAllStreams, CutAt, LostEnd, Dropped) = (true, null, null, []);
         _unnamed.UnionWith(Contents.Groups.Keys);
     }
 
@@ -237,8 +313,9 @@ internal sealed class LogScan
     {
         LastFile = Math.Max(LastFile, newest.Segment);
         var found = _segments.Find(segment => segment.Number == newest.Segment);
-        if (found?.Bytes >= newest.Bytes || Last?.Segment.Number > newest.Segment) return;
-        if (found is not null) Doubt(found, found.Bytes);
+        if (_lastStored > newest.Segment || (_lastStored == newest.Segment && found?.Bytes >= newest.Bytes)) return;
+        // The witness is made when the first batch is synced, so that batch was not torn.
+        if (found is not null) Doubt(found, found.Bytes < newest.Bytes ? found.Bytes : found.End);
         else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or empty");
         LostEnd = _damages[^1];
     }
@@ -246,7 +323,8 @@ internal sealed class LogScan
     void Settle()
     {
         foreach (var stream in Contents.Streams)
-            stream.Settle(Damages, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group));
+            stream.Settle(Damages, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group),
+                LastFile + 1);
         if (Contents.Streams.Any(stream => stream.Damage is not null)) return;
         // Nothing was lost: what cannot be read was never stored, or stands elsewhere, too.
         _segments.ForEach(segment => segment.IsKept = false);

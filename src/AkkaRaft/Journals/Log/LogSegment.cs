@@ -40,4 +40,13 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
 }
 
 /// <summary>Where an event stands.</summary>
-internal readonly record struct EventPlace(long Sequence, LogSegment Segment, int Offset, int Length);
+internal readonly record struct EventPlace(long Sequence, LogSegment Segment, int Offset, int Length)
+{
+    /// <summary>Reads the event's record into a buffer that is large enough; false if it is corrupt.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public bool TryRead(Span<byte> buffer, out LogRecord record) =>
+        LogRecord.TryRead(buffer[..Segment.File.Read(buffer[..Length], Offset)], out record);
+
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Segment.Name} at byte {Offset}");
+}

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Journals;
@@ -10,24 +11,26 @@ internal sealed class LogStorage : INodeStorage
     /// <summary>No group has such a name.</summary>
     const string LogFolder = "+log";
 
-    readonly GroupFolder _folder;
+    readonly GroupFolder? _held;
+    readonly IDiskFolder _files;
     readonly LogMark _mark;
     readonly LogStore _store;
     readonly LogGroup _group;
-    readonly string _logPath;
 
-    LogStorage(GroupFolder folder, LogMark mark, string logPath, LogStore store, LogGroup group)
+    LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMark mark, LogStore store,
+        LogGroup group)
     {
-        _folder = folder;
+        _held = held;
+        _files = files;
         _mark = mark;
-        _logPath = logPath;
         _store = store;
         _group = group;
-        SnapshotFolder = new DiskFolder(SnapshotsIn(folder));
-        JournalPluginId = $"akka.persistence.journal.raft-log~{NodeStorage.FolderMark(logPath)}";
+        SnapshotFolder = snapshots;
+        JournalPluginId = PluginIdOf(store.Path);
+        Vote = new VoteFile(files, mark.Number);
     }
 
-    public string Folder => _folder.Path;
+    public string Folder => _files.Path;
 
     public string JournalPluginId { get; }
 
@@ -37,42 +40,54 @@ internal sealed class LogStorage : INodeStorage
 
     public string SnapshotPlace => SnapshotFolder.Path;
 
+    public VoteFile Vote { get; }
+
+    public static string PluginIdOf(string logFolder) =>
+        $"akka.persistence.journal.raft-log~{NodeStorage.FolderMark(logFolder)}";
+
     public static string FolderIn(string dataFolder) => Path.Combine(Path.GetFullPath(dataFolder), LogFolder);
 
     /// <param name="system">Its other groups share the log.</param>
-    /// <param name="settings">The node's settings.</param>
-    /// <param name="folder">The group's folder; who gets the storage gives it up.</param>
+    /// <param name="data">The data folder.</param>
     /// <param name="mark">What the group's folder says.</param>
+    /// <param name="held">The lock of the group's folder; who gets the storage gives it up.</param>
+    /// <param name="isOffline">No node runs on it.</param>
     /// <exception cref="RaftStorageException">Another process uses the data folder, or it cannot be
     /// written.</exception>
-    public static LogStorage Open(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark mark)
+    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMark mark, GroupFolder? held,
+        bool isOffline = false)
     {
-        var dataFolder = settings.DataDir;
-        var path = FolderIn(dataFolder);
-        var store = StoreOf(system, dataFolder);
+        var files = data.Group(GroupOf(mark.Owner));
+        var store = StoreOf(system, data);
         var group = new LogGroup(mark.Owner, mark.Number)
         {
             HasBegun = mark.State == LogMarkState.There,
+            // A file without a checksum gets one with the first write, when the log has confirmed its number.
+            IsMarked = mark is { State: LogMarkState.There, IsChecked: true },
+            IsOffline = isOffline,
+            ReadVote = () => VoteFile.TryRead(files),
             // What moves counts when all of it is there.
             WhenBegun = mark.State == LogMarkState.Moving ? () => { }
-                : () => (mark with { State = LogMarkState.There }).Store(folder.Path),
+                : () => (mark with { State = LogMarkState.There }).Store(files),
         };
         try
         {
-            DurableFolder.Create(SnapshotsIn(folder));
-            store.Join(group, () =>
+            var snapshots = data.Snapshots(GroupOf(mark.Owner));
+            if (mark.Fault is { } fault && !isOffline)
             {
-                DurableFolder.Create(path);
-                return FolderLock.Take(path);
-            });
+                mark.Store(files);
+                Logging.GetLogger(system, typeof(Raft)).Warning("{0}; it was written again from the file {1}. Have "
+                    + "the disk checked.", fault, VoteFile.FileName);
+            }
+
+            store.Join(group, data.LockLog);
+            return new LogStorage(held, files, snapshots, mark, store, group);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
-            throw new RaftStorageException($"The data folder {dataFolder} cannot be written: "
+            throw new RaftStorageException($"The data folder {Path.GetDirectoryName(data.Log.Path)} cannot be written: "
                 + $"{FileTrouble.Words(broken)}. Nothing was changed. {FileTrouble.WayOut(broken)}", broken);
         }
-
-        return new LogStorage(folder, mark, path, store, group);
     }
 
     /// <summary>Frees the room of what a move that did not end has copied.</summary>
@@ -81,12 +96,12 @@ internal sealed class LogStorage : INodeStorage
     public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark moving)
     {
         Invariant.Holds(moving.State == LogMarkState.Moving);
-        if (Directory.Exists(SnapshotsIn(folder))) Directory.Delete(SnapshotsIn(folder), recursive: true);
+        var data = new DataFolder(settings.DataDir);
+        var snapshots = data.SnapshotsOf(settings.GroupId);
+        if (Directory.Exists(snapshots)) Directory.Delete(snapshots, recursive: true);
         // No group has this number, so the copy is abandoned.
-        (moving with { Number = 0 }).Store(folder.Path);
-        var path = FolderIn(settings.DataDir);
-        if (Directory.Exists(path))
-            StoreOf(system, settings.DataDir).Discard(moving.Owner, () => FolderLock.Take(path));
+        (moving with { Number = 0 }).Store(folder.Files);
+        if (Directory.Exists(data.Log.Path)) StoreOf(system, data).Discard(moving.Owner, data.LockLog);
     }
 
     public void AddTo(ActorSystem system)
@@ -95,7 +110,7 @@ internal sealed class LogStorage : INodeStorage
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
             {{JournalPluginId}} {
               class = "{{typeof(SegmentJournal).FullName}}, AkkaRaft"
-              folder = {{NodeStorage.Quoted(_logPath)}}
+              folder = {{NodeStorage.Quoted(_store.Path)}}
               plugin-dispatcher = {{RaftDispatcher.Id}}
               recovery-event-timeout = 30s
               replay-filter.mode = fail
@@ -103,14 +118,14 @@ internal sealed class LogStorage : INodeStorage
             """));
     }
 
-    public void Restored() => _folder.Restored();
+    public void Restored() => _held?.Restored();
 
     /// <summary>Notes that all data is in the log now. If that fails, the next start does.</summary>
     public void Moved()
     {
         try
         {
-            (_mark with { State = LogMarkState.There }).Store(_folder.Path);
+            (_mark with { State = LogMarkState.There }).Store(_files);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -118,35 +133,37 @@ internal sealed class LogStorage : INodeStorage
         }
     }
 
+    /// <summary>Verifies the node's files in the data folder, but for its snapshots.</summary>
+    public LogScrub BeginScrub() => new(_store, _group, _files);
+
     /// <summary>Gives up the log, and leaves the group's folder to whoever has it.</summary>
     public void Leave() => _store.Leave(_group);
 
     public void Dispose()
     {
         Leave();
-        _folder.Dispose();
+        _held?.Dispose();
     }
 
-    static LogStore StoreOf(ActorSystem system, string dataFolder) => LogStores.Of(system).Get(FolderIn(dataFolder),
-        path => new LogStore(new DiskFolder(path), new SegmentLogOptions(), RaftSetup.Of(system).Entropy)
-            { IsAbandoned = (owner, number) => IsAbandoned(dataFolder, owner, number) });
-
-    static string SnapshotsIn(GroupFolder folder) => Path.Combine(folder.Path, "snapshots");
-
     /// <summary>Whether the owner's folder has another number, was emptied, or is gone.</summary>
-    public static bool IsAbandoned(string dataFolder, string owner, ulong number)
+    public static bool IsAbandoned(IDataFolder data, string owner, ulong number)
     {
-        var folder = GroupFolder.PathOf(dataFolder, new GroupId(owner.Split('/')[1]));
         try
         {
-            if (LogMark.Read(folder) is { } mark) return mark.Number != number;
-            if (NodeStorage.Exists(folder)) return false;
-            // A link to a disk that is not mounted says nothing.
-            return Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null;
+            // Without a checksum, another number may be this one with a flipped bit.
+            return LogMark.Read(data.Group(GroupOf(owner))) is { } mark
+                ? mark.Number != number && (mark.IsChecked || mark.State != LogMarkState.There)
+                : data.IsEmptied(GroupOf(owner));
         }
         catch (RaftStorageException)
         {
             return false;   // who cannot look there must not throw it away
         }
     }
+
+    static GroupId GroupOf(string owner) => new(owner.Split('/')[1]);
+
+    static LogStore StoreOf(ActorSystem system, IDataFolder data) => LogStores.Of(system).Get(data.Log.Path,
+        _ => new LogStore(data.Log, data.LogOptions, RaftSetup.Of(system).Entropy)
+            { IsAbandoned = (owner, number) => IsAbandoned(data, owner, number) });
 }

@@ -20,6 +20,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     IDisposable? _lock;
     bool _isOpening;
+    int _readErrors;
 
     /// <summary>Whoever uses <see cref="Log"/> or the groups holds it.</summary>
     public Lock Gate { get; } = new();
@@ -40,7 +41,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         {
             if (_groups.Count == 0) _lock ??= takeLock();
             _groups[NodeJournal.PersistenceIdsOf(group.Owner)] = group;
-            if (Log is { } log) Forget(log);
+            if (Log is { } log) Forget(log.Contents);
         }
     }
 
@@ -68,7 +69,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     {
         lock (Gate)
         {
-            if (Log is { } log) Forget(log);
+            if (Log is { } log) Forget(log.Contents);
             if (_groups.Count > 0 || _isOpening) return;
             using var held = takeLock();
             var found = LogScan.Read(folder);
@@ -146,30 +147,69 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
         else if (log is not null)
         {
-            Forget(log);
+            Forget(log.Contents);
         }
 
         done(failure);
     }
 
-    /// <summary>Nothing is written to a log without its end: what is missing may still be put back.</summary>
+    /// <summary>Why the log lacks all of a group that had data there; null if it does not.</summary>
+    public string? WhyLost(LogGroup group, LogContents contents) =>
+        group.HasBegun && !contents.Groups.ContainsKey(group.Number)
+            ? $"the log in {Path} has nothing of {group.Owner}, whose folder says that its data is there"
+            : null;
+
+    /// <summary>
+    /// Opening writes to the log. So it is refused unless some group can go on: what is missing may still be put back.
+    /// </summary>
     LogScan Read()
     {
-        var found = LogScan.Read(folder, Abandoned);
-        var lost = found.LostEnd ?? (found.Last is null ? "no file of it is there" : null);
-        if (lost is null || (found.Contents.Groups.Count == 0 && !_groups.Values.Any(group => group.HasBegun)))
-            return found;
+        var found = LogScan.Read(folder, Forget);
+        var refusal = Refusal(found);
+        // A read error may pass, and a repair discards what it hides.
+        _readErrors = found.ReadError is null ? 0 : _readErrors + 1;
+        var isLoss = refusal is not null || found.Contents.Streams.Any(stream => stream.Damage is not null);
+        if (found.ReadError is { } error && isLoss
+            && (refusal is not null || _readErrors < ReadErrorException.MaxAttempts)) refusal = error;
+        if (refusal is null) return found;
         found.Close();
-        throw new JournalRefusedException($"The newest part of the log in {Path} is missing or damaged: {lost}",
-            "Put back a copy of the whole data-dir that was made after the process last ran. Or remove its nodes from "
-            + "their groups, empty the whole data-dir, and add them again.");
+        throw refusal;
     }
 
-    void Forget(SegmentLog log) => log.Contents.Remove(Abandoned);
+    Exception? Refusal(LogScan found)
+    {
+        var lost = found.LostEnd ?? (found.HasBatches ? null : "no file of it is there");
+        if (found.Contents.Groups.Count == 0 && !_groups.Values.Any(group => group.HasBegun)) return null;
+        if (lost is null)
+        {
+            var damages = _groups.Values.Select(group => WhyCannotStart(group, found.Contents)).ToList();
+            return damages.Contains(null) ? null : new JournalRefusedException(damages[0]!, WaysOut.OfCorruption);
+        }
 
-    bool Abandoned(string owner, ulong number) =>
-        _groups.TryGetValue(NodeJournal.PersistenceIdsOf(owner), out var known) ? known.Number != number
-            : IsAbandoned(owner, number);
+        return _groups.Values.Any(group => group.ReadVote() is { State.Basis.IsOnlyVoter: false })
+            ? null
+            : new JournalRefusedException($"The newest part of the log in {Path} is missing or damaged: {lost}",
+                WaysOut.OfLostEnd);
+    }
+
+    string? WhyCannotStart(LogGroup group, LogContents contents)
+    {
+        var (term, log) = (DamageOf("term"), WhyLost(group, contents) ?? DamageOf("log"));
+        if ((term ?? log) is not { } damage || group.IsOffline) return null;
+        if (group.ReadVote() is not { State: var state }) return damage;
+        // With a floor, a repair has begun: the log may have been written again behind the damage.
+        return state is { Basis.IsOnlyVoter: true, Floor: null } ? log : null;
+
+        string? DamageOf(string name) =>
+            contents.Streams.FirstOrDefault(stream => stream.Group == group.Number && stream.Name == name)?.Damage;
+    }
+
+    // Another number of a group that runs here is of an earlier node, whose folder was emptied. But that is believed
+    // only if the log knows the new number or need not: else the number in the folder may be the wrong one.
+    void Forget(LogContents contents) => contents.Remove((owner, number) =>
+        _groups.TryGetValue(NodeJournal.PersistenceIdsOf(owner), out var known)
+            ? known.Number != number && WhyLost(known, contents) is null
+            : IsAbandoned(owner, number));
 
     void Close()
     {

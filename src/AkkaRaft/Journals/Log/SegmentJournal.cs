@@ -11,10 +11,13 @@ namespace AkkaRaft.Journals;
 /// The journal plug-in over a <see cref="LogStore"/>. What waits in its mailbox is written together. It answers the
 /// messages of Akka.Persistence itself: AsyncWriteJournal's tasks and circuit breaker cost more than the write.
 /// </summary>
-internal sealed class SegmentJournal : ActorBase
+internal sealed class SegmentJournal : ActorBase, IWithTimers
 {
     /// <summary>A longer replay reads beside the writes of others.</summary>
     const int MostReadAtOnce = 64 * 1024;
+
+    /// <summary>After so long without a write, the log gets a closing batch. A busy log needs none.</summary>
+    static readonly TimeSpan QuietBeforeClosing = TimeSpan.FromMilliseconds(20);
 
     readonly string _folder;
     readonly EventWriter _writer = new(Context.System);
@@ -28,6 +31,7 @@ internal sealed class SegmentJournal : ActorBase
     Exception? _failure;
     bool _isOpening;
     bool _isAsked;
+    bool _waitsForQuiet;
 
     // Akka would wait for ever for a plug-in whose constructor has failed.
     public SegmentJournal(Config config)
@@ -37,6 +41,8 @@ internal sealed class SegmentJournal : ActorBase
         _folder = config.GetString("folder", "");
         _publishes = Context.System.Settings.Config.GetBoolean("akka.persistence.publish-plugin-commands", false);
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override bool Receive(object message)
     {
@@ -50,6 +56,12 @@ internal sealed class SegmentJournal : ActorBase
                 // Behind all other work: more writes share the sync, and no thread is woken for what is left.
                 _isAsked = true;
                 FewThreads.RunLast(_askToWrite);
+            }
+
+            if (_store.Log is { Failure: null, Unclosed: { } last } && !_waitsForQuiet)
+            {
+                _waitsForQuiet = true;
+                Timers.StartSingleTimer(nameof(CloseAfter), new CloseAfter(last), QuietBeforeClosing);
             }
         }
 
@@ -65,6 +77,10 @@ internal sealed class SegmentJournal : ActorBase
             case WriteNow:
                 _isAsked = false;
                 _store!.Log?.Write();
+                return true;
+            case CloseAfter quiet:
+                _waitsForQuiet = false;
+                if (_store!.Log?.Unclosed == quiet.Batch) _store.Log.Close();
                 return true;
             case Rest rest:
                 rest.Action();
@@ -168,7 +184,7 @@ internal sealed class SegmentJournal : ActorBase
             foreach (var write in request.Messages.OfType<AtomicWrite>())
             {
                 var group = Find(write.PersistenceId, log, out var stream);
-                if (!group.HasBegun)
+                if (!group.IsMarked || !log.Contents.Groups.ContainsKey(group.Number))
                 {
                     log.Name(group.Number, group.Owner);
                     beginning = group;
@@ -189,11 +205,11 @@ internal sealed class SegmentJournal : ActorBase
 
     static Exception? Begin(LogGroup? group)
     {
-        if (group is null || group.HasBegun) return null;
+        if (group is null || group.IsMarked) return null;
         try
         {
             group.WhenBegun();
-            group.HasBegun = true;
+            group.HasBegun = group.IsMarked = true;
             return null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -207,10 +223,6 @@ internal sealed class SegmentJournal : ActorBase
         try
         {
             var group = Find(request.PersistenceId, log, out var stream);
-            if (group.HasBegun && !log.Contents.Groups.ContainsKey(group.Number))
-                throw new RaftInvariantException($"the log in {_store!.Path} has nothing of {group.Owner}, whose "
-                    + "folder says that its data is there");
-            if (stream.Damage is { } damage) throw new RaftInvariantException(damage);
             if (stream.Requested > stream.Highest)
             {
                 // A write of the actor's last life is under way.
@@ -219,7 +231,7 @@ internal sealed class SegmentJournal : ActorBase
                 return;
             }
 
-            var replay = EventReplay.Of(request, stream);
+            var replay = EventReplay.Of(request, stream, _store!.WhyLost(group, log.Contents));
             if (replay.Bytes <= MostReadAtOnce) replay.Run(Context.System, Self);
             else Context.ActorOf(EventReplay.Actor.Props(replay).WithDispatcher(Context.Props.Dispatcher));
         }
@@ -263,6 +275,8 @@ internal sealed class SegmentJournal : ActorBase
     {
         public static readonly WriteNow Instance = new();
     }
+
+    sealed record CloseAfter(long Batch) : INoSerializationVerificationNeeded;
 
     sealed record Rest(Action Action) : INoSerializationVerificationNeeded;
 }

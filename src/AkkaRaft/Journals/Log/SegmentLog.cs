@@ -22,6 +22,9 @@ internal sealed record SegmentLogOptions
 /// </remarks>
 internal sealed class SegmentLog : IDisposable
 {
+    /// <summary>Has the bytes of the last torn batch that was dropped, for whoever doubts that it was torn.</summary>
+    const string DroppedName = "dropped";
+
     readonly IDiskFolder _folder;
     readonly SegmentLogOptions _options;
     readonly Action<Action> _later;
@@ -65,10 +68,16 @@ internal sealed class SegmentLog : IDisposable
     public bool HasWork => !_isWriting && !_isDisposed && Failure is null && (_gathered.HasAny || _mover.HasWork)
         && (!_isMaking || HasRoom);
 
+    /// <summary>The number of the last batch, unless that is a closing batch (<see cref="Close"/>).</summary>
+    public long? Unclosed { get; private set; }
+
     LogSegment Current => _segments[^1];
 
-    bool HasRoom => Current.Bytes - Current.End
-        >= SegmentLayout.Blocks(_gathered.Batch.Length + _recent.Sum(LogBatch.MostBytesOf));
+    int ClosingBytes => LogBatch.HeadBytes + LogBatch.NotesBytes + _recent.Sum(LogBatch.MostBytesOf);
+
+    // For the next batch, and for the closing batch behind it, which also names the streams of that one.
+    bool HasRoom => ClosingBytes is var closing && Current.Bytes - Current.End
+        >= SegmentLayout.Blocks(_gathered.Batch.Length + closing) + SegmentLayout.Blocks(2 * closing);
 
     /// <summary>
     /// Reads the log, and writes its tail anew: what an earlier life wrote at last may never have reached the disk.
@@ -78,7 +87,7 @@ internal sealed class SegmentLog : IDisposable
     /// <param name="entropy">For the mark of a new log.</param>
     /// <param name="later">Runs the rest of what waits for the disk, never together with another call.</param>
     /// <param name="done">Gets the log, or why there is none.</param>
-    /// <param name="read">In place of <see cref="LogScan.Read(IDiskFolder, Func{string, ulong, bool})"/>.</param>
+    /// <param name="read">In place of <see cref="LogScan.Read(IDiskFolder, Action{LogContents})"/>.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
         Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null)
     {
@@ -96,25 +105,39 @@ internal sealed class SegmentLog : IDisposable
 
         var mark = found.Mark != 0 ? found.Mark : Math.Max(1, entropy());
         var log = new SegmentLog(folder, found, mark, options, later);
-        log.Make(Math.Max(options.FirstSegment, log.RoomFor(found.Last?.Length ?? 0)), failure =>
+        try
+        {
+            // First: on a full disk the new segment needs their room. Nothing was written to them.
+            foreach (var unused in found.Unused) folder.Delete(unused);
+            log.CopyLastEvents(found);
+        }
+        catch (Exception failure) when (IsOfDisk(failure))
+        {
+            log.GiveUp(failure, done);
+            return;
+        }
+
+        log.Make(log.RoomFor(log._writing.Batch.Length), options.FirstSegment, failure =>
         {
             if (failure is null) log.Begin(found, done);
             else log.GiveUp(failure, done);
         });
     }
 
-    /// <summary>Adds an event to what is written next.</summary>
+    /// <summary>
+    /// Adds an event to what is written next. If it changes the Raft log, that then ends with <paramref name="last"/>.
+    /// </summary>
     /// <exception cref="RaftInvariantException">It does not continue its stream: another one wrote there.</exception>
     public void Add(EventStream stream, long sequence, int serializer, string manifest, string writer,
-        ReadOnlySpan<byte> payload)
+        ReadOnlySpan<byte> payload, EntryId? last = null)
     {
-        if (stream.Damage is { } damage) throw new RaftInvariantException(damage);
         if (stream.Requested == 0 && sequence > 1) Skip(stream, sequence - 1);
         if (sequence != stream.Requested + 1)
             throw new RaftInvariantException($"Event {sequence} of {stream.Name} does not follow event "
                 + $"{stream.Requested}, the last one. Nothing of this write was stored.");
         var at = _gathered.Batch.AddEvent(stream, sequence, serializer, manifest, writer, payload);
         _gathered.Events.Add((stream, sequence, at, _gathered.Batch.Length - at, null));
+        _gathered.LastEntries.Add((stream, sequence, last));
         stream.Requested = sequence;
     }
 
@@ -164,40 +187,48 @@ internal sealed class SegmentLog : IDisposable
     }
 
     /// <summary>
-    /// Closes the files. If nothing is under way, it first writes a last batch: damage to the one before can then be
-    /// told from a write that was cut off.
+    /// Writes a closing batch, unless other work waits. It has no events, and proves that the batch before it was
+    /// synced: without it, zeros in that batch would look like a torn write, and it would be dropped.
     /// </summary>
+    public void Close()
+    {
+        if (!_isDisposed && !_gathered.HasAny) WriteClosingBatch();
+    }
+
+    void WriteClosingBatch()
+    {
+        if (Unclosed is null || _isWriting || Failure is not null) return;
+        Unclosed = null;
+        if (Current.Bytes - Current.End < SegmentLayout.Blocks(ClosingBytes)) return;
+        _writing.Batch.AddClosingNotes();
+        foreach (var stream in _recent) _writing.Batch.AddStream(stream, stream.Highest, stream.DeletedTo);
+        WriteBatch(Ended, isClosing: true);
+    }
+
+    /// <summary>Closes the files; if nothing is under way, after a closing batch.</summary>
     public void Dispose()
     {
         if (_isDisposed) return;
-        if (!_isWriting && Failure is null && _recent.Count > 0 && HasRoom)
-        {
-            foreach (var stream in _recent) _writing.Batch.AddStream(stream, stream.Highest, stream.DeletedTo);
-            WriteBatch(_ => { });
-        }
-
         _isDisposed = true;
+        WriteClosingBatch();
         foreach (var segment in _segments) segment.Release();
         _next?.Release();
     }
 
     static bool IsOfDisk(Exception failure) => failure is IOException or UnauthorizedAccessException;
 
+    void CopyLastEvents(LogScan found)
+    {
+        foreach (var (stream, place) in found.LastEvents.Where(last => last.Stream.Has(last.Place)))
+        {
+            if (place.TryRead(new byte[place.Length], out var record)) _writing.AddCopy(stream, place, record.Whole);
+        }
+    }
+
     void Begin(LogScan found, Action<SegmentLog?, Exception?> done)
     {
-        try
-        {
-            // Nothing was written to them.
-            foreach (var unused in found.Unused) _folder.Delete(unused);
-            if (found.Last is { } last)
-                SegmentMover.MoveBatch(last.Segment, last.Offset, last.Length, Contents, _writing);
-        }
-        catch (Exception failure) when (IsOfDisk(failure))
-        {
-            GiveUp(failure, done);
-            return;
-        }
-
+        // Only for operators: the log goes on without it.
+        if (found.Dropped.Length > 0) _folder.Replace(DroppedName, found.Dropped, _ => { });
         Enter(_writing.Batch);
         WriteBatch(failure =>
         {
@@ -231,8 +262,11 @@ internal sealed class SegmentLog : IDisposable
     }
 
     /// <summary>Bytes of a segment that begins with a batch of this length.</summary>
-    int RoomFor(int batch) =>
-        SegmentLayout.Block + SegmentLayout.Blocks(LogBatch.HeadBytes + batch + Contents.BytesToTell);
+    int RoomFor(int batch)
+    {
+        var told = LogBatch.HeadBytes + LogBatch.NotesBytes + Contents.BytesToTell;
+        return SegmentLayout.Block + SegmentLayout.Blocks(batch + told) + SegmentLayout.Blocks(told);
+    }
 
     void Enter(LogBatch first)
     {
@@ -241,16 +275,18 @@ internal sealed class SegmentLog : IDisposable
         Contents.Tell(first);
     }
 
-    void MakeNext(int needed, int wanted) => Make(Math.Max(needed, wanted), failure =>
+    void MakeNext(int needed, int wanted) => Make(needed, wanted, failure =>
     {
-        if (failure is null) return;
-        // On a disk that is nearly full a smaller one may do.
-        if (wanted > _options.FirstSegment && wanted > needed) MakeNext(needed, wanted / 2);
-        else if (!_isWriting && !HasRoom)
-        {
-            _mover.BeginAgain();
-            _gathered.End(failure);
-        }
+        if (failure is null || _isWriting || HasRoom) return;
+        _mover.BeginAgain();
+        _gathered.End(failure);
+    });
+
+    /// <summary>On a disk that is nearly full a smaller one may do.</summary>
+    void Make(int needed, int wanted, Action<Exception?> done) => Make(Math.Max(needed, wanted), failure =>
+    {
+        if (failure is null || wanted <= needed || _isDisposed) done(failure);
+        else Make(needed, SegmentLayout.Blocks(wanted / 2) is var half && half < wanted ? half : 0, done);
     });
 
     void Make(int bytes, Action<Exception?> done)
@@ -267,9 +303,10 @@ internal sealed class SegmentLog : IDisposable
             }));
     }
 
-    void WriteBatch(Action<Exception?> ended)
+    void WriteBatch(Action<Exception?> ended, bool isClosing = false)
     {
         _isWriting = true;
+        Unclosed = isClosing ? null : _number + 1;
         SyncResult? result;
         try
         {
@@ -304,6 +341,11 @@ internal sealed class SegmentLog : IDisposable
             Remember(stream);
         }
 
+        foreach (var (stream, sequence, last) in _writing.LastEntries)
+        {
+            if ((last ?? stream.LastEntryAfter(sequence - 1)) is { } entry) stream.NoteLastEntry(sequence, entry);
+        }
+
         foreach (var (stream, to) in _writing.Deletions)
         {
             stream.Raise(to, to);
@@ -316,7 +358,8 @@ internal sealed class SegmentLog : IDisposable
         DropEmpty();
         _mover.Look();
         if (_next is null && !_isMaking && Current.End > Current.Bytes / 2)
-            MakeNext(0, Math.Min(2 * Current.Bytes, _options.LargestSegment));
+            MakeNext(Math.Min(_options.FirstSegment, Current.Bytes),
+                Math.Min(2 * Current.Bytes, _options.LargestSegment));
         _writing.End(null);
     }
 

@@ -66,13 +66,13 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
                 continue;
             }
 
-            MoveBatch(_from, _at, length, contents, target);
+            MoveBatch(_from, _at, length, target);
             _at += SegmentLayout.Blocks(length);
         }
     }
 
     /// <summary>Adds those events of a batch that are not deleted.</summary>
-    public static void MoveBatch(LogSegment from, int at, int length, LogContents contents, GatheredWrites target)
+    void MoveBatch(LogSegment from, int at, int length, GatheredWrites target)
     {
         var bytes = new byte[length];
         from.File.Read(bytes, at);
@@ -81,8 +81,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
         {
             if (record.Kind != LogRecordKind.Event || contents.Find(record) is not { } stream) continue;
             var place = new EventPlace(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
-            if (!stream.Has(place)) continue;
-            target.Events.Add((stream, place.Sequence, target.Batch.AddCopy(record.Whole), place.Length, place));
+            if (stream.Has(place)) target.AddCopy(stream, place, record.Whole);
         }
     }
 }

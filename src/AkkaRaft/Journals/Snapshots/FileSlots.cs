@@ -29,15 +29,14 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
         SnapshotDirectory? found = null;
         disk.Run(answer =>
         {
-            found = SnapshotNames.ReadDirectory(folder);
+            if (SnapshotNames.SlotsIn(folder).DefaultIfEmpty().Max() is var last and > 0)
+                found = new SnapshotDirectory(0, []) { LastSlot = last };
+            var stored = SnapshotNames.ReadDirectory(folder);
+            if (stored is not null) found = stored with { LastSlot = Math.Max(stored.LastSlot, found?.LastSlot ?? 0) };
             // An earlier run may have failed to make it durable.
-            if (found is null) answer(null);
-            else SnapshotNames.WriteDirectory(folder, found, answer);
-        }, failure =>
-        {
-            if (failure is null && found is not null) DeleteStrays(found);
-            done(found, failure);
-        });
+            if (stored is null) answer(null);
+            else SnapshotNames.WriteDirectory(folder, stored, answer);
+        }, failure => done(found, failure));
     }
 
     public void Save(SnapshotDirectory directory, Action<Exception?> done) =>
@@ -86,19 +85,14 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
         }, done);
     }
 
-    // A run that ended in the middle of its work may leave more than the directory knows.
-    void DeleteStrays(SnapshotDirectory directory)
+    public void DeleteStrays(Predicate<int> isStray)
     {
-        var known = directory.Slots.Select(slot => slot.Number).Concat(directory.Open).ToHashSet();
+        List<int> slots = [];
         disk.Run(answer =>
         {
-            foreach (var slot in SnapshotNames.SlotsIn(folder))
-            {
-                if (!known.Contains(slot)) folder.Delete(NameOf(slot));
-            }
-
+            slots.AddRange(SnapshotNames.SlotsIn(folder));
             answer(null);
-        }, _ => { });   // else at the next start
+        }, _ => slots.FindAll(isStray).ForEach(slot => Delete(slot, _ => { })));   // else at the next start
     }
 
     SnapshotFile Open(SnapshotSlot slot)

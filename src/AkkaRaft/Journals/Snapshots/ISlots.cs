@@ -17,7 +17,10 @@ internal interface ISlots
     /// <summary>For messages.</summary>
     string NameOf(int slot);
 
-    /// <summary>Gives the newest directory, durable; null if there is none.</summary>
+    /// <summary>
+    /// Gives the newest directory, durable; null if there is none. If it is lost and slots are left, gives an empty one
+    /// that knows their numbers, also with a failure.
+    /// </summary>
     void Load(Action<SnapshotDirectory?, Exception?> done);
 
     /// <summary>After a failure it may be stored all the same.</summary>
@@ -37,6 +40,11 @@ internal interface ISlots
     void EndReading();
 
     void Delete(int slot, Action<Exception?> done);
+
+    /// <summary>A run that ended in the middle of its work may leave more than the directory knows.</summary>
+    void DeleteStrays(Predicate<int> isStray)
+    {
+    }
 }
 
 /// <summary>Takes the bytes of one snapshot, in their order.</summary>

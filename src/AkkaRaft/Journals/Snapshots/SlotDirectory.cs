@@ -20,10 +20,14 @@ internal sealed class SlotDirectory
     readonly List<int> _deletable = [];
     readonly List<EntryId> _readers = [];
 
+    // Corrupt: nobody reads them, but they stay named until another snapshot covers as much.
+    readonly HashSet<int> _condemned = [];
+
     long _version;
+    int _firstOfThisRun;
     int _lastSlot;
 
-    public SnapshotSlot? Newest => _named.MaxBy(slot => slot.Snapshot.Last.Index);
+    public SnapshotSlot? Newest => _named.MaxBy(slot => (slot.Snapshot.Last.Index, slot.Number));
 
     public bool HasGarbage => _garbage.Count > 0;
 
@@ -31,12 +35,25 @@ internal sealed class SlotDirectory
     {
         if (stored is null) return;
         _version = stored.Version + VersionsOfALife;
-        _lastSlot = stored.LastSlot + SlotsOfALife;
+        _lastSlot = _firstOfThisRun = stored.LastSlot + SlotsOfALife;
         _named.AddRange(stored.Slots);
         _garbage.AddRange(stored.Open);
         // Older snapshots were for a peer. A leader now sends the newest.
-        if (Newest is { } newest) Retain([newest.Snapshot.Last]);
+        // Of two with the same end, the earlier one may be corrupt.
+        var newest = Newest;
+        _garbage.AddRange(_named.Where(slot => slot != newest).Select(slot => slot.Number));
+        _named.RemoveAll(slot => slot != newest);
     }
+
+    public void Condemn(SnapshotSlot slot) => _condemned.Add(slot.Number);
+
+    /// <summary>No snapshot counts any more. Their slots become strays, which stay for now.</summary>
+    public void ForgetAll() => _named.Clear();
+
+    /// <summary>Whether a slot is of an earlier run, and unknown to the directory.</summary>
+    public bool IsStray(int slot) => slot <= _firstOfThisRun
+        && !_named.Concat(_held).Any(known => known.Number == slot)
+        && !_garbage.Contains(slot) && !_deletable.Contains(slot);
 
     /// <returns>A number that was never used.</returns>
     public int Open()
@@ -71,6 +88,7 @@ internal sealed class SlotDirectory
         // The node may not know of it yet.
         var newest = kept.Max(last => last.Index);
         var gone = _named.Where(slot => slot.Snapshot.Last.Index <= newest && !kept.Contains(slot.Snapshot.Last))
+            .Union(_named.Where(slot => _condemned.Contains(slot.Number) && Find(slot.Snapshot.Last) is not null))
             .ToList();
         foreach (var slot in gone)
         {
@@ -83,15 +101,15 @@ internal sealed class SlotDirectory
     }
 
     /// <summary>The node's own snapshot and a leader's may differ in bytes for the same entries.</summary>
-    public SnapshotSlot? Find(StoredSnapshot snapshot) =>
-        _named.Find(slot => slot.Snapshot == snapshot) ?? _held.Find(slot => slot.Snapshot == snapshot);
+    public SnapshotSlot? Find(StoredSnapshot snapshot) => Find(slot => slot.Snapshot == snapshot);
 
-    public SnapshotSlot? Find(EntryId last) =>
-        _named.Find(slot => slot.Snapshot.Last == last) ?? _held.Find(slot => slot.Snapshot.Last == last);
+    public SnapshotSlot? Find(EntryId last) => Find(slot => slot.Snapshot.Last == last);
 
     public SnapshotSlot? Find(Protocol.SnapshotName name) =>
-        _named.Find(slot => Protocol.SnapshotName.Of(slot.Snapshot) == name)
-        ?? _held.Find(slot => Protocol.SnapshotName.Of(slot.Snapshot) == name);
+        Find(slot => Protocol.SnapshotName.Of(slot.Snapshot) == name);
+
+    SnapshotSlot? Find(Func<SnapshotSlot, bool> fits) =>
+        _named.Concat(_held).FirstOrDefault(slot => !_condemned.Contains(slot.Number) && fits(slot));
 
     public void Hold(EntryId last) => _readers.Add(last);
 
@@ -125,5 +143,9 @@ internal sealed class SlotDirectory
 
     public IReadOnlyList<int> Deletable => [.. _deletable];
 
-    public void Deleted(int slot) => _deletable.Remove(slot);
+    public void Deleted(int slot)
+    {
+        _deletable.Remove(slot);
+        _condemned.Remove(slot);
+    }
 }

@@ -59,8 +59,27 @@ internal sealed record LoanOver(SnapshotName Snapshot) : INoSerializationVerific
 internal sealed record SnapshotTrouble(string What, Exception? Cause, EntryId? Snapshot = null)
     : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to node: a snapshot is unreadable for good.</summary>
-internal sealed record SnapshotUnreadable(string What, Exception? Cause) : INoSerializationVerificationNeeded;
+/// <summary>SnapshotStore to node: a snapshot, or without one the directory, cannot be read.</summary>
+internal sealed record SnapshotUnreadable(string What, Exception? Cause, StoredSnapshot? Snapshot = null)
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The state machine waits for it.</summary>
+    public bool IsBeingRestored { get; init; }
+
+    /// <summary>A directory whose checksum matches is of a newer release.</summary>
+    public NodeFault Fault => Snapshot is null || Cause is ReadErrorException
+        ? NodeFault.Of(JournalKind.Snapshots, What, Cause)
+        : new NodeFault(JournalKind.Snapshots, FaultKind.Corrupt, What, Cause);
+}
+
+/// <summary>
+/// To SnapshotStore: verify these bytes of the newest snapshot. Answered by <see cref="SnapshotVerified"/>; the node
+/// hears of corruption.
+/// </summary>
+internal sealed record VerifySnapshot(long Offset, int Length) : INoSerializationVerificationNeeded;
+
+/// <summary>Where the next bytes begin; null if there are none.</summary>
+internal sealed record SnapshotVerified(long? Next) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// Machine to SnapshotStore, after <see cref="BeginReading"/>; answered by <see cref="PiecesRead"/>. Only the node
@@ -73,10 +92,11 @@ internal sealed record ReadPiece(IActorRef Machine, EntryId Last, long Offset)
 internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to SnapshotStore: keep the snapshot for the machine. It may still come: then the machine gets what is there,
-/// and the end when the snapshot is durable and the node knows it.
+/// Node to SnapshotStore: keep the snapshot for the machine. If it still comes, by <paramref name="Transfer"/>, the
+/// machine gets what is there, and the end when the snapshot is durable and the node knows it.
 /// </summary>
-internal sealed record BeginReading(StoredSnapshot Snapshot, IActorRef Machine) : INoSerializationVerificationNeeded;
+internal sealed record BeginReading(StoredSnapshot Snapshot, IActorRef Machine, TransferId? Transfer = null)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>Machine or node to SnapshotStore; null for whatever the machine reads.</summary>
 internal sealed record EndReading(IActorRef Machine, EntryId? Last) : INoSerializationVerificationNeeded;

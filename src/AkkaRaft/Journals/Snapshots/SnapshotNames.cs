@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
-using System.IO.Hashing;
 using AkkaRaft.Serialization;
-using Google.Protobuf;
 
 namespace AkkaRaft.Journals;
 
@@ -29,24 +26,11 @@ internal static class SnapshotNames
     /// <summary>Null if there is none.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="InvalidDataException">It is damaged, or of a newer release.</exception>
-    public static SnapshotDirectory? ReadDirectory(IDiskFolder folder)
-    {
-        if (!folder.List().Contains(Directory)) return null;
-        using var file = folder.Open(Directory);
-        var bytes = new byte[file.Length];
-        if (file.Read(bytes, 0) < bytes.Length || bytes.Length < sizeof(uint)
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Crc32.HashToUInt32(bytes.AsSpan(sizeof(uint))))
-            throw new InvalidDataException(
-                $"the {bytes.Length} bytes of {Path.Combine(folder.Path, Directory)} are not those that were written");
-        return SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes.AsSpan(sizeof(uint))));
-    }
+    public static SnapshotDirectory? ReadDirectory(IDiskFolder folder) =>
+        CheckedFile.ReadMessage(folder, Directory) is { } bytes
+            ? SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes))
+            : null;
 
-    public static void WriteDirectory(IDiskFolder folder, SnapshotDirectory directory, Action<Exception?> done)
-    {
-        var message = SnapshotFormat.Write(directory);
-        var bytes = new byte[sizeof(uint) + message.CalculateSize()];
-        message.WriteTo(bytes.AsSpan(sizeof(uint)));
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32.HashToUInt32(bytes.AsSpan(sizeof(uint))));
-        folder.Replace(Directory, bytes, done);
-    }
+    public static void WriteDirectory(IDiskFolder folder, SnapshotDirectory directory, Action<Exception?> done) =>
+        folder.Replace(Directory, CheckedFile.Seal(SnapshotFormat.Write(directory)), done);
 }

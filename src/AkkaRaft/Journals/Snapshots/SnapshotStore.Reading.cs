@@ -34,7 +34,7 @@ internal sealed partial class SnapshotStore
             if (cause is null) parent.Tell(new SnapshotChunkRead(send.To, send.Message with { Bytes = bytes }), self);
             else if (_directory.Find(send.Message.Snapshot) is null)
                 Tell(new SnapshotGone(send.To, send.Message.Transfer));
-            else if (IsDamage(cause)) Unreadable(slot, cause);
+            else if (IsDamage(cause)) Condemn(slot, cause);
             // as if it had been lost on the way
             else Trouble($"a chunk of the snapshot at {slot.Snapshot.Last} could not be read; the node tries again",
                 cause);
@@ -45,11 +45,12 @@ internal sealed partial class SnapshotStore
 
     void Begin(BeginReading begin)
     {
-        var isStored = _directory.Find(begin.Snapshot) is not null && !_whole.Exists(Comes);
-        _readings.Add(new Reading(begin.Snapshot, begin.Machine)
-            { Coming = isStored ? null : _whole.Find(Comes) ?? (_receiving is { } now && Comes(now) ? now : null) });
+        // By its transfer: another one may bring the same snapshot, and fail without the node's knowledge.
+        var coming = _whole.Append(_receiving).FirstOrDefault(one => one is not null && one.Transfer == begin.Transfer);
+        // That transfer has failed already, and the node will give up the machine.
+        if (begin.Transfer is not null && coming is null) return;
+        _readings.Add(new Reading(begin.Snapshot, begin.Machine) { Coming = coming });
         _directory.Hold(begin.Snapshot.Last);
-        bool Comes(Incoming incoming) => incoming.Snapshot == begin.Snapshot;
     }
 
     void End(Predicate<Reading> which)
@@ -99,7 +100,7 @@ internal sealed partial class SnapshotStore
         if (_directory.Find(reading.Snapshot) is not { } slot)
         {
             Unreadable($"the snapshot at {reading.Snapshot.Last}",
-                new InvalidDataException("it is not in the directory"));
+                new InvalidDataException("it is corrupt, or not in the directory"), reading.Snapshot, true);
             return;
         }
 
@@ -107,7 +108,7 @@ internal sealed partial class SnapshotStore
         _slots.ReadOn(slot, offset, (bytes, cause) =>
         {
             if (cause is null) asker.Tell(new PiecesRead(bytes.IsEmpty ? [] : [bytes]), self);
-            else if (IsDamage(cause)) Unreadable(slot, cause);
+            else if (IsDamage(cause)) Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: true);
             else Fail($"{_slots.NameOf(slot.Number)} could not be read from byte {offset} on in {_options.Place}",
                 cause);
         });
@@ -155,12 +156,36 @@ internal sealed partial class SnapshotStore
             (bytes, cause) =>
         {
             if (cause is null) parent.Tell(new BackupChunkRead(read.Client, read.Request, bytes), self);
-            else if (_directory.Find(name) is null)
+            else if (_directory.Find(name) is null || IsDamage(cause))
+            {
+                if (_directory.Find(name) is not null) Condemn(slot, cause);
                 parent.Tell(new BackupChunkRead(read.Client, read.Request, null), self);
-            else if (IsDamage(cause)) Unreadable(slot, cause);
+            }
             else Trouble($"a chunk of the snapshot at {slot.Snapshot.Last} could not be read for a backup; the node "
                 + "tries again when the client asks again",
                 cause);
+        });
+    }
+
+    // ----- The scrub -----
+
+    void Verify(VerifySnapshot verify, IActorRef asker)
+    {
+        if (_directory.Newest is not { } slot || _directory.Find(slot.Snapshot) != slot
+            || verify.Offset >= slot.Snapshot.Length)
+        {
+            // The directory is read only at a start. Writing it again is as cheap as verifying it.
+            if (_directory.Newest is not null) Save(_ => { });
+            asker.Tell(new SnapshotVerified(null), Self);
+            return;
+        }
+
+        var self = Self;
+        var length = (int)Math.Min(verify.Length, slot.Snapshot.Length - verify.Offset);
+        _slots.Read(slot, verify.Offset, length, (_, cause) =>
+        {
+            if (cause is not null && IsDamage(cause) && _directory.Find(slot.Snapshot) == slot) Condemn(slot, cause);
+            asker.Tell(new SnapshotVerified(cause is null ? verify.Offset + length : null), self);
         });
     }
 

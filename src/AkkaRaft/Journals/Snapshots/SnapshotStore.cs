@@ -117,6 +117,15 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
             case ReadBackupChunk read:
                 Read(read);
                 break;
+            case VerifySnapshot verify:
+                Verify(verify, Sender);
+                break;
+            case DropSnapshots:
+                Drop();
+                break;
+            case ReleaseOldData:
+                _slots.DeleteStrays(_directory.IsStray);
+                break;
             case LoanOver over:
                 TakeBack(over.Snapshot);
                 break;
@@ -133,16 +142,26 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
 
     void OnDirectory(SnapshotDirectory? found, Exception? cause)
     {
+        _directory.Recover(found);
         if (cause is not null)
         {
-            if (IsDamage(cause)) Unreadable($"the directory of snapshots {_id}", cause);
+            if (IsDamage(cause)) Unreadable($"the directory of snapshots {_id}", cause, null, false);
             else Fail($"The directory of snapshots {_id} could not be read from {_options.Place}", cause);
             return;
         }
 
-        _directory.Recover(found);
         Context.Parent.Tell(new SnapshotsRecovered(_directory.Newest?.Snapshot), Self);
         if (_directory.HasGarbage) Save(_ => { });
+    }
+
+    void Drop()
+    {
+        _directory.ForgetAll();
+        Save(failure =>
+        {
+            if (failure is null) Context.Parent.Tell(Rewritten.Instance, Self);
+            else Fail($"The directory of snapshots {_id} could not be stored in {_options.Place}", failure);
+        });
     }
 
     /// <summary>Then deletes what the directory no longer names.</summary>
@@ -191,7 +210,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
 
     // Any other failure may pass.
     static bool IsDamage(Exception cause) =>
-        cause is System.Runtime.Serialization.SerializationException or InvalidDataException
+        cause is System.Runtime.Serialization.SerializationException or InvalidDataException or ReadErrorException
         || (cause.InnerException is { } inner && IsDamage(inner));
 
     void Tell(Input input) => Context.Parent.Tell(new Written(input), Self);
@@ -199,11 +218,18 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
     void Trouble(string what, Exception? cause, EntryId? snapshot = null) =>
         Context.Parent.Tell(new SnapshotTrouble(what, cause, snapshot), Self);
 
-    void Unreadable(string what, Exception cause) => Context.Parent.Tell(
-        new SnapshotUnreadable($"{what} in {_options.Place} cannot be read: {cause.Message}", cause), Self);
+    void Unreadable(string what, Exception cause, StoredSnapshot? snapshot, bool isBeingRestored) =>
+        Context.Parent.Tell(
+            new SnapshotUnreadable($"{what} in {_options.Place} cannot be read: {cause.Message}", cause, snapshot)
+                { IsBeingRestored = isBeingRestored }, Self);
 
-    void Unreadable(SnapshotSlot slot, Exception cause) =>
-        Unreadable($"the snapshot at {slot.Snapshot.Last}, {_slots.NameOf(slot.Number)}", cause);
+    void Condemn(SnapshotSlot slot, Exception cause)
+    {
+        _directory.Condemn(slot);
+        Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: false);
+    }
+
+    string NameOf(SnapshotSlot slot) => $"the snapshot at {slot.Snapshot.Last}, {_slots.NameOf(slot.Number)}";
 
     void Fail(string what, Exception cause) =>
         Context.Parent.Tell(new StorageFailed(JournalKind.Snapshots, what, cause), Self);

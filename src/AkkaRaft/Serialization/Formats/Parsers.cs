@@ -7,6 +7,8 @@ internal static class Parsers
 {
     public static readonly MessageParser<Proto.VoteRequest> VoteRequest =
         Proto.VoteRequest.Parser.WithDiscardUnknownFields(true);
+    public static readonly MessageParser<Proto.VoteCopy> VoteCopy =
+        Proto.VoteCopy.Parser.WithDiscardUnknownFields(true);
     public static readonly MessageParser<Proto.VoteReply> VoteReply =
         Proto.VoteReply.Parser.WithDiscardUnknownFields(true);
     public static readonly MessageParser<Proto.AppendEntries> AppendEntries =

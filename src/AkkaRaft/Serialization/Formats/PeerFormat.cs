@@ -49,6 +49,7 @@ internal static class PeerFormat
                 Rejected = EntryFormat.Write(m.Rejected),
                 Hint = EntryFormat.Write(m.Hint),
                 PriorityAboveDefault = WireChecks.Priority(m.Priority) - ElectionPriority.Default,
+                Repair = m.Repair,
             },
             InstallSnapshot m => SnapshotFormat.Write(m, header),
             InstallSnapshotReply m => SnapshotFormat.Write(m, header),
@@ -138,6 +139,7 @@ internal static class PeerFormat
         {
             Clock = WireChecks.Clock(m.Clock),
             SentAt = WireChecks.Clock(m.SentAt),
+            Repair = m.Repair == 0 ? null : new RepairAnswer(m.Repair, EntryFormat.Read(m.RepairLast, "last entry")),
         };
         CheckTerm(read);
         return new PeerMessage(header, read);
@@ -154,6 +156,7 @@ internal static class PeerFormat
             EntryFormat.Read(m.Hint, "hint"))
         {
             Priority = WireChecks.Priority((long)m.PriorityAboveDefault + ElectionPriority.Default),
+            Repair = m.Repair,
         });
     }
 
@@ -238,6 +241,8 @@ internal static class PeerFormat
             CommitIndex = WireChecks.Index(m.CommitIndex.Value, "commit index").Value,
             Clock = m.Clock.Ticks,
             SentAt = m.SentAt.Ticks,
+            Repair = m.Repair?.Id ?? 0,
+            RepairLast = m.Repair is { Last: var last } ? EntryFormat.Write(last) : null,
         };
     }
 

@@ -1,0 +1,22 @@
+namespace AkkaRaft.Consensus;
+
+/// <summary>
+/// The last entry that a node may have acknowledged before it lost part of its data (<see cref="Repairing"/>).
+/// </summary>
+internal readonly record struct VoteFloor(EntryId Last)
+{
+    /// <summary>The highest index that can be stored; no log reaches it.</summary>
+    static readonly LogIndex Unreachable = new((1L << 56) - 1);
+
+    /// <summary>The end of the lost log is unknown: only a log with an entry of a later term reaches it.</summary>
+    public bool IsOpen => Last.Index == Unreachable;
+
+    /// <summary>A term is stored before its entries, so a node in this term had no entry of a later one.</summary>
+    public static VoteFloor Open(Term term) => new(new EntryId(Unreachable, term));
+
+    public bool IsReachedBy(EntryId last) => last.IsAtLeastAsUpToDateAs(Last);
+
+    public VoteFloor AtLeast(VoteFloor? other) => other is { } higher && IsReachedBy(higher.Last) ? higher : this;
+
+    public override string ToString() => IsOpen ? $"any entry of term {Last.Term}" : $"entry {Last}";
+}

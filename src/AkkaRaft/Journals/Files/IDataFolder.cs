@@ -1,0 +1,58 @@
+namespace AkkaRaft.Journals;
+
+/// <summary>The folders below <c>akka.raft.data-dir</c>. The simulation implements it, too.</summary>
+internal interface IDataFolder
+{
+    /// <summary>The write-ahead log of all groups.</summary>
+    IDiskFolder Log { get; }
+
+    SegmentLogOptions LogOptions { get; }
+
+    /// <summary>Creates the log's folder, and keeps other processes out of it.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    /// <exception cref="RaftStorageException">Another process uses it.</exception>
+    IDisposable? LockLog();
+
+    /// <summary>A group's own folder; it may not exist.</summary>
+    IDiskFolder Group(GroupId group);
+
+    /// <summary>Creates the folder of a group's snapshots.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    IDiskFolder Snapshots(GroupId group);
+
+    /// <summary>For a group's folder without a <see cref="LogMark"/>: whether an operator emptied it.</summary>
+    /// <exception cref="RaftStorageException">This user may not look there.</exception>
+    bool IsEmptied(GroupId group);
+}
+
+/// <summary>A data folder of the operating system.</summary>
+internal sealed class DataFolder(string path) : IDataFolder
+{
+    public IDiskFolder Log { get; } = new DiskFolder(LogStorage.FolderIn(path));
+
+    public SegmentLogOptions LogOptions { get; } = new();
+
+    public IDisposable LockLog()
+    {
+        DurableFolder.Create(Log.Path);
+        return FolderLock.Take(Log.Path);
+    }
+
+    public IDiskFolder Group(GroupId group) => new DiskFolder(GroupFolder.PathOf(path, group));
+
+    public IDiskFolder Snapshots(GroupId group)
+    {
+        DurableFolder.Create(SnapshotsOf(group));
+        return new DiskFolder(SnapshotsOf(group));
+    }
+
+    public string SnapshotsOf(GroupId group) => Path.Combine(GroupFolder.PathOf(path, group), "snapshots");
+
+    public bool IsEmptied(GroupId group)
+    {
+        var folder = GroupFolder.PathOf(path, group);
+        // A link to a disk that is not mounted says nothing.
+        return !NodeStorage.Exists(folder)
+            && (Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null);
+    }
+}

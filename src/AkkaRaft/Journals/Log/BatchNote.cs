@@ -1,0 +1,56 @@
+using System.Buffers.Binary;
+using System.Numerics;
+
+namespace AkkaRaft.Journals;
+
+/// <summary>
+/// What a batch says of itself, so that a torn write can be told from corruption (<see cref="LogTail"/>). It is stored
+/// as the state of a stream of group 0, which no group is, with more bytes behind: release 0.2 ignores both.
+/// </summary>
+/// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
+/// <param name="Blankness">That of the batch as it was written (<see cref="BlanknessOf"/>).</param>
+internal readonly record struct BatchNote(bool IsClosing, int Blankness)
+{
+    public const int SectorBytes = 512;
+
+    /// <summary>The blankness of a sector of zeros.</summary>
+    public const int Blank = 2;
+
+    public const int RestBytes = At + 1 + sizeof(int);
+
+    const int At = 2 * sizeof(long);
+
+    public static byte[] Key { get; } = EventStream.KeyOf(0, "");
+
+    /// <summary>Null for another record.</summary>
+    public static BatchNote? Of(LogRecord record) => record is { Group: 0, Rest: { Length: RestBytes } rest }
+        ? new BatchNote(rest[At] != 0, ~BinaryPrimitives.ReadInt32LittleEndian(rest[(At + 1)..]))
+        : null;
+
+    /// <summary>
+    /// Each sector counts 2 if it is all zeros, and 1 if a single bit is set. So a flipped bit changes the sum by at
+    /// most 1, and a sector that never reached the disk adds 2, unless a flipped bit would have had the same result.
+    /// </summary>
+    public static int BlanknessOf(ReadOnlySpan<byte> sectors)
+    {
+        var sum = 0;
+        for (var at = 0; at < sectors.Length; at += SectorBytes)
+        {
+            var sector = sectors[at..Math.Min(sectors.Length, at + SectorBytes)];
+            var first = sector.IndexOfAnyExcept((byte)0);
+            if (first < 0) sum += Blank;
+            else if (BitOperations.IsPow2((uint)sector[first]) && !sector[(first + 1)..].ContainsAnyExcept((byte)0))
+                sum++;
+        }
+
+        return sum;
+    }
+
+    /// <summary>Inverted, so that the record's last byte is not zero: no sector with a part of it is blank.</summary>
+    public void WriteTo(Span<byte> rest)
+    {
+        rest[..At].Clear();
+        rest[At] = IsClosing ? (byte)1 : (byte)0;
+        BinaryPrimitives.WriteInt32LittleEndian(rest[(At + 1)..], ~Blankness);
+    }
+}

@@ -1,0 +1,72 @@
+namespace AkkaRaft.Journals;
+
+/// <summary>One pass over a running node's events in the write-ahead log, and over its small files.</summary>
+internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files)
+{
+    readonly Queue<(JournalKind Kind, string Name)> _left = new([(JournalKind.Term, "term"), (JournalKind.Log, "log")]);
+
+    long _next;
+    long? _end;
+
+    public bool IsDone => _left.Count == 0;
+
+    /// <summary>Verifies about so many bytes. Returns the first fault, which ends the pass.</summary>
+    public NodeFault? Step(int bytes)
+    {
+        var (kind, name) = _left.Peek();
+        var places = Hold(name, bytes);
+        try
+        {
+            foreach (var place in places)
+            {
+                if (!place.TryRead(new byte[place.Length], out _))
+                    return new NodeFault(kind, FaultKind.Corrupt,
+                        $"event {place.Sequence} of {name} is corrupt: {Path.Combine(store.Path, $"{place}")}");
+            }
+
+            if (places.Count > 0) return null;
+            _left.Dequeue();
+            (_next, _end) = (0, null);
+            if (kind == JournalKind.Term) VerifyFiles();
+            return null;
+        }
+        catch (Exception failure) when (failure is ReadErrorException or InvalidDataException)
+        {
+            return NodeFault.Of(kind, $"the {name} journal cannot be read", failure);
+        }
+        finally
+        {
+            foreach (var place in places) place.Segment.Release();
+        }
+    }
+
+    void VerifyFiles()
+    {
+        // Reading verifies it. If it is gone, the next vote or start writes it again.
+        VoteFile.Read(files);
+        if (LogMark.Read(files) is { Fault: not null } rebuilt) rebuilt.Store(files);
+    }
+
+    // The files are read outside the lock: no write waits for the scrub.
+    List<EventPlace> Hold(string name, int bytes)
+    {
+        List<EventPlace> places = [];
+        lock (store.Gate)
+        {
+            if (store.Log is not { Failure: null } log) return places;
+            var stream = log.Contents.Stream(group.Number, name);
+            // Not those written meanwhile: a pass ends however fast the log grows.
+            _end ??= stream.Highest;
+            foreach (var place in stream.Events[stream.IndexFrom(_next)..])
+            {
+                if (bytes <= 0 || place.Sequence > _end || !place.Segment.TryHold()) break;
+                places.Add(place);
+                // A disk reads whole blocks.
+                bytes -= SegmentLayout.Blocks(place.Length);
+                _next = place.Sequence + 1;
+            }
+        }
+
+        return places;
+    }
+}

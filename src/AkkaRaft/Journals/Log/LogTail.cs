@@ -1,0 +1,76 @@
+namespace AkkaRaft.Journals;
+
+internal enum TailState
+{
+    /// <summary>The write never completed, so nothing of it was acknowledged.</summary>
+    Torn,
+
+    /// <summary>Corrupt, but each of its events can be read.</summary>
+    Salvageable,
+
+    /// <summary>Corrupt: acknowledged events of any group may be lost.</summary>
+    Corrupt,
+}
+
+/// <summary>
+/// Judges what follows the last intact batch of a file. A file starts as zeros, a disk writes a sector entirely or not
+/// at all, and a batch begins only when the one before is synced. So a crash leaves at most one incomplete batch, and
+/// that has a sector of zeros where other bytes were written. Anything else is corruption of a batch that may have been
+/// acknowledged.
+/// </summary>
+internal static class LogTail
+{
+    /// <param name="tail">From where the batch begins to the end of the file.</param>
+    /// <param name="length">As the batch's head says; null if the head is invalid.</param>
+    public static TailState Of(ReadOnlySpan<byte> tail, int? length)
+    {
+        if (length is not { } bytes) return WithoutHead(tail);
+        if (bytes > tail.Length || HasData(tail[Math.Min(tail.Length, SegmentLayout.Blocks(bytes))..]))
+            return TailState.Corrupt;
+
+        var batch = tail[..bytes];
+        var (blankness, isClosing, hasHole) = (0, false, false);
+        for (var at = LogBatch.HeadBytes; at < bytes;)
+        {
+            if (LogRecord.TryRead(batch[at..], out var record))
+            {
+                if (BatchNote.Of(record) is { } note)
+                    (blankness, isClosing) = (Math.Max(blankness, note.Blankness), isClosing || note.IsClosing);
+                at += record.Whole.Length;
+                continue;
+            }
+
+            // Zeros inside an intact record were written so, also if the note that counts them is corrupt.
+            hasHole |= at % BatchNote.SectorBytes == 0 && BlanknessOfFirst(batch[at..]) == BatchNote.Blank;
+            at++;
+        }
+
+        return hasHole && BatchNote.BlanknessOf(batch) >= blankness + BatchNote.Blank ? TailState.Torn
+            : isClosing ? TailState.Salvageable
+            : TailState.Corrupt;
+    }
+
+    /// <summary>Whether a sector has more than a flipped bit in it.</summary>
+    public static bool HasData(ReadOnlySpan<byte> sectors)
+    {
+        for (var at = 0; at < sectors.Length; at += BatchNote.SectorBytes)
+        {
+            if (BlanknessOfFirst(sectors[at..]) == 0) return true;
+        }
+
+        return false;
+    }
+
+    static TailState WithoutHead(ReadOnlySpan<byte> tail)
+    {
+        if (BlanknessOfFirst(tail) > 0) return TailState.Torn;
+        var at = LogBatch.HeadBytes;
+        while (at < tail.Length && LogRecord.TryRead(tail[at..], out var record)) at += record.Whole.Length;
+        return at > LogBatch.HeadBytes && !tail[at..].ContainsAnyExcept((byte)0)
+            ? TailState.Salvageable
+            : TailState.Corrupt;
+    }
+
+    static int BlanknessOfFirst(ReadOnlySpan<byte> sectors) =>
+        BatchNote.BlanknessOf(sectors[..Math.Min(sectors.Length, BatchNote.SectorBytes)]);
+}

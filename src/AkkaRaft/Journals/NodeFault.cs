@@ -1,0 +1,38 @@
+using Akka.Actor;
+
+namespace AkkaRaft.Journals;
+
+internal enum FaultKind
+{
+    /// <summary>It may pass: a full disk, a database that restarts.</summary>
+    Transient,
+
+    /// <summary>The disk failed to read stored bytes. If that lasts, they are lost.</summary>
+    ReadError,
+
+    /// <summary>Stored bytes are wrong or gone.</summary>
+    Corrupt,
+
+    /// <summary>Only an operator can end it: a missing right, data of a newer release, a second process.</summary>
+    Permanent,
+}
+
+/// <summary>A fault of a node's storage. <c>RecoveryPolicy</c> decides what follows.</summary>
+internal sealed record NodeFault(JournalKind Component, FaultKind Kind, string What, Exception? Cause = null)
+    : INoSerializationVerificationNeeded
+{
+    public static NodeFault Of(JournalKind component, string what, Exception? cause) => new(component, cause switch
+    {
+        ReadErrorException => FaultKind.ReadError,
+        InvalidDataException => FaultKind.Corrupt,
+        _ => StorageFailure.WayOut(cause) is null ? FaultKind.Transient : FaultKind.Permanent,
+    }, what, cause);
+
+    public static NodeFault Of(JournalKind component, MissingEvents missing) =>
+        new(component, missing.Cause is null ? FaultKind.Corrupt : FaultKind.ReadError, missing.What, missing.Cause);
+
+    public override string ToString() =>
+        Cause is null || What.Contains(Cause.Message, StringComparison.Ordinal)
+            ? What.TrimEnd('.')
+            : $"{What}: {StorageFailure.Words(Cause).TrimEnd('.')}";
+}

@@ -1,0 +1,49 @@
+namespace AkkaRaft.Journals;
+
+/// <summary>
+/// Rebuilds the log from events of which some may be missing. If the events behind the last gap make a whole log, as
+/// after a compaction or a rewrite, nothing is lost. Else the events before the first gap give a log that the node
+/// once had, and it is known at best where the true one ended.
+/// </summary>
+internal sealed class SalvagingReplay
+{
+    readonly LogReplay _prefix = new();
+
+    // Since the last gap, as if all earlier events were deleted.
+    LogReplay? _suffix;
+    bool _hasSuffixEntries;
+    MissingEvents? _first;
+    EntryId? _last;
+    StorageId? _storage;
+    ulong? _history;
+
+    /// <summary>The replay that counts; after <see cref="End"/>.</summary>
+    public LogReplay Result => field ??= _suffix is not null && _hasSuffixEntries && _suffix.End(out _) is null
+        ? _suffix
+        : _prefix;
+
+    public void Miss(MissingEvents missing) =>
+        (_first, _last, _suffix, _hasSuffixEntries) = (_first ?? missing, missing.Last, new LogReplay(), false);
+
+    /// <summary>Returns a contradiction to earlier events, or null.</summary>
+    public string? Add(JournalEvent stored, long sequenceNr)
+    {
+        var replay = _suffix ?? _prefix;
+        if (replay.Add(stored, sequenceNr) is { } reason) return reason;
+        (_storage, _history) = (replay.Storage ?? _storage, replay.History ?? _history);
+        // Each of these decides the whole log from some entry on.
+        if (stored is EntriesAppended or LogRestarted) (_last, _hasSuffixEntries) = (replay.Outline.Last, true);
+        return null;
+    }
+
+    /// <summary>Returns a contradiction, or null.</summary>
+    public string? End(out LogJournalRecovered found)
+    {
+        var reason = Result.End(out var log);
+        found = new LogJournalRecovered(_storage, log.Entries) { Base = log.Base, History = _history };
+        if (_first is null || Result == _suffix) return reason;
+        // A prefix may begin behind deleted events. Whether a snapshot covers them is the start's question.
+        found = found with { Fault = NodeFault.Of(JournalKind.Log, _first), LostLast = _last };
+        return null;
+    }
+}

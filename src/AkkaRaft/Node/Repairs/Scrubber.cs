@@ -1,0 +1,76 @@
+using Akka.Actor;
+using AkkaRaft.Dispatch;
+using AkkaRaft.Journals;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Reads a running node's data now and then, so that corruption is found while memory and peers still have a good copy.
+/// It tells the node a <see cref="NodeFault"/> of the log; of a snapshot the store does.
+/// </summary>
+internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval)
+    : UntypedActor, IWithTimers
+{
+    const int StepBytes = 256 * 1024;
+
+    /// <summary>Between two steps: 4 MiB/s.</summary>
+    static readonly TimeSpan Pause = TimeSpan.FromSeconds(1) / 16;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(Func<LogScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval) =>
+        RaftDispatcher.Run(Akka.Actor.Props.Create(typeof(Scrubber), begin, snapshots, first, interval));
+
+    protected override void PreStart() => Later(first, () => Verify(begin()));
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Next next:
+                next.Step();
+                break;
+            case SnapshotVerified { Next: { } offset }:
+                Later(Pause, () => snapshots.Tell(new VerifySnapshot(offset, StepBytes)));
+                break;
+            case SnapshotVerified:
+                Later(interval, () => Verify(begin()));
+                break;
+            case FinishJournal:
+                Context.Stop(Self);
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    void Verify(LogScrub log)
+    {
+        var fault = Step(log);
+        if (fault is not null) Context.Parent.Tell(fault);
+        if (fault is null && !log.IsDone) Later(Pause, () => Verify(log));
+        else Self.Tell(new SnapshotVerified(snapshots.IsNobody() ? null : 0));
+    }
+
+    static NodeFault? Step(LogScrub log)
+    {
+        DiskWait.Begin();
+        try
+        {
+            return log.Step(StepBytes);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or RaftStorageException)
+        {
+            return new NodeFault(JournalKind.Log, FaultKind.Transient, "its data could not be verified", failure);
+        }
+        finally
+        {
+            DiskWait.End();
+        }
+    }
+
+    void Later(TimeSpan wait, Action step) => Timers.StartSingleTimer(nameof(Next), new Next(step), wait);
+
+    sealed record Next(Action Step) : INoSerializationVerificationNeeded;
+}
