@@ -18,7 +18,8 @@ public sealed class DeterminismTests
     [Theory, InlineData(1UL), InlineData(2UL), InlineData(3UL), InlineData(5UL), InlineData(16UL)]
     public void Another_process_does_the_same_with_the_same_seed(ulong seed)
     {
-        var here = new SeedRunner(Simulate.Defined(Hunts.Of("map", Hunts.Profiles[nameof(Faults.All)])), "") { Threads = 1 }.RunOne(seed);
+        var scenario = Simulate.Defined(Hunts.Of("map", Hunts.Profiles[nameof(Faults.All)]));
+        var here = new SeedRunner(scenario, "") { Threads = 1 }.RunOne(seed);
         RunInAnotherProcess(seed).ShouldContain(string.Create(CultureInfo.InvariantCulture, $"seed {seed}: trace hash {here.TraceHash:x16}"));
     }
 

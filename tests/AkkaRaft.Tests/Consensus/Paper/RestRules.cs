@@ -162,6 +162,58 @@ public sealed class RestRules
         cluster.Leader!.State.Leadership!.Clock.Clock.ShouldBeInRange(led - TimeSpan.FromMilliseconds(150), led);
     }
 
+    /// <summary>A coalesced heartbeat carries no commit index, so node 3 would never apply the entry.</summary>
+    [Fact]
+    public void A_leader_stays_awake_until_all_followers_know_its_commit_index()
+    {
+        var cluster = Led(3, options: Options);
+        cluster[1].DiskHeld = cluster[2].DiskHeld = true;
+        cluster.Propose(cluster[1], (1, "a"));
+        cluster.Stabilize(cluster.Nodes);
+        cluster.Cut(1, 3);
+        cluster[1].DiskHeld = cluster[2].DiskHeld = false;
+
+        Passes(cluster, 1000, () => cluster[1].State.Rest.TellsOthers).ShouldBeFalse();
+
+        cluster[3].State.Log.Durable.ShouldBe(cluster[1].State.CommitIndex);
+        cluster[3].State.CommitIndex.ShouldBeLessThan(cluster[1].State.CommitIndex);
+    }
+
+    [Fact]
+    public void A_leader_whose_majority_is_unreachable_is_not_quiescent()
+    {
+        var cluster = Resting(3);
+        cluster[1].Clock += Options.ElectionTimeoutMax * 2;
+
+        cluster.Step(cluster[1], new PulsesHeard(cluster[1].Clock, []));
+
+        cluster[1].State.Rest.IsResting.ShouldBeFalse("it needs its ticks to step down");
+    }
+
+    [Fact]
+    public void A_follower_wakes_when_its_leaders_last_pulse_is_too_old()
+    {
+        var cluster = Resting(3);
+        var last = cluster[2].State.Rest.Pulses;
+        cluster[2].Clock += Options.PulsePatience + TimeSpan.FromMilliseconds(1);
+
+        cluster.Step(cluster[2], new PulsesHeard(cluster[2].Clock, last));
+
+        cluster[2].State.Rest.IsResting.ShouldBeFalse("its election timer needs ticks");
+    }
+
+    [Fact]
+    public void A_pulse_that_waited_for_a_paused_follower_is_as_old_as_the_pause()
+    {
+        var cluster = Resting(3);
+        var (last, paused) = (cluster[2].State.Rest.Pulses.Single(), cluster[2].Clock);
+        cluster[2].Clock += TimeSpan.FromSeconds(5);
+
+        cluster.Step(cluster[2], new PulsesHeard(paused, [last with { Arrival = new(paused, cluster[2].Clock) }]));
+
+        LocalReads.FreshAt(cluster[2].State).ShouldBe(paused);
+    }
+
     static CoreCluster Resting(int nodes, CoreOptions? options = null)
     {
         var cluster = Led(nodes, options: options ?? Options);
