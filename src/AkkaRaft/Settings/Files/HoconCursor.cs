@@ -9,6 +9,7 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
     const string TypographicQuotes = "“”„‟‘’‚‛«»";
 
     int _at;
+    int _lineStart;
     string? _hint;
 
     public int Line { get; private set; } = 1;
@@ -24,32 +25,18 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
     public bool AtLineEnd => Next is '\n' or '\r';
 
     /// <summary>The line's indentation if the next character is its first; else null.</summary>
-    public int? Indent
-    {
-        get
-        {
-            var start = _at == 0 ? 0 : text.LastIndexOf('\n', _at - 1) + 1;
-            return text.AsSpan(start, _at - start).IsWhiteSpace() ? _at - start : null;
-        }
-    }
+    public int? Indent => _at - _lineStart == LineIndent ? LineIndent : null;
 
-    public int LineIndent
-    {
-        get
-        {
-            var start = _at == 0 ? 0 : text.LastIndexOf('\n', _at - 1) + 1;
-            var end = start;
-            while (end < text.Length && text[end] is (' ' or '\t')) end++;
-            return end - start;
-        }
-    }
+    public int LineIndent { get; private set; } = IndentAt(text, 0);
+
+    static int IndentAt(string text, int start) => text.AsSpan(start).IndexOfAnyExcept(' ', '\t');
 
     public bool Follows(string expected) => text.AsSpan(_at).StartsWith(expected, StringComparison.Ordinal);
 
     public char Take()
     {
         var taken = text[_at++];
-        if (taken == '\n') Line++;
+        if (taken == '\n') (Line, _lineStart, LineIndent) = (Line + 1, _at, IndentAt(text, _at));
         return taken;
     }
 

@@ -9,7 +9,7 @@ internal sealed class HoconReader
     const int LongestShown = 200;
 
     // Deeper blocks could overflow our stack or Akka's.
-    const int Deepest = 100;
+    public const int Deepest = 100;
 
     readonly HoconCursor _in;
     readonly Action<string> _warn;
@@ -144,9 +144,10 @@ internal sealed class HoconReader
     // Up to the end of the line, a comma or a closing bracket.
     List<IHoconElement> ReadPieces(IReadOnlyList<string> names, int line)
     {
-        var pieces = new List<IHoconElement>();
+        var (pieces, hasText) = (new List<IHoconElement>(), false);
         while (!_in.AtEnd && !_in.AtLineEnd && !_in.AtComment && _in.Next is not (',' or '}' or ']'))
         {
+            hasText |= pieces is [.., HoconLiteral last] && !string.IsNullOrWhiteSpace(last.Value);
             switch (_in.Next)
             {
                 case '"':
@@ -155,7 +156,7 @@ internal sealed class HoconReader
                 case '[':
                     pieces.Add(ReadList(names));
                     break;
-                case '{' when pieces.OfType<HoconLiteral>().All(text => string.IsNullOrWhiteSpace(text.Value)):
+                case '{' when !hasText:
                     var block = new HoconObject();
                     ReadBlock(block, names);
                     pieces.Add(block);

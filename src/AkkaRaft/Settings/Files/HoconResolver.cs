@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings.Files;
@@ -6,79 +5,91 @@ namespace AkkaRaft.Settings.Files;
 /// <summary>Replaces <c>${...}</c> by values of the file or the environment, which Akka's parser cannot do.</summary>
 internal sealed class HoconResolver(HoconValue root, Func<string, string?> environment)
 {
+    // The reader allows this much without substitutions: blocks, and lists within them.
+    const int Deepest = 2 * HoconReader.Deepest;
+
     readonly HashSet<HoconValue> _underWay = new(ReferenceEqualityComparer.Instance);
-    readonly HashSet<HoconObject> _above = new(ReferenceEqualityComparer.Instance);
-    readonly HashSet<HoconObject> _done = new(ReferenceEqualityComparer.Instance);
+    readonly HashSet<HoconValue> _above = new(ReferenceEqualityComparer.Instance);
+
+    // The values that are settled, each with a substitution in it, for the line of an error.
+    readonly Dictionary<HoconValue, Reference?> _origins = new(ReferenceEqualityComparer.Instance);
+    readonly Dictionary<Late, IReadOnlyList<IHoconElement>> _earlier = [];
+    readonly ExpansionBudget _budget = new();
 
     Reference? _last;
 
-    public void Resolve() => ResolveBelow(root);
+    public void Resolve() => ResolveBelow(root, null);
 
-    void ResolveBelow(HoconValue value)
+    // Visits a shared value once for each place that has it, as Akka will. So the budget also bounds the result.
+    void ResolveBelow(HoconValue value, Reference? via)
     {
         Settle(value);
+        via = _origins.GetValueOrDefault(value) ?? via;
+        if (via is not null && _above.Count > Deepest) throw via.Wrong($"nests more than {Deepest} blocks or lists");
+        if (!_above.Add(value)) throw via!.Wrong("leads back to itself");
+        _budget.Spend(value.Values, via);
         foreach (var element in value.Values)
         {
             if (element is HoconArray list)
             {
-                foreach (var item in list) ResolveBelow(item);
+                foreach (var item in list) ResolveBelow(item, via);
                 list.RemoveAll(item => item.Values.Count == 0);
             }
-            else if (element is HoconObject block && !_done.Contains(block))
+            else if (element is HoconObject block)
             {
-                if (!_above.Add(block)) throw _last!.Wrong("leads back to itself");
                 foreach (var (name, inner) in block.Items.ToList())
                 {
-                    var isBlank = inner.Values.Count == 0;
-                    ResolveBelow(inner);
+                    ResolveBelow(inner, via);
                     // "a =" keeps its key; a key whose variables are not set is removed.
-                    if (inner.Values.Count == 0 && !isBlank) block.Items.Remove(name);
+                    if (inner.Values.Count == 0 && _origins.ContainsKey(inner)) block.Items.Remove(name);
                 }
-
-                _above.Remove(block);
-                _done.Add(block);
             }
         }
+
+        _above.Remove(value);
     }
 
     // Resolves the value itself; the values in its block are resolved when they are needed.
     void Settle(HoconValue value)
     {
-        if (!value.Values.Any(element => element is Unresolved)) return;
+        if (_origins.ContainsKey(value) || value.Values.OfType<Late>().LastOrDefault() is not { } late) return;
         if (!_underWay.Add(value)) throw _last!.Wrong("leads back to itself");
-        RefuseTooLong();
-        var settled = Joined(value.Values.SelectMany(element => element is Late late ? Settled(late) : [element]));
+        var settled = Settled(value.Values);
         value.Clear();
         value.Values.AddRange(settled);
         _underWay.Remove(value);
+        _origins[value] = late.Pieces.OfType<Reference>().FirstOrDefault();
+    }
+
+    List<IHoconElement> Settled(IEnumerable<IHoconElement> elements)
+    {
+        var settled = new List<IHoconElement>();
+        foreach (var element in elements) settled.AddRange(element is Late late ? Settled(late) : [element]);
+        return Joined(settled);
     }
 
     IReadOnlyList<IHoconElement> Settled(Late late)
     {
-        RefuseTooLong();
-        var (pieces, isGiven) = (new List<IHoconElement>(), false);
+        _budget.Spend(late.Pieces, _last);
+        var (pieces, isGiven, hasEarlier) = (new List<IHoconElement>(), false, false);
         foreach (var piece in late.Pieces)
         {
             var given = piece is Reference reference ? ValueOf(reference, late) : [piece];
+            _budget.Spend(given, piece as Reference);
             isGiven |= given.Any(element => !IsSpace(element));
+            hasEarlier |= ReferenceEquals(given, _earlier.GetValueOrDefault(late));
             pieces.AddRange(given);
         }
 
         pieces = Joined(pieces);
-        if (isGiven && pieces is not [HoconObject]) return pieces;
+        // To merge the earlier value in a second time would double the work with each self-reference.
+        if (isGiven && (hasEarlier || pieces is not [HoconObject])) return pieces;
         var earlier = EarlierOf(late);
         return !isGiven ? earlier : earlier is [HoconObject] ? Joined([.. earlier, .. pieces]) : pieces;
     }
 
-    // A stack overflow would end the process.
-    void RefuseTooLong()
-    {
-        if (_last is not null && !RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            throw _last.Wrong("leads through too many others");
-    }
-
     IReadOnlyList<IHoconElement> EarlierOf(Late late) =>
-        Joined(late.Earlier.SelectMany(element => element is Late before ? Settled(before) : [element]));
+        _earlier.TryGetValue(late, out var known) ? known : _earlier[late] = Settled(late.Earlier);
 
     IReadOnlyList<IHoconElement> ValueOf(Reference reference, Late late)
     {
@@ -118,7 +129,7 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
     ];
 
     // Merges blocks; a block replaces an earlier text. Space beside blocks and lists is ignored.
-    static List<IHoconElement> Joined(IEnumerable<IHoconElement> elements)
+    List<IHoconElement> Joined(IEnumerable<IHoconElement> elements)
     {
         var joined = new List<IHoconElement>();
         var all = elements.ToList();
@@ -146,8 +157,9 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
         element is HoconLiteral { Value.Length: > 0 } text && string.IsNullOrWhiteSpace(text.Value);
 
     // Changes neither: both may be used elsewhere.
-    static HoconObject Over(HoconObject under, HoconObject over)
+    HoconObject Over(HoconObject under, HoconObject over)
     {
+        _budget.Spend(under.Items.Count + over.Items.Count, _last);
         var merged = new HoconObject();
         foreach (var (name, value) in under.Items) merged.Items[name] = value;
         foreach (var (name, value) in over.Items)
@@ -155,12 +167,14 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
         return merged;
     }
 
-    static HoconValue Over(HoconValue under, HoconValue over)
+    HoconValue Over(HoconValue under, HoconValue over)
     {
+        if (ReferenceEquals(under, over)) return over;
         if (over.Values is [Late { Earlier.Count: 0 } late])
             return new HoconValue([new Late(late.Pieces, under.Values, late.Key)]);
         if (!over.IsObject()) return over;
         List<IHoconElement> both = [.. under.Values, .. over.Values];
+        _budget.Spend(both, _last);
         return new HoconValue(both.Any(element => element is Unresolved) ? both : Joined(both));
     }
 }

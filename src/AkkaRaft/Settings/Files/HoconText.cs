@@ -13,7 +13,10 @@ internal static class HoconText
         if (Directory.Exists(path)) throw new HoconFileException(path, "it is a folder, not a file");
         try
         {
-            var bytes = File.ReadAllBytes(path);
+            // A pipe or a device has no length, and may have no end.
+            using var file = File.OpenRead(path);
+            var bytes = new byte[MaxBytes + 1];
+            bytes = bytes[..file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)];
             if (bytes.Length > MaxBytes) throw new HoconFileException(path, $"it is longer than {MaxBytes} bytes");
             var text = Decoded(path, bytes);
             Check(path, text);
