@@ -36,7 +36,8 @@ public static class BackupCommands
         command.SetAction((result, _) => result.GetValue(verify)
             ? Task.FromResult(Verify(result.GetRequiredValue(file)))
             : Make(app, options.Read(result), result.GetRequiredValue(file),
-                new RaftBackupOptions { From = result.GetValue(node), Overwrite = result.GetValue(force) }));
+                new RaftBackupOptions { From = result.GetValue(node), Overwrite = result.GetValue(force) },
+                hasTimeout: result.GetResult("--timeout") is not null));
         return command;
     }
 
@@ -53,7 +54,8 @@ public static class BackupCommands
         }
     }
 
-    static async Task<int> Make(OperatorProgram app, ClientOptions said, string file, RaftBackupOptions options)
+    static async Task<int> Make(OperatorProgram app, ClientOptions said, string file, RaftBackupOptions options,
+        bool hasTimeout)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
         {
@@ -64,11 +66,12 @@ public static class BackupCommands
         StderrLogger.Say($"writes a backup of cluster {said.Cluster} to {file}"
             + (options.From is { } node ? $", from node {node}" : "")
             + (options.Overwrite ? ", in place of a file of that name" : ""));
-        // A silent node is given up long before the backup's time-out.
+        // An unreachable node is left for another long before the backup's timeout.
         await using var session = ClientSession.Open(app, said with { Timeout = SilenceOf(said.Timeout) });
         try
         {
-            var backup = await session.Backup(client => client.Backup(file, options, new Lines(), said.Timeout));
+            var backup = await session.Backup(
+                client => client.Backup(file, options, new Lines(), hasTimeout ? said.Timeout : null));
             return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
         }
         catch (RaftException failed)

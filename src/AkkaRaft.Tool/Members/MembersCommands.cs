@@ -134,10 +134,26 @@ public static class MembersCommands
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
             return Run(app, said, json, $"adds node {by}, waits until it votes, and removes node {gone}",
-                (client, _) =>
-                    client.ReplaceMember(gone, by, new CatchUpLines(StderrLogger.Say),
-                        result.Or(wait, LongestCatchUp)));
+                (client, _) => Replace(client, gone, by, said.Timeout, result.Or(wait, LongestCatchUp)));
         });
+    }
+
+    // ReplaceMember has one timeout for all its steps, and here only the catch-up may take long.
+    static async Task<RaftConfiguration> Replace(RaftClient client, NodeId old, RaftMember by, TimeSpan timeout,
+        TimeSpan wait)
+    {
+        if (by.Id == old) return await client.ReplaceMember(old, by, timeout: timeout);   // says why it refuses
+        await client.AddMember(by, learner: false, timeout);
+        await client.WaitUntilVoter(by.Id, new CatchUpLines(StderrLogger.Say), wait);
+        try
+        {
+            return await client.RemoveMember(old, force: false, timeout);
+        }
+        catch (RaftException cause) when (cause is NotLeaderException or NodeUnreachableException)
+        {
+            throw new OutcomeUnknownException($"Node {by.Id} was added and votes, but no leader answered in time to "
+                + $"remove node {old}. Run the same command again: it continues where it stopped.", cause);
+        }
     }
 
     static Command OfNode(OperatorProgram app, string name, string description, string plan,

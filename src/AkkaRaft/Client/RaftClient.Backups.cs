@@ -26,8 +26,9 @@ public sealed partial class RaftClient
     /// <param name="path">Until the file is whole, its name ends with <c>.partial</c>.</param>
     /// <param name="options">From which node, and whether a file may be overwritten.</param>
     /// <param name="progress">Is told how many bytes have come.</param>
-    /// <param name="timeout">For all of it; default <see cref="DefaultBackupTimeout"/>. After
-    /// <see cref="RaftClientSettings.RequestTimeout"/> without a reply, another node is asked.</param>
+    /// <param name="timeout">For all of it, including the wait for a leader and for unreachable nodes. After
+    /// <see cref="RaftClientSettings.RequestTimeout"/> without a reply, another node is asked. Default:
+    /// <see cref="DefaultBackupTimeout"/>, but a group that does not answer fails the backup early.</param>
     /// <param name="cancellationToken">Ends the backup; nothing of it is left.</param>
     /// <returns>
     /// What was written. The task fails with <see cref="RaftBackupException"/>, or, if no leader answers, with
@@ -41,7 +42,7 @@ public sealed partial class RaftClient
         options ??= RaftBackupOptions.Default;
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
         using var target = BackupFileTarget.Open(path, options.Overwrite);
-        return await Backup(target, options, progress, until, cancellationToken);
+        return await Backup(target, options, progress, until, waitsForNodes: timeout is not null, cancellationToken);
     }
 
     /// <summary>
@@ -57,20 +58,24 @@ public sealed partial class RaftClient
         ArgumentNullException.ThrowIfNull(stream);
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
         using var target = new BackupStreamTarget(stream);
-        return await Backup(target, options ?? RaftBackupOptions.Default, progress, until, cancellationToken);
+        return await Backup(target, options ?? RaftBackupOptions.Default, progress, until,
+            waitsForNodes: timeout is not null, cancellationToken);
     }
 
     async Task<RaftBackup> Backup(BackupTarget target, RaftBackupOptions options,
-        IProgress<RaftBackupProgress>? progress, TimeSpan until, CancellationToken cancellation)
+        IProgress<RaftBackupProgress>? progress, TimeSpan until, bool waitsForNodes, CancellationToken cancellation)
     {
         var places = new Queue<(NodeId Node, NodeAddress Address)>();
         var last = "";
-        for (var tries = 0; tries < MostBackupTries && (tries == 0 || _intake.Now < until); tries++)
+        // Time may bring back an unreachable node, but does not fix a snapshot that fails again and again.
+        var (tries, unreachable) = (0, 0);
+        for (; tries - unreachable < MostBackupTries && (tries == 0 || _intake.Now < until); tries++)
         {
             if (places.Count == 0)
             {
                 if (tries > 0) await Task.Delay(Settings.LeaderPollInterval, _time, cancellation);
-                places = Places(await GetLeaderStatus(UntilOfStep(until), cancellation), options.From);
+                var leader = await GetLeaderStatus(waitsForNodes ? until : UntilOfStep(until), cancellation);
+                places = Places(leader, options.From);
             }
 
             var (node, address) = places.Dequeue();
@@ -100,10 +105,11 @@ public sealed partial class RaftClient
             catch (NodeUnreachableException silent)
             {
                 last = silent.Message;
+                if (waitsForNodes) unreachable++;
             }
         }
 
-        throw BackupErrors.NotSent(MostBackupTries, last);
+        throw BackupErrors.NotSent(tries, last);
     }
 
     /// <summary>The nodes to ask, the best one first. No write waits for a learner's disk.</summary>
@@ -205,10 +211,5 @@ public sealed partial class RaftClient
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
     // One reply may not take longer than that of any other operation.
-    TimeSpan UntilOfStep(TimeSpan until)
-    {
-        if (Settings.RequestTimeout == Timeout.InfiniteTimeSpan) return until;
-        var step = _intake.Now + Settings.RequestTimeout;
-        return step < until ? step : until;
-    }
+    TimeSpan UntilOfStep(TimeSpan until) => UntilOfStep(until, Settings.RequestTimeout);
 }

@@ -264,13 +264,25 @@ public sealed partial class RaftClient
         while (true)
         {
             var leader = await FindLeader(Left(until), cancellationToken);
-            var status = await Begin((limit, deadline) => new StatusOperation(leader.Node, limit, deadline,
-                NodeAddress.Parse(leader.Address)), Left(until), cancellationToken);
-            if (status is { Role: RaftRole.Leader, Configuration: not null }) return status;
+            try
+            {
+                var status = await Begin(
+                    (limit, deadline) =>
+                        new StatusOperation(leader.Node, limit, deadline, NodeAddress.Parse(leader.Address)),
+                    Left(UntilOfStep(until, Settings.RetryInterval)), cancellationToken);
+                if (status is { Role: RaftRole.Leader, Configuration: not null }) return status;
+            }
+            catch (NodeUnreachableException) when (_intake.Now < until)
+            {
+                // It may have died since it was found, and another node may lead.
+            }
         }
     }
 
     TimeSpan UntilOf(TimeSpan? timeout) => LimitOf(timeout).Deadline;
+
+    TimeSpan UntilOfStep(TimeSpan until, TimeSpan longest) =>
+        longest != Timeout.InfiniteTimeSpan && _intake.Now + longest is var step && step < until ? step : until;
 
     // At least 1 ms: a time-out of 0 would be a wrong argument.
     TimeSpan Left(TimeSpan until) =>

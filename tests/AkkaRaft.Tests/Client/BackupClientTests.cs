@@ -74,10 +74,82 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         NobodyAsks(3);
     }
 
+    [Fact]
+    public void A_backup_with_a_timeout_waits_that_long_for_a_leader()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var backup = client.Backup(new MemoryStream(), timeout: TimeSpan.FromMinutes(3));
+
+        Pass(TimeSpan.FromMinutes(2));
+        TellWhoIsThere();
+        Tell(Ready(2, Next<BackupRequest>(2)), from: 2);
+        SendPieces(2);
+
+        ResultOf(backup).Node.ShouldBe(Id(2));
+    }
+
+    [Fact]
+    public void A_backup_without_a_timeout_does_not_wait_an_hour_for_a_leader()
+    {
+        var backup = NewClientOf(leader: 1, term: 7).Backup(new MemoryStream());
+
+        Pass(Timeout);
+
+        FailureOf<NotLeaderException>(backup).Outcome.ShouldBe(RaftOutcome.NotApplied);
+    }
+
+    [Fact]
+    public async Task A_backup_with_a_timeout_retries_an_unreachable_node_until_then()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var fromTwo = new RaftBackupOptions { From = Id(2) };
+        var backup = client.Backup(new MemoryStream(), fromTwo, timeout: TimeSpan.FromHours(1));
+        var asked = new HashSet<long>();
+        while (true)
+        {
+            TellWhoIsThere();
+            var request = Node(2).FishForMessage<BackupRequest>(request => asked.Add(request.RequestId));
+            if (asked.Count == 10)
+            {
+                Tell(Ready(2, request), from: 2);
+                break;
+            }
+
+            Pass(Timeout);
+            await Eventually.Holds("the next try", () =>
+            {
+                if (Node(1).HasMessages) return true;
+                Pass(Poll);
+                return backup.IsCompleted;
+            });
+            backup.IsCompleted.ShouldBeFalse($"it gave up after {asked.Count} tries");
+        }
+
+        SendPieces(2);
+        ResultOf(backup).Node.ShouldBe(Id(2));
+    }
+
+    [Fact]
+    public void A_leader_that_dies_before_it_gives_its_status_does_not_use_up_the_timeout()
+    {
+        var client = NewClientOf(leader: 2, term: 6);
+        var members = client.GetConfiguration(TimeSpan.FromHours(1));
+        Next<WhoLeadsRequest>(2);
+        Hint(2, 2, term: 6);
+        Next<StatusRequest>(2);
+
+        Hint(1, 1, term: 7);
+        NobodyAsks(1);
+        Pass(Timeout);
+        TellWhoIsThere();
+
+        ResultOf(members).Members.Count.ShouldBe(3);
+    }
+
     /// <summary>Node 1 leads, 2 and 3 follow, and 3 lags.</summary>
     void TellWhoIsThere()
     {
-        ExpectLeaderRequest(1);
+        Next<WhoLeadsRequest>(1);
         Hint(1, 1, term: 7);
         Next<StatusRequest>(1);
         var members = new Configuration([.. Enumerable.Range(1, 3).Select(n => new Member(Id(n), AddressOf(n)))]);
