@@ -144,10 +144,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number);
         var program = Path.Combine(folder, "hashmap.dll");
         if (File.Exists(program)) return program;
-        var script = RepositoryRoot.PathOf("tests", "released", "build-hashmap.sh");
-        await using var build = ChildProcess.Start(new("bash", [script, release.Commit, folder]));
-        var exitCode = await build.Exited.WaitAsync(TimeSpan.FromMinutes(8));
-        exitCode.ShouldBe(0, $"{string.Join('\n', build.Output.Lines)}\n{string.Join('\n', build.Errors.Lines)}");
+        await ReleasedScript.Run("build-hashmap.sh", release.Commit, folder);
         CompiledAhead.Into(folder);
         return program;
     }

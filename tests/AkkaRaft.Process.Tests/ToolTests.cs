@@ -14,6 +14,10 @@ public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
         var user = await ReadmeUser.WithTool(folder);
         await user.Run("install");
         await start;
+        var runtime = Directory.GetFiles(
+            Path.Combine(user.Folder, "tools"), "AkkaRaft.Tool.runtimeconfig.json", SearchOption.AllDirectories)[0];
+        // So it also starts on a machine that has only a newer .NET.
+        File.ReadAllText(runtime).ShouldContain("\"rollForward\": \"Major\"");
 
         var status = await Eventually.Holds(
             "all nodes to answer",

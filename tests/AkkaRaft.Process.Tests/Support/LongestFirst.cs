@@ -4,7 +4,10 @@ namespace AkkaRaft.Process.Tests.Support;
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     static readonly string[] s_long =
-        [nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(MeasuringTests), nameof(ReleasesTests), nameof(LeaderKillTests)];
+    [
+        nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(ReleasesTests), nameof(ReleasedSamplesTests),
+        nameof(MeasuringTests), nameof(LeaderKillTests),
+    ];
 
     /// <inheritdoc />
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>

@@ -27,7 +27,7 @@ internal sealed partial class ReadmeUser
         }
     }
 
-    static string Configuration => new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+    public static string Configuration => new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
 
     public string Folder { get; }
 

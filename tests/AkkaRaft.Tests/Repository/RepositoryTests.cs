@@ -18,6 +18,10 @@ public sealed partial class RepositoryTests
     }
 
     [Fact]
+    public void A_newer_major_version_of_the_SDK_is_accepted() =>
+        RepositoryRoot.Read("global.json").ShouldMatch("\"rollForward\": \"(major|latestMajor)\"");
+
+    [Fact]
     public void Every_project_is_in_the_solution()
     {
         var solution = RepositoryRoot.Read("AkkaRaft.sln").Replace('\\', '/');
