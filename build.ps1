@@ -39,7 +39,8 @@ usage: ./build.ps1 VERB [ARGUMENTS]
   soak process [--hours H | --rounds N]
                          repeat the process tests instead; logs of failed rounds stay in artifacts/soak
   soak process --operations N [--seed S]
-                         instead of that: kill, freeze and restart nodes of one cluster under N operations, and judge their history
+                         instead of that: kill, pause and overload the nodes of one cluster under N operations of local and
+                         remote clients, and check the history
   simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run; --help lists the options
   mutants [OPTIONS]      break the source, rule by rule, and see which test notices (tests/mutants/README.md); --help lists the options
   pack                   make the NuGet packages in artifacts/packages
@@ -238,7 +239,7 @@ function Invoke-Chaos([string] $project, [int] $operations, [int] $seed) {
   [Console]::Error.WriteLine("build.ps1: how it goes is told in $log")
   & dotnet test $project -c Release --no-build --filter 'FullyQualifiedName~ChaosTests' *> (Join-Path $folder 'chaos-test.log')
   $script:exitCode = $LASTEXITCODE
-  if ($script:exitCode -eq 0) { Get-Content $log -Tail 5 | Out-Host; return }
+  if ($script:exitCode -eq 0) { Get-Content $log -Tail 6 | Out-Host; return }
   Get-Content (Join-Path $folder 'chaos-test.log') | Out-Host
   [Console]::Error.WriteLine("build.ps1: FAILED; history, counterexample and the nodes' logs are in artifacts/process-tests")
 }

@@ -17,7 +17,11 @@ public static class ServerHost
     static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(4);
 
     /// <summary>Returns 0 after a signal, <see cref="ExitCodes.Failure"/> after an error.</summary>
-    public static async Task<int> Run(SampleApp app, ServerOptions options)
+    /// <param name="app">The program.</param>
+    /// <param name="options">The command line.</param>
+    /// <param name="started">Starts whatever else runs in the node's process.</param>
+    public static async Task<int> Run(SampleApp app, ServerOptions options,
+        Action<ActorSystem, RaftGroup>? started = null)
     {
         ArgumentNullException.ThrowIfNull(app);
         ArgumentNullException.ThrowIfNull(options);
@@ -34,6 +38,7 @@ public static class ServerHost
             if (start.IsCompleted || start.Wait(StopLimit))
             {
                 (system, var group) = await start;
+                started?.Invoke(system, group);
                 code = await Watch(group, signal.Came);
             }
         }

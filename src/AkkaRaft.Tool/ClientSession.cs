@@ -12,7 +12,8 @@ public sealed class ClientSession : IAsyncDisposable
     readonly ActorSystem _system;
     readonly RaftClient _client;
 
-    ClientSession(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
+    /// <summary>Wraps a client that exists. Disposing the session ends the client and its system.</summary>
+    public ClientSession(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
 
     /// <summary>Creates a client. Dispose it after commands; queries open no session in the group.</summary>
     /// <exception cref="RaftSettingsException">The settings are invalid.</exception>

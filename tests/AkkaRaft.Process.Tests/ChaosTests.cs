@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaRaft.Process.Tests.Chaos;
 
 namespace AkkaRaft.Process.Tests;
@@ -10,9 +11,17 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
 
     static readonly int s_clientsOfADriver = Math.Clamp(Soak.ChaosOperations / 1_000, 6, 40);
 
-    // Little log: a node that was away for a moment needs a snapshot, in several pieces.
-    const string Settings = """
+    static readonly int s_clientsOfANode = s_clientsOfADriver / 4;
+
+    // A burst that meets a fault may be refused for other reasons than overload.
+    const int MostBurstsWithoutRefusal = 30;
+
+    // Little log: a node that was away for a moment needs a snapshot, in several pieces. The clients in the nodes retry
+    // while the first copy of a command is still in flight.
+    static readonly string s_settings = $$"""
         akka.raft {
+          max-pending-proposals = {{Bursts.Admitted}}
+          client.retry-interval = 50ms
           lease-reads = on
           snapshot { entries = 300, trailing-entries = 50, chunk-bytes = 1KiB, window-bytes = 4KiB, store-chunk-bytes = 2KiB }
         }
@@ -23,7 +32,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
     public async Task Cluster_of_killed_frozen_stopped_and_restarted_nodes_that_live_on_snapshots_is_linearizable()
     {
         var settings = Path.Combine(Path.GetTempPath(), $"akkaraft-{Guid.NewGuid():N}.conf");
-        await File.WriteAllTextAsync(settings, Settings);
+        await File.WriteAllTextAsync(settings, s_settings);
         await WithCluster(3, Run, ["--config", settings]);
         File.Delete(settings);
     }
@@ -31,49 +40,64 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
     async Task Run(HashmapCluster cluster)
     {
         var log = new ChaosLog(Report, cluster);
-        log.Say($"seed {Soak.ChaosSeed}, {Soak.ChaosOperations} operations, {s_timeouts.Length} drivers with {s_clientsOfADriver} clients each");
-        await cluster.Start(Patience);
+        log.Say($"seed {Soak.ChaosSeed}, {Soak.ChaosOperations} operations besides bursts, {s_timeouts.Length} drivers "
+            + $"with {s_clientsOfADriver} clients each, {s_clientsOfANode} clients in each node");
         await using var client = Statuses.Client(cluster);
         var mix = new ChaosMix(Soak.ChaosSeed, [.. cluster.Nodes.Select(n => n.Id)]);
         var faults = new FaultRun(cluster, client, new FaultPlan(Soak.ChaosSeed), log.Say);
-        var sessions = s_timeouts.Select(timeout => DriveSession.Start(cluster, s_clientsOfADriver, timeout: timeout)).ToList();
+        using var end = new CancellationTokenSource();
+        var (ended, loads) = (0, new ConcurrentQueue<Task>());
+        var local = new LocalClients(cluster, session => Load(session, s_clientsOfANode));
+        var remote = s_timeouts.Select(limit => DriveSession.Start(cluster, Bursts.Clients, timeout: limit)).ToList();
+        var bursts = new Bursts(Soak.ChaosSeed, client, local, remote[^1]);
         try
         {
-            await Load(sessions, mix, faults, log);
+            await cluster.Start(Patience);
+            foreach (var session in remote) Load(session, s_clientsOfADriver);
+            Task[] harm = [faults.Run(end.Token), bursts.Run(log.Say, end.Token)];
+            // The first failure ends the run; else only the token does.
+            var first = await Task.WhenAny([local.StoppedByItself, Enough(), .. harm]);
+            await end.CancelAsync();
+            await Task.WhenAll([first, .. harm]);
+            await Task.WhenAll(loads);
+
             await Statuses.WhenAllAgree(client, cluster);
-            await ReadAll(cluster, sessions, mix.Keys);
-            foreach (var session in sessions) (await session.End()).ShouldBe(0);
-            Judge(cluster, sessions, faults, log);
+            await ReadAll(cluster, remote, [.. mix.Keys, .. Bursts.Keys]);
+            foreach (var session in remote) (await session.End()).ShouldBe(0);
+            if (local.StoppedByItself.IsCompleted) await local.StoppedByItself;
+            ChaosLog.Stops(cluster).ShouldBeEmpty();
+            Judge(cluster, remote, local.Sessions, faults, bursts, log);
         }
         catch (Exception failure)
         {
             log.Say($"FAILED: {failure.Message}");
-            log.Keep(sessions);
+            log.Keep([.. remote, .. local.Sessions]);
             throw;
         }
         finally
         {
-            foreach (var session in sessions) await session.DisposeAsync();
+            await end.CancelAsync();
+            foreach (var session in remote) await session.DisposeAsync();
         }
-    }
 
-    static async Task Load(IReadOnlyList<DriveSession> sessions, ChaosMix mix, FaultRun faults, ChaosLog log)
-    {
-        using var end = new CancellationTokenSource();
-        var ended = 0;
-        var harm = faults.Run(end.Token);
-        var load = sessions.Select((session, driver) => session.Load(client => mix.Next($"{driver}/{client}"), Note, end.Token)).ToList();
-        // The first failure ends the run; the load ends only with the token.
-        await Task.WhenAny([harm, .. load]);
-        await end.CancelAsync();
-        await harm;
-        await Task.WhenAll(load);
+        void Load(DriveSession session, int clients) =>
+            loads.Enqueue(session.Load(clients, number => mix.Next($"{number}"), Note, end.Token));
 
         void Note(DriveOperation operation)
         {
             var count = Interlocked.Increment(ref ended);
             if (count % 5_000 == 0) log.Say($"{count} operations have ended, {faults.Count} faults");
-            if (count >= Soak.ChaosOperations && faults.Count >= FaultPlan.Essential) end.Cancel();
+        }
+
+        async Task Enough()
+        {
+            using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+            while (await poll.WaitForNextTickAsync(end.Token))
+            {
+                if (loads.FirstOrDefault(load => load.IsFaulted) is { } failed) await failed;
+                var wasOverloaded = bursts.Refused is ( > 0, > 0) || bursts.Count >= MostBurstsWithoutRefusal;
+                if (ended >= Soak.ChaosOperations && faults.Count >= FaultPlan.Essential && wasOverloaded) return;
+            }
         }
     }
 
@@ -84,9 +108,11 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
         reads.Where(r => !r.Answer.IsOk).ShouldBeEmpty("Reads of a cluster at rest failed.");
     }
 
-    static void Judge(HashmapCluster cluster, IReadOnlyList<DriveSession> sessions, FaultRun faults, ChaosLog log)
+    static void Judge(
+        HashmapCluster cluster, IReadOnlyList<DriveSession> remote, IReadOnlyList<DriveSession> local, FaultRun faults,
+        Bursts bursts, ChaosLog log)
     {
-        var histories = sessions.Select(s => s.History).ToArray();
+        var histories = remote.Concat(local).Select(s => s.History).ToArray();
         var all = histories.SelectMany(h => h).ToList();
         var (taken, installed) = ChaosLog.Snapshots(cluster);
         var outcomes = all.GroupBy(o => o.Answer.Outcome).OrderBy(g => g.Key)
@@ -97,15 +123,23 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
             + $"{all.Count(o => o is { Request.ByLease: true, Answer.IsOk: true })} asked for by lease");
         log.Say($"{faults.Count} faults: {string.Join(", ", faults.Done.OrderBy(f => f.Key).Select(f => $"{f.Value} {f.Key}"))}; {faults.TransfersGivenUp} transfers were given up");
         log.Say($"snapshots: {taken} taken, {installed} installed from a leader");
+        var steady = all.Where(o => !Bursts.Sent(o)).ToList();
+        var okInNodes = local.Sum(session => session.History.Count(o => o.Answer.IsOk));
+        log.Say($"{steady.Count} operations besides bursts, {steady.Count(o => o.Answer.IsOk)} of them ok; {okInNodes} "
+            + $"ok from clients in the nodes; {bursts.Count} bursts of {Bursts.Clients} clients against a limit of "
+            + $"{Bursts.Admitted}: {bursts.Refused.Local} local and {bursts.Refused.Remote} remote commands refused");
 
-        foreach (var session in sessions) DriveProtocol.Check(session, session.History.Count);
+        foreach (var session in remote) DriveProtocol.Check(session, session.History.Count);
+        local.SelectMany(session => session.Breaches).ShouldBeEmpty();
         LogOrder.FindError(all).ShouldBeNull();
         var verdict = HashmapModel.Judge(histories);
         if (verdict.Picture is { } picture) File.WriteAllText(Path.Combine(cluster.DataFolder, "counterexample.svg"), picture);
         verdict.Failure.ShouldBeNull();
-        log.Say("linearizable");
+        log.Say("linearizable, and no node stopped by itself");
 
-        all.Count(o => o.Answer.IsOk).ShouldBeGreaterThan(all.Count / 2);
+        steady.Count(o => o.Answer.IsOk).ShouldBeGreaterThan(steady.Count / 2);
+        okInNodes.ShouldBeGreaterThan(0);
+        Math.Min(bursts.Refused.Local, bursts.Refused.Remote).ShouldBeGreaterThan(0, "The bursts were no overload.");
         taken.ShouldBeGreaterThan(0);
         installed.ShouldBeGreaterThan(0);
     }

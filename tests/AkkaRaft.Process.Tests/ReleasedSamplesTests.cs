@@ -25,12 +25,13 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         }
     }
 
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
-    public async Task The_simulations_of_an_account_pass(string release)
+    /// <summary>Both releases have the same scenario, so one of them runs a single seed.</summary>
+    [Theory, InlineData("0.1", ""), InlineData("0.2", "1")]
+    public async Task The_simulations_of_an_account_pass(string release, string onlySeed)
     {
         var tests = samples.Program(release, "AccountTests", "AkkaRaft.Samples.AccountTests");
 
-        (await Run("test", tests)).ShouldMatch(@"Failed: +0, Passed: +2,");
+        (await Run("test", tests, "-e", $"AKKARAFT_SEED={onlySeed}")).ShouldMatch(@"Failed: +0, Passed: +2,");
     }
 
     /// <summary>Its nodes are processes of that release's <c>samples/Hashmap</c>.</summary>

@@ -38,6 +38,9 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
+    /// <summary>Whether it was killed, or asked to terminate, while it ran.</summary>
+    public bool WasToldToEnd { get; private set; }
+
     /// <summary>Without <paramref name="input"/> its stdin is closed.</summary>
     public static ChildProcess Start(ProcessStartInfo start, OutputLog? errors = null, bool input = false,
         Action<string>? onOutput = null)
@@ -61,10 +64,15 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public void Kill()
     {
+        WasToldToEnd |= !_process.HasExited;
         if (!_process.HasExited) _process.Kill();
     }
 
-    public void Terminate() => Signal(Signals.Terminate);
+    public void Terminate()
+    {
+        WasToldToEnd |= !_process.HasExited;
+        Signal(Signals.Terminate);
+    }
 
     public void Interrupt() => Signal(Signals.Interrupt);
 

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 
 internal enum NodeProcessState
@@ -55,6 +57,10 @@ internal sealed class HashmapNode(string id, string address, bool joins, string 
     /// <summary>Another build of hashmap.dll.</summary>
     public string? Program { get; set; }
 
+    /// <summary>Starts a process, given the log for its stderr.</summary>
+    public Func<ProcessStartInfo, OutputLog, ChildProcess> Launch { get; set; } =
+        (program, errors) => ChildProcess.Start(program, errors);
+
     public Dictionary<string, string> Environment { get; } = [];
 
     public ChildProcess? Process => _process;
@@ -82,7 +88,7 @@ internal sealed class HashmapNode(string id, string address, bool joins, string 
         _paused = _stopping = false;
         var program = HashmapProgram.StartedBy(StartedBy, Program, arguments(this));
         foreach (var (name, value) in Environment) program.Environment[name] = value;
-        _process = ChildProcess.Start(program, new OutputLog(LogFile, onLine: Hear));
+        _process = Launch(program, new OutputLog(LogFile, onLine: Hear));
         LastEvent = "started";
         _ready = _process.Errors.WaitFor("ready", IsReady, Timeout.InfiniteTimeSpan);
     }

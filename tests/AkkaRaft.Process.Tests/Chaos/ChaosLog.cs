@@ -25,6 +25,10 @@ internal sealed class ChaosLog(ITestOutputHelper report, HashmapCluster cluster)
         return (lines.Count - installed, installed);
     }
 
+    /// <summary>Also finds a node that was killed while it was stopping by itself.</summary>
+    public static IEnumerable<string> Stops(HashmapCluster cluster) => cluster.Nodes.SelectMany(
+        node => File.ReadLines(node.LogFile).Where(line => line.Contains($" ERROR node {node.Id} has stopped")));
+
     /// <summary>Writes what the clients saw, in the order of the starts.</summary>
     public void Keep(IReadOnlyList<DriveSession> sessions)
     {
