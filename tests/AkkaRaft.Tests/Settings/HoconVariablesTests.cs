@@ -26,6 +26,8 @@ public sealed class HoconVariablesTests : IDisposable
     [InlineData("v.k = ${other}, other = 3", "3")]
     [InlineData("v.k = ${other.b.c}, other = ${x}, x.b { c = 3 }", "3")]
     [InlineData("v.k = 1, v.k = ${v.k}2", "12")]
+    [InlineData("dir = /var   # all data\nv.k = ${dir}/raft", "/var/raft")]
+    [InlineData("a { host = \"h\" }, v.k = ${a.host}\":1\"", "h:1")]
     [InlineData("base { k = 1, l = 2 }, v = ${base} { l = 3 }", "1")]
     [InlineData("base { k = 1, l = 2 }, v = ${base}, v.k = 3", "3")]
     [InlineData($$"""base.k = 1, v = ${base} { k = ${?{{Unset}}} }""", "1")]

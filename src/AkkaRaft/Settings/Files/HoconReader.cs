@@ -141,11 +141,12 @@ internal sealed class HoconReader
         target.Values.AddRange(pieces);
     }
 
-    // Up to the end of the line, a comma or a closing bracket.
+    bool AtValueEnd => _in.AtEnd || _in.AtLineEnd || _in.AtComment || _in.Next is ',' or '}' or ']';
+
     List<IHoconElement> ReadPieces(IReadOnlyList<string> names, int line)
     {
         var (pieces, hasText) = (new List<IHoconElement>(), false);
-        while (!_in.AtEnd && !_in.AtLineEnd && !_in.AtComment && _in.Next is not (',' or '}' or ']'))
+        while (!AtValueEnd)
         {
             hasText |= pieces is [.., HoconLiteral last] && !string.IsNullOrWhiteSpace(last.Value);
             switch (_in.Next)
@@ -175,6 +176,8 @@ internal sealed class HoconReader
                 default:
                     var text = char.IsWhiteSpace(_in.Next) ? _in.SkipSpace() : _in.TakeUnquoted();
                     if (text.Length == 0) throw _in.Wrong($"a text with {_in.Shown(_in.Next)} needs quotes");
+                    // Trailing space is no part of the value: a substitution would carry it into the middle of another.
+                    if (AtValueEnd && char.IsWhiteSpace(text[0])) break;
                     pieces.Add(new HoconLiteral { Value = text });
                     break;
             }
