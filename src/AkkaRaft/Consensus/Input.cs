@@ -49,7 +49,11 @@ internal sealed record ReadLocal(IReadOnlyList<LocalRead> Reads) : Input;
 /// </summary>
 internal readonly record struct LocalRead(long ReadId, LogIndex MinIndex, TimeSpan? MaxStaleness, TimeSpan Wait);
 
-internal sealed record Applied(LogIndex Index) : Input;
+internal sealed record Applied(LogIndex Index) : Input
+{
+    /// <summary>Something in the state expires by the <see cref="GroupClock"/>.</summary>
+    public bool HasDeadlines { get; init; }
+}
 
 /// <summary>Answers <see cref="TakeSnapshot"/>: the snapshot is durable.</summary>
 internal sealed record SnapshotStored(StoredSnapshot Snapshot) : Input;

@@ -161,7 +161,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 _agreement!.Agreed = applied.Agreed;
                 _requests!.OnApplied(applied, Now.Monotonic);
                 _metrics.Applied(applied.UpTo - _core!.State.Applied);
-                Step(new Applied(applied.UpTo));
+                Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
                 break;
             case QueriesAnswered { Answers: var answers } when Sender.Equals(_children.Machine):
                 foreach (var answered in answers) _requests!.OnAnswered(answered);

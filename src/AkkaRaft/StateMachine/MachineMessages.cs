@@ -52,6 +52,9 @@ internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
 internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> Results)
     : INoSerializationVerificationNeeded
 {
+    /// <inheritdoc cref="Applied.HasDeadlines" />
+    public bool HasDeadlines { get; init; }
+
     public Abilities? Agreed { get; init; }
 }
 

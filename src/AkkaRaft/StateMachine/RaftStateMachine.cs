@@ -269,7 +269,8 @@ public abstract partial class RaftStateMachine : UntypedActor
             _observer?.Applied(entry, result);
         }
 
-        Sender.Tell(new EntriesApplied(_applied, results) { Agreed = Sessions.Agreed });
+        Sender.Tell(new EntriesApplied(_applied, results)
+            { Agreed = Sessions.Agreed, HasDeadlines = Sessions.Count > 0 });
     }
 
     // State and sessions of one moment, between two entries (B58).

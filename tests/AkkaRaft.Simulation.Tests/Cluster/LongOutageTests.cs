@@ -42,6 +42,20 @@ public sealed class LongOutageTests
         ShouldServeAgain(cluster);
     }
 
+    /// <summary>Heartbeats are not durable, and the client keeps its session alive only every 200 s.</summary>
+    [Fact]
+    public void While_a_session_is_open_a_restart_of_all_nodes_loses_at_most_a_minute_of_the_group_clock()
+    {
+        using var cluster = Serving();
+        cluster.RunFor(90.Seconds());
+
+        for (var node = 1; node <= 3; node++) cluster.Crash(node);
+        cluster.Start();
+        cluster.RunUntil(Converged);
+
+        cluster.AllNodes[0].View.State!.LastMoment.Clock.ShouldBeInRange(60.Seconds(), 90.Seconds());
+    }
+
     static SimulatedCluster Serving()
     {
         var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Journaled() });

@@ -21,6 +21,7 @@ internal static class Timeouts
             if (node.Role == RaftRole.Leader) SnapshotSending.OnTick(node, effects);
             if (node.Role == RaftRole.Leader) RemovedMembers.OnTick(node, node.Leadership!, effects);
             if (node.Role == RaftRole.Leader) Membership.Advance(node, effects);
+            if (node.Role == RaftRole.Leader) GroupClock.OnTick(node, effects);
             if (node.Role == RaftRole.Leader && now >= node.Leadership!.NextHeartbeat)
                 LeaderReplication.SendHeartbeats(node, effects);
         }

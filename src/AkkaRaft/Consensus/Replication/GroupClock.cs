@@ -14,6 +14,9 @@ namespace AkkaRaft.Consensus;
 /// </remarks>
 internal static class GroupClock
 {
+    /// <summary>The most time that deadlines gain when all nodes restart.</summary>
+    public static readonly TimeSpan CheckpointInterval = TimeSpan.FromMinutes(1);
+
     /// <summary>The moment of an entry that this leader appends now.</summary>
     public static LogMoment Next(NodeState node)
     {
@@ -22,6 +25,21 @@ internal static class GroupClock
         var (clock, since) = node.Leadership!.Clock;
         clock += node.Now.Monotonic - since;
         return last with { Clock = clock > last.Clock ? clock : last.Clock };
+    }
+
+    /// <summary>
+    /// Makes the clock durable in an idle group, while something waits for it. A group without deadlines stays
+    /// quiescent and writes nothing.
+    /// </summary>
+    public static void OnTick(NodeState node, Effects effects)
+    {
+        // The log must not grow during a transfer (B81), nor while nothing commits.
+        if (node.Leadership is not { HasDeadlines: true, Transfer: null, Retires: null }
+            || node.CommitIndex < node.Log.Last.Index) return;
+        var moment = Next(node);
+        if (moment.Clock - node.LastMoment.Clock < CheckpointInterval) return;
+        var id = new EntryId(node.Log.Last.Index.Next, node.Term);
+        LeaderReplication.Append(node, [new NoOpEntry(id, Proposals.Stamp(node)) { Moment = moment }], effects);
     }
 
     /// <summary>Where a new leader starts. Below its last entry, the clock would freeze until it caught up.</summary>

@@ -20,6 +20,9 @@ internal sealed class LeaderState
     /// <summary>The group clock at a moment of this node's monotonic clock.</summary>
     public (TimeSpan Clock, TimeSpan Since) Clock { get; set; }
 
+    /// <inheritdoc cref="Applied.HasDeadlines" />
+    public bool HasDeadlines { get; set; }
+
     /// <summary>Up to here this leadership's entries are durable and applied here.</summary>
     public LogIndex Settled { get; private set; }
 

@@ -22,6 +22,7 @@ internal static class MachineFeed
         node.Applied = applied.Index;
         node.Leadership?.Settle(node);
         Feed(node, effects);
+        node.Leadership?.HasDeadlines = applied.HasDeadlines;
         ReadAnswers.Give(node, effects);
         if (node.Role == RaftRole.Leader) LeadershipTransfer.Advance(node, effects);
     }

@@ -119,6 +119,19 @@ public sealed class FormatRules
         leader.State.LastMoment.Clock.ShouldBe(TimeSpan.FromMilliseconds(7100));
     }
 
+    [Theory, InlineData(true, 60), InlineData(false, 0)]
+    public void An_idle_leader_logs_the_clock_each_minute_while_something_waits_for_it(bool hasDeadlines, int logged)
+    {
+        var leader = Switched();
+        leader.Receives(Messages.Accepted(2, 3, 2), new Applied(new LogIndex(2)) { HasDeadlines = hasDeadlines });
+
+        Serves(leader, seconds: 59);
+        leader.State.LastMoment.Clock.ShouldBe(TimeSpan.Zero);
+        Serves(leader, seconds: 1);
+
+        leader.State.LastMoment.Clock.ShouldBe(TimeSpan.FromSeconds(logged));
+    }
+
     /// <summary>After a recovery the log may use an index again.</summary>
     [Fact]
     public void A_session_has_a_name_that_no_index_has()
