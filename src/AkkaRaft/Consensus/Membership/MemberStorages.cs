@@ -72,6 +72,16 @@ internal static class MemberStorages
     }
 
     /// <summary>
+    /// How many entries must be sent together. A node that has the first no-op but not the storages behind it gets no
+    /// vote from an empty member (<see cref="MayVote"/>), and gives none to it. If the leader then crashes before its
+    /// own write, a group of two never elects another.
+    /// </summary>
+    public static int InseparableAfter(NodeState node, EntryId previous) =>
+        previous == EntryId.Zero && node.Log.Last.Index.Value >= 2 && node.Log[new LogIndex(2)] is ConfigurationEntry
+            ? 2
+            : 1;
+
+    /// <summary>
     /// A voter without a log may have lost it. It votes for a candidate whose log names this very storage; a founder
     /// also for one without a log, as when a cluster begins. Any other candidate may lack what the lost log
     /// acknowledged (B71). A node that waits to be added is no founder.

@@ -160,8 +160,8 @@ internal static class LeaderReplication
                 return;
             }
 
-            var entries = node.Log.Slice(peer.Next, node.Log.Last.Index, node.Options.MaxAppendEntries,
-                node.Options.MaxAppendBytes);
+            var most = Math.Max(node.Options.MaxAppendEntries, MemberStorages.InseparableAfter(node, previous));
+            var entries = node.Log.Slice(peer.Next, node.Log.Last.Index, most, node.Options.MaxAppendBytes);
             if (entries.Count == 0 && peer.State == ProgressState.Replicate) return;
             effects.Send(peer.Node, new AppendEntries(node.Self, node.Term, node.Leadership!.Round, previous, entries,
                 node.CommitIndex));

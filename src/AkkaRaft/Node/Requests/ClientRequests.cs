@@ -156,7 +156,7 @@ internal sealed class ClientRequests
         if (_waiting.TryGetValue(readId, out var waiting)) _reads.Add(readId, waiting.Terms);
     }
 
-    /// <summary>Marks the entries whose result a client here waits for, and hands over their decoded commands.</summary>
+    /// <summary>Marks the entries whose result a client here waits for, and hands over their commands.</summary>
     public ApplyEntries WithWaiting(ApplyCommitted apply)
     {
         var entries = new CommittedEntry[apply.Entries.Count];

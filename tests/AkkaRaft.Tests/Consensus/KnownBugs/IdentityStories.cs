@@ -126,6 +126,22 @@ public sealed class IdentityStories
         cluster[3].Disk.Log.OfType<CommandEntry>().ShouldHaveSingleItem("what was acknowledged is still there, for whoever recovers it");
     }
 
+    /// <summary>With the no-op alone, neither node could vote for the other.</summary>
+    [Fact]
+    public void Two_initial_members_elect_a_leader_after_the_first_one_crashed_before_it_stored_anything()
+    {
+        var cluster = new CoreCluster(2, new CoreOptions { MaxAppendEntries = 1 }, storages: true);
+        cluster.Step(cluster[1], Campaign.Instance);
+        for (var round = 0; round < 10 && !cluster[1].IsLeader; round++) Deliver(cluster, 1, 2);
+        cluster[2].State.Log.Last.ShouldNotBe(EntryId.Zero);
+
+        cluster.Crash(cluster[1]);
+        cluster.Start(cluster[1]);
+
+        cluster[1].State.Log.Last.ShouldBe(EntryId.Zero);
+        Passes(cluster, 10_000, () => cluster.Leader is not null).ShouldBeTrue();
+    }
+
     /// <summary>The log or the snapshot is from before it was added.</summary>
     [Theory, InlineData(false), InlineData(true)]
     public void A_newcomer_that_is_sent_what_was_before_it_came_was_not_removed(bool bySnapshot)
