@@ -1,4 +1,5 @@
 using AkkaRaft.TestKit.Reports;
+using FaultKind = AkkaRaft.TestKit.Reports.FaultKind;
 
 namespace AkkaRaft.Simulation.Tests.Reports;
 

@@ -1,6 +1,7 @@
 using AkkaRaft.TestKit.Planning;
 using AkkaRaft.TestKit.Reports;
 using AkkaRaft.TestKit.Scenarios;
+using FaultKind = AkkaRaft.TestKit.Reports.FaultKind;
 
 namespace AkkaRaft.Simulation.Tests.Reports;
 
