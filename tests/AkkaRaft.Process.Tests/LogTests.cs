@@ -80,7 +80,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         await Add(cluster, 1);
         await Check(Tool.ExitCodes.NotApplied, "in use");
         await node.Stop();
-        await Check(0, "all journals are whole");
+        await Check(0, "are intact");
 
         var file = Path.Combine(node.DataFolder, "+log", "00000001.log");
         var bytes = await File.ReadAllBytesAsync(file);

@@ -100,6 +100,7 @@ function* diskTrouble(node, group) {
   } else if (disk.meanMs > isSlow && group.nodes.some(other => other.disk && other.disk.meanMs * 5 < disk.meanMs)) {
     yield { level: 'note', text: `Disk: slower than others, ${time(disk.meanMs)} a write` };
   }
+  if (node.repair) yield { level: node.repair.isInProgress ? 'warn' : 'note', text: `It ${plain(node.repair.text)}` };
   if (node.snapshot?.trouble) yield { level: 'warn', text: `No new snapshot: ${plain(node.snapshot.trouble)}` };
 }
 

@@ -6,7 +6,7 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 {
     public bool IsWell { get; init; }
 
-    /// <summary>Null if nobody answers, or if only the leader does not.</summary>
+    /// <summary>Null if nobody answers, if only the leader does not, or if there are two clusters.</summary>
     public bool? CanWrite { get; init; }
 
     public string? Leader { get; init; }
@@ -62,7 +62,12 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     public long? Pending { get; init; }
 
     public string? WhyStopped { get; init; }
+
+    /// <summary>Null unless it has found corrupt data, or repairs some.</summary>
+    public RepairData? Repair { get; init; }
 }
+
+internal sealed record RepairData(bool IsInProgress, string Text);
 
 internal sealed record DiskData(double MeanMs, double MaxMs, double? WritingForMs, string? Trouble);
 

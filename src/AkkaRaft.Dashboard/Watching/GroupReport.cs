@@ -15,7 +15,7 @@ internal static class GroupReport
         return data with
         {
             IsWell = findings.Count == 0,
-            CanWrite = unreached is null ? told.IsWell : null,
+            CanWrite = unreached is null && findings is not [{ Cause: RaftCause.TwoClusters }, ..] ? told.IsWell : null,
             Leader = (leader?.Status.Node ?? unreached)?.Value,
             Term = told.Explanations.Max(answer => answer.Status.Term.Value),
             Verdict = told.CommitStuck.Findings.Count == 0 || leader is null
@@ -76,6 +76,9 @@ internal static class GroupReport
                 status.Journal.WritingFor?.TotalMilliseconds, status.Journal.Trouble),
             Snapshot = new SnapshotData(status.Snapshot.Last?.Index.Value, status.Snapshot.Bytes,
                 status.Snapshot.Trouble),
+            Repair = status.Repair == RaftRepairStatus.None
+                ? null
+                : new RepairData(status.Repair.IsRepairingLog || status.Repair.IsReplacingSnapshot, $"{status.Repair}"),
             Term = status.Term.Value,
             Commit = status.CommitIndex.Value,
             Applied = status.AppliedIndex.Value,

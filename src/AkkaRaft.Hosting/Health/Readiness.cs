@@ -22,6 +22,13 @@ internal static class Readiness
         // Between two tries the node takes part for a moment.
         if (status.Journal.Trouble is { } trouble) return $"Node {status.Node} waits for its storage: {trouble}";
         if (status.Role == RaftRole.Recovering) return $"Node {status.Node} replays its journals.";
+        if (status.Repair.IsRepairingLog) return $"Node {status.Node} {status.Repair}.";
+        if (status.Bootstrap.PreventedBy is { } existing)
+            return $"Node {status.Node} does not bootstrap a cluster: node {existing.Id} at {existing.Address} already "
+                + $"has data. {ClustersDiagnosis.InsteadOfBootstrap}";
+        if (status.Bootstrap.OtherCluster is { } other)
+            return $"There are two clusters of this name: node {other.Id} at {other.Address} has other initial members "
+                + $"than node {status.Node}. {ClustersDiagnosis.ToMerge}";
         if (status.IsRemoved) return $"Node {status.Node} was removed from its group.";
 
         var isBehind = status.Leader is { } leader && leader != status.Node && !(progress.Age <= OldestState);

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace AkkaRaft.Tool;
 
-/// <summary><c>check DIR</c>: shows what is in a data folder, and whether it is whole.</summary>
+/// <summary><c>check DIR</c>: shows what is in a data folder, and whether it is intact.</summary>
 public static class CheckCommand
 {
     const double Megabyte = 1e6;
@@ -15,8 +15,8 @@ public static class CheckCommand
             Description = "The data folder of the process, which must be stopped: akka.raft.data-dir.",
         };
         var command = new Command("check",
-            "Reads the log of a data folder, and says whose journals are in it and whether they are whole. Changes "
-            + "nothing. The exit code is 1 if something is damaged.") { folder };
+            "Verifies a data folder: its write-ahead log, and each node's snapshots and vote. Says what follows from "
+            + "any corruption, and changes nothing. The exit code is 1 if something is corrupt.") { folder };
         command.SetAction(result => Run(result.GetRequiredValue(folder).FullName));
         return command;
     }
@@ -35,7 +35,7 @@ public static class CheckCommand
         }
 
         Console.WriteLine(Of(log));
-        return log.Journals.All(journal => journal.Damage is null) ? ExitCodes.Done : ExitCodes.DataSaysNo;
+        return log.IsIntact ? ExitCodes.Done : ExitCodes.DataSaysNo;
     }
 
     static string Of(RaftOfflineLog log)
@@ -46,9 +46,11 @@ public static class CheckCommand
         foreach (var journal in log.Journals) text.AppendLine($"{journal}");
         if (log.CutAt is { } cut)
             text.AppendLine($"the last write is not whole, as after a power cut, and the next start drops it: {cut}");
-        return text.Append(log.Journals.All(journal => journal.Damage is null)
-            ? "all journals are whole; snapshots and SQLite files were not looked at"
-            : "a node with a damaged journal does not start: put back a copy of its whole data folder that was made "
-                + "after it last ran, or remove the node and add it again with an empty one").ToString();
+        if (log.LostEnd is { } end) text.AppendLine($"the end of the log is corrupt or missing: {end}");
+        foreach (var node in log.Nodes.Where(node => node.Outcome != RaftCheckOutcome.Intact))
+            text.AppendLine($"{node}");
+        return text.Append(log.IsIntact
+            ? "all journals, snapshots and votes are intact; SQLite files were not checked"
+            : "the data is corrupt; nothing was changed. Have the disk checked").ToString();
     }
 }

@@ -20,7 +20,12 @@ public static class OfflineText
             ? string.Create(CultureInfo.InvariantCulture,
                 $"snapshot up to entry {snapshot.Index} of term {snapshot.Term}, {report.SnapshotBytes} bytes; the "
                 + $"log begins behind entry {report.Base.Index}")
-            : "no snapshot; the log is whole");
+            : report is { Corruption: null, MayHaveAcknowledged: null } ? "no snapshot; the log is whole"
+            : "no snapshot");
+        if (report.Corruption is { } corruption)
+            text.AppendLine($"corrupt: {corruption}; these lines describe the intact rest");
+        if (report.MayHaveAcknowledged is { } floor)
+            text.AppendLine($"the node may have acknowledged {floor}, which its log no longer has");
         text.Append(MembersText.Of(report.Configuration));
         if (report.Moved.Count > 0) text.AppendLine().Append(Moves(report, report.Moved));
         return text.ToString();
@@ -89,12 +94,14 @@ public static class OfflineText
         text.AppendLine(CultureInfo.InvariantCulture,
             $"kept: all that is in this log up to entry {before.LastEntry.Index} of term {before.LastEntry.Term}, "
             + $"also what was never acknowledged");
-        text.Append(voters <= 1
-            ? "lost: nothing; no other node votes"
-            : string.Create(CultureInfo.InvariantCulture,
+        if (before.MayHaveAcknowledged is { } floor)
+            text.AppendLine($"lost to corruption: what followed in this log, up to {floor}");
+        if (voters > 1)
+            text.AppendLine(CultureInfo.InvariantCulture,
                 $"lost: acknowledged entries that are not in this log; {voters / 2 + 1} of "
-                + $"the {voters} voters were enough to acknowledge them, perhaps without this one"));
-        return text.AppendLine().Append("of several survivors take the one with the highest term of the last entry, "
+                + $"the {voters} voters were enough to acknowledge them, perhaps without this one");
+        else if (before.MayHaveAcknowledged is null) text.AppendLine("lost: nothing; no other node votes");
+        return text.Append("of several survivors take the one with the highest term of the last entry, "
             + "then the highest index").ToString();
     }
 }

@@ -89,6 +89,13 @@ public static class StatusJson
                 ["failing_ms"] = Ms(status.Journal.FailingFor),
                 ["retry_ms"] = Ms(status.Journal.RetryIn),
             },
+            ["repair"] = Of(status.Repair),
+            ["bootstrap"] = new JsonObject
+            {
+                ["checksum"] = status.Bootstrap.Checksum?.ToString("x8", CultureInfo.InvariantCulture),
+                ["prevented_by"] = status.Bootstrap.PreventedBy?.ToString(),
+                ["other_cluster"] = status.Bootstrap.OtherCluster?.ToString(),
+            },
             ["release"] = Of(status.Release),
             ["upgrade"] = status.Upgrade is not { } upgrade ? null : new JsonObject
             {
@@ -117,7 +124,19 @@ public static class StatusJson
         ["inflight_appends"] = peer.InflightAppends,
         ["inflight_bytes"] = peer.InflightBytes,
         ["transfer"] = peer.Transfer is { } transfer ? Of(transfer) : null,
+        ["repairing"] = peer.IsRepairing,
         ["release"] = Of(peer.Release),
+    };
+
+    static JsonObject Of(RaftRepairStatus repair) => new()
+    {
+        ["repairing_log"] = repair.IsRepairingLog,
+        ["floor_term"] = repair.FloorTerm?.Value,
+        ["floor_index"] = repair.FloorIndex?.Value,
+        ["leader_informed"] = repair.IsLeaderInformed,
+        ["replacing_snapshot"] = repair.IsReplacingSnapshot,
+        ["faults"] = repair.Faults,
+        ["last_fault"] = repair.LastFault,
     };
 
     static JsonObject? Of(RaftReleaseStatus? release) => release is null ? null : new()

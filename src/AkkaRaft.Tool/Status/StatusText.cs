@@ -34,6 +34,12 @@ public static class StatusText
             if (answer.Status.Snapshot.Trouble is { } failed)
                 text += $"\nnode {answer.Status.Node} could not take its last snapshot, so that its log grows: "
                     + $"{failed}\n";
+            if (answer.Status.Repair != RaftRepairStatus.None)
+                text += $"\nnode {answer.Status.Node} {answer.Status.Repair}\n";
+            if (answer.Status.Bootstrap.PreventedBy is { } existing)
+                text += $"\nnode {answer.Status.Node} does not bootstrap a cluster: {existing} already has data\n";
+            if (answer.Status.Bootstrap.OtherCluster is { } other)
+                text += $"\nnode {answer.Status.Node} has heard of another cluster of this name, from {other}\n";
             if (answer.Status.Snapshot.Receiving is { } coming)
                 text += $"\nnode {answer.Status.Node} receives a snapshot from node {coming.Peer}: {Of(coming)}\n";
             foreach (var dropped in answer.Status.Dropped)
@@ -101,9 +107,8 @@ public static class StatusText
 
     static string[] Cells(RaftPeerStatus peer) =>
     [
-        $"{peer.Node}", $"{peer.State}", $"{peer.Match}", $"{peer.Next}", Number(peer.Lag), peer.HeardAgo is { } ago
-        ? $"{Time(ago)} ago"
-        : "never",
+        $"{peer.Node}", $"{peer.State}{(peer.IsRepairing ? ",repairing" : "")}", $"{peer.Match}", $"{peer.Next}",
+        Number(peer.Lag), peer.HeardAgo is { } ago ? $"{Time(ago)} ago" : "never",
         peer.InflightAppends > 0 ? $"{peer.InflightAppends} ({Bytes(peer.InflightBytes)})"
             : "", peer.Transfer is { } transfer ? Of(transfer) : "",
     ];

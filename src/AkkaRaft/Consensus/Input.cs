@@ -111,6 +111,9 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 
 internal sealed record FounderSeen(NodeId Node, StorageId Storage) : Input;
 
+/// <summary>A node with data spoke that was not bootstrapped with this node's initial members.</summary>
+internal sealed record ClusterHeard : Input;
+
 internal sealed record ReadsFormat(NodeId Node, int Newest) : Input;
 
 /// <summary>

@@ -45,6 +45,9 @@ internal sealed class NodeState
     /// <summary>Founders' storages that this node met before the log named any.</summary>
     public SortedDictionary<NodeId, StorageId> MetFounders { get; } = [];
 
+    /// <summary>See <see cref="Bootstrapping"/>.</summary>
+    public bool HasHeardOfCluster { get; set; }
+
     public CoreOptions Options { get; }
 
     public ElectionRandom Random { get; }

@@ -88,6 +88,9 @@ internal sealed class RaftCore
             case FounderSeen met:
                 MemberStorages.OnMet(_node, met);
                 break;
+            case ClusterHeard:
+                Bootstrapping.OnClusterHeard(_node, effects);
+                break;
             case ReadsFormat told:
                 FormatSwitch.OnTold(_node, told, effects);
                 break;

@@ -30,6 +30,12 @@ internal sealed class NodeMetrics(RaftSettings settings)
     /// <summary>Counts too, with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
+    public RepairRecord Repairs { get; init; } = new();
+
+    public IEnumerable<Measurement<long>> Corruptions => [new(Repairs.Faults, _node)];
+
+    public IEnumerable<Measurement<int>> IsRepairing => _seen is { } seen ? [new(seen.IsRepairing ? 1 : 0, _node)] : [];
+
     public IEnumerable<Measurement<int>> Roles
     {
         get
@@ -107,9 +113,10 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
 
-    sealed record Seen(long ApplyLag, long SnapshotSize, (NodeId Node, long Lag)[] Peers)
+    sealed record Seen(long ApplyLag, long SnapshotSize, bool IsRepairing, (NodeId Node, long Lag)[] Peers)
     {
         public static Seen Of(NodeState state) => new(state.CommitIndex - state.Applied, state.Snapshot?.Length ?? 0,
+            state.Repair is not null || state.ReplaceSnapshotAt is not null,
             state.Leadership is { } leader
                 ? [.. leader.Peers.Select(peer => (peer.Key, state.Log.Last.Index - peer.Value.Match))]
                 : []);

@@ -51,8 +51,16 @@ internal static class RaftMeter
     static readonly ObservableGauge<long> SnapshotSize = Meter.CreateObservableGauge<long>("akkaraft.snapshot.size",
         () => OfAll(node => node.SnapshotSize), "By", "Size of a node's newest snapshot.");
 
+    static readonly ObservableGauge<int> IsRepairing = Meter.CreateObservableGauge<int>("akkaraft.node.repairing",
+        () => OfAll(node => node.IsRepairing), "{node}", "1 while a node repairs its log or its snapshot, else 0.");
+
+    // Observable: most corruption is found at a start, perhaps before anybody listens.
+    public static readonly ObservableCounter<long> Corruptions = Meter.CreateObservableCounter<long>(
+        "akkaraft.storage.corruptions", () => OfAll(node => node.Corruptions), "{fault}",
+        "Times that a node has found corrupt or unreadable data.");
+
     /// <summary>Whether somebody wants what a node tells at each tick.</summary>
-    public static bool WantsLook => ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled;
+    public static bool WantsLook => ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
 
     /// <summary>Shows the node's gauges, until <see cref="Remove"/>.</summary>
     public static void Add(NodeMetrics node) => Nodes.Add(node, null);

@@ -203,7 +203,17 @@ internal sealed partial class RaftNode
     {
         var state = _core!.State;
         var now = Now.Monotonic;
-        if (_admission!.Of(header) is { Dropped: { } kind, Why: var why })
+        if (_admission!.IsNewsOfCluster(header, now))
+        {
+            var news = $"it does not bootstrap a cluster, because node {header.From} at {header.FromAddress} already "
+                + $"has data of group {header.Group} in cluster {header.Cluster}";
+            // A member that joined may be of this node's own cluster, whose leader is about to speak.
+            if (header.Founders == 0) _log.Info("node {0}: {1}. It waits for a leader", _settings.NodeId, news);
+            else _log.Warning("node {0}: {1}. {2}", _settings.NodeId, news, ClustersDiagnosis.InsteadOfBootstrap);
+            Step(new ClusterHeard());
+        }
+
+        if (_admission.Of(header) is { Dropped: { } kind, Why: var why })
         {
             _peers!.Drop(kind, why);
             if (!isAnswer) _peers.TellHistory(header, now, Self);

@@ -36,6 +36,12 @@ internal sealed partial class RaftNode
                 Upgrade = _core is null ? null : Upgrade(_core.State),
                 Snapshot = status.Snapshot with { Trouble = _snapshotTrouble },
                 Journal = _trouble.AddTo(_latency.StatusAt(now.Monotonic), now.Monotonic),
+                Repair = status.Repair with
+                {
+                    Faults = _repairs.Faults,
+                    LastFault = _repairs.LastFault is { } fault ? JournalTrouble.Describe($"{fault}", null) : null,
+                },
+                Bootstrap = _admission?.BootstrapAt(now.Monotonic) ?? RaftBootstrapStatus.None,
                 Dropped = _peers is null
                     ? []
                     : [.. _peers.Dropped.OrderBy(kind => kind.Key, StringComparer.Ordinal)

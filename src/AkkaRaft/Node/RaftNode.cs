@@ -48,7 +48,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         _hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
         _children = new NodeChildren(Context, options);
         _trouble = new JournalTrouble(_settings);
-        _metrics = new NodeMetrics(_settings) { Activity = options.Activity };
+        _metrics = new NodeMetrics(_settings) { Activity = options.Activity, Repairs = _repairs };
         _traced = new TracedCommands(_settings, () => Now);
         _latency = new JournalLatency { Metrics = _metrics };
         _connections = new ClientConnections(_settings.MaxInflightAnswerBytes, _settings.AppendMaxBytes,

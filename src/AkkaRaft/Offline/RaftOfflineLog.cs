@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using AkkaRaft.Journals;
 
 namespace AkkaRaft;
@@ -13,7 +14,19 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     /// <summary>File and offset of a last write that is not whole, which the next start drops; else null.</summary>
     public string? CutAt { get; init; }
 
-    /// <summary>Reads and checks all of it, and changes nothing. Snapshots are no part of it.</summary>
+    /// <summary>Where the log breaks off although more was stored; else null.</summary>
+    public string? LostEnd { get; init; }
+
+    /// <summary>For each node in the log: its snapshots and other files, and what follows at its next start.</summary>
+    public IReadOnlyList<RaftOfflineCheck> Nodes { get; init; } = [];
+
+    /// <summary>Whether nothing is corrupt or missing. A torn last write is neither.</summary>
+    public bool IsIntact => LostEnd is null && Journals.All(journal => journal.Damage is null)
+        && Nodes.All(node => node.Outcome == RaftCheckOutcome.Intact);
+
+    /// <summary>
+    /// Verifies the log and its nodes' snapshots and other files, and changes nothing. Foreign files are ignored.
+    /// </summary>
     /// <param name="dataDir">The data folder, <see cref="RaftSettings.DataDir"/>.</param>
     /// <exception cref="RaftStorageException">There is no log, a process uses it, or it cannot be read.</exception>
     public static RaftOfflineLog Read(string dataDir)
@@ -29,13 +42,29 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             var data = new DataFolder(dataDir);
             var found = LogScan.Read(data.Log,
                 contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
-            found.Close();
-            return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
-                found.Segments.Sum(segment => segment.Live),
-                [.. JournalsOf(found.Contents, dataDir), .. GoneFrom(found.Contents, dataDir)]) { CutAt = found.CutAt };
+            try
+            {
+                var gone = GoneFrom(found.Contents, dataDir).ToList();
+                return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
+                    found.Segments.Sum(segment => segment.Live),
+                    [.. JournalsOf(found.Contents, dataDir), .. gone.Select(mark =>
+                        Of(mark.Owner, "log", 1, 0) with { Damage = "the log has nothing of this node" })])
+                {
+                    CutAt = found.CutAt,
+                    LostEnd = found.LostEnd,
+                    Nodes = [.. found.Contents.Groups.Select(group => (Owner: group.Value, Number: group.Key))
+                        .Concat(gone.Select(mark => (mark.Owner, mark.Number)))
+                        .OrderBy(node => node.Owner, StringComparer.Ordinal)
+                        .Select(node => Check(data, found, node.Owner, node.Number))],
+                };
+            }
+            finally
+            {
+                found.Close();
+            }
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
-            or RaftInvariantException or JournalRefusedException)
+            or RaftInvariantException or JournalRefusedException or SerializationException)
         {
             throw new RaftStorageException($"The log in {place} cannot be read: {FileTrouble.Words(unreadable)}. "
                 + $"Nothing was changed. {StorageFailure.WayOut(unreadable) ?? FileTrouble.KnownWayOut(unreadable)}"
@@ -51,11 +80,14 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         contents.Streams.Where(stream => contents.Groups.ContainsKey(stream.Group))
             .Select(stream => (Owner: contents.Groups[stream.Group], Stream: stream))
             .OrderBy(one => one.Owner, StringComparer.Ordinal).ThenBy(one => one.Stream.Name, StringComparer.Ordinal)
-            .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, one.Stream.Highest) with
+            .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, LastOf(one.Stream)) with
             {
                 Bytes = one.Stream.Events.ToArray().Sum(place => (long)place.Length),
-                Damage = one.Stream.Damage ?? WithoutMark(dataDir, new GroupId(one.Owner.Split('/')[1])),
+                Damage = one.Stream.Damage ?? WithoutMark(dataDir, IdsOf(one.Owner).Group),
             });
+
+    // If the end is unknown, Highest is only a bound far beyond it.
+    static long LastOf(EventStream stream) => stream.Events is [.., var last] ? last.Sequence : stream.DeletedTo;
 
     static string? WithoutMark(string dataDir, GroupId group) =>
         Path.Combine(GroupFolder.PathOf(dataDir, group), LogMark.FileName) is var mark && File.Exists(mark)
@@ -63,15 +95,41 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             : $"{mark} is gone";
 
     /// <summary>Nodes whose folders say that their data is in the log, and the log has none.</summary>
-    static IEnumerable<RaftOfflineJournal> GoneFrom(LogContents contents, string dataDir) =>
-        Directory.EnumerateDirectories(dataDir).Order(StringComparer.Ordinal)
-            .Select(folder => LogMark.Read(new DiskFolder(folder))).OfType<LogMark>()
-            .Where(mark => mark.State == LogMarkState.There && !contents.Groups.ContainsKey(mark.Number))
-            .Select(mark => Of(mark.Owner, "log", 1, 0) with { Damage = "the log has nothing of this node" });
+    static IEnumerable<LogMark> GoneFrom(LogContents contents, string dataDir) =>
+        Directory.EnumerateDirectories(Path.GetFullPath(dataDir)).Order(StringComparer.Ordinal)
+            .Select(folder => MarkIn(dataDir, folder)).OfType<LogMark>()
+            .Where(mark => mark.State == LogMarkState.There && !contents.Groups.ContainsKey(mark.Number));
 
-    static RaftOfflineJournal Of(string owner, string name, long first, long last) => owner.Split('/') switch
+    /// <summary>Null for a foreign folder, such as lost+found or a copy of a group's under another name.</summary>
+    static LogMark? MarkIn(string dataDir, string folder)
     {
-        var ids => new(new ClusterId(ids[0]), new GroupId(ids[1]), new NodeId(ids[2]), name, first, last),
+        try
+        {
+            return LogMark.Read(new DiskFolder(folder)) is { } mark && mark.Owner.Split('/') is [_, var group, _]
+                && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? mark : null;
+        }
+        catch (RaftStorageException)
+        {
+            return null;   // if the log names it, the check of its node fails
+        }
+    }
+
+    static RaftOfflineCheck Check(DataFolder data, LogScan found, string owner, ulong number)
+    {
+        var (cluster, group, node) = IdsOf(owner);
+        var check = new StoredDataCheck(data, found, number, group);
+        return new RaftOfflineCheck(cluster, group, node, check.Run()) { Corruption = check.Corruption };
+    }
+
+    static RaftOfflineJournal Of(string owner, string name, long first, long last)
+    {
+        var (cluster, group, node) = IdsOf(owner);
+        return new RaftOfflineJournal(cluster, group, node, name, first, last);
+    }
+
+    static (ClusterId Cluster, GroupId Group, NodeId Node) IdsOf(string owner) => owner.Split('/') switch
+    {
+        var ids => (new ClusterId(ids[0]), new GroupId(ids[1]), new NodeId(ids[2])),
     };
 }
 
@@ -81,14 +139,14 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 /// <param name="Node">Its node.</param>
 /// <param name="Name"><c>log</c> or <c>term</c>.</param>
 /// <param name="First">The first event that is not deleted.</param>
-/// <param name="Last">The last event.</param>
+/// <param name="Last">The last event that can be read.</param>
 public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId Node, string Name, long First,
     long Last)
 {
     /// <summary>The size of its events.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>What is missing, with file and offset: the node does not start. Null if the journal is whole.</summary>
+    /// <summary>What is corrupt or missing, with file and offset. Null if the journal is intact.</summary>
     public string? Damage { get; init; }
 
     /// <summary>One line for a log.</summary>

@@ -141,7 +141,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         }
     }
 
-    static JournalEvent Read(byte[] bytes, string manifest) => manifest switch
+    public static JournalEvent Read(byte[] bytes, string manifest) => manifest switch
     {
         "IR" => Read(Parsers.IdentityRecorded.ParseFrom(bytes)),
         "TC" => Read(Parsers.TermChanged.ParseFrom(bytes)),

@@ -139,4 +139,16 @@ public enum RaftCause
 
     /// <summary>A node was removed, and still runs (Raft 6).</summary>
     NodeWasRemoved,
+
+    /// <summary>A node has found corrupt data, and is repairing it.</summary>
+    NodeRepairing,
+
+    /// <summary>No reachable voter is known to have all that voters under repair may have acknowledged.</summary>
+    NoCompleteLog,
+
+    /// <summary>Nodes of one cluster name and group belong to different clusters.</summary>
+    TwoClusters,
+
+    /// <summary>An initial member with an empty log has heard of an existing cluster, and bootstraps none.</summary>
+    BootstrapRefused,
 }

@@ -69,6 +69,12 @@ public enum RaftElectionObstacle
 
     /// <summary>It reads its journals, stops, or has stopped.</summary>
     TakesNoPart,
+
+    /// <summary>It may have acknowledged entries that it has lost (<see cref="RaftStatus.Repair"/>).</summary>
+    Repairing,
+
+    /// <summary>Its log is empty, and its cluster exists already (<see cref="RaftStatus.Bootstrap"/>).</summary>
+    ClusterExists,
 }
 
 /// <summary>A node's requests for votes, and the replies (Raft 5.2; pre-votes: thesis 9.6).</summary>

@@ -52,6 +52,12 @@ public sealed record RaftStatus(
     /// <summary>Its log journal's speed and failures.</summary>
     public RaftJournalStatus Journal { get; init; } = RaftJournalStatus.None;
 
+    /// <summary>Corrupt data that it has found, and the repair in progress.</summary>
+    public RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;
+
+    /// <summary>Its initial members, and other clusters of the same name.</summary>
+    public RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
+
     /// <summary>Its release.</summary>
     public RaftReleaseStatus? Release { get; init; }
 

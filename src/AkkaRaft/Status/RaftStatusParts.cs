@@ -43,6 +43,9 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     /// <summary>The snapshot on its way to the peer, or null.</summary>
     public RaftSnapshotTransfer? Transfer { get; init; }
 
+    /// <summary>Whether the peer has told the leader that it is repairing its log.</summary>
+    public bool IsRepairing { get; init; }
+
     /// <summary>The peer's release; null before its first message.</summary>
     public RaftReleaseStatus? Release { get; init; }
 }

@@ -27,6 +27,7 @@ public sealed class PageTests(Chromium chromium)
                 MadeUpState.Node(Hostile) with
                 {
                     Disk = new DiskData(1, 2, null, Hostile), Snapshot = new SnapshotData(1, 2, Hostile),
+                    Repair = new RepairData(true, $"is repairing {Hostile}"),
                 },
                 MadeUpState.Node("3") with { Role = "stopped", WhyStopped = Hostile },
             ],
@@ -38,6 +39,7 @@ public sealed class PageTests(Chromium chromium)
 
         foreach (var place in new[] { "#verdict", ".what", ".todo", ".evidence li", ".address", ".events .text" })
             await Expect(window.Page.Locator(place).First).ToContainTextAsync(Hostile);
+        await Expect(window.Page.Locator("#nodes")).ToContainTextAsync($"It is repairing {Hostile}");
         (await window.Page.Locator("main :is(img, b:not(.legend b), script), nav :is(img, b, script)").CountAsync()).ShouldBe(0);
         (await window.Page.TitleAsync()).ShouldContain(Hostile);
         window.Complaints.ShouldBeEmpty();

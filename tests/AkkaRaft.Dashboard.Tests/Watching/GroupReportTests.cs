@@ -47,6 +47,27 @@ public sealed class GroupReportTests
         data.Nodes.Select(node => (node.Node, node.Answers)).ShouldBe([("1", false), ("2", false), ("3", false)]);
     }
 
+    [Fact]
+    public void A_repair_shows_at_its_node_and_as_a_finding()
+    {
+        var repairing = Told.By(2).Follows(1)
+            .With(status => status with { Repair = new() { IsReplacingSnapshot = true } });
+
+        var data = Of([Told.ByLeader(commit: 9, stored: [9, 9, 9]), repairing]);
+
+        (data.IsWell, data.CanWrite).ShouldBe((false, true));
+        data.Nodes.Select(node => node.Repair)
+            .ShouldBe([null, new RepairData(true, "is replacing a corrupt snapshot from memory")]);
+    }
+
+    [Fact]
+    public void Of_two_clusters_it_is_not_said_that_clients_cannot_write()
+    {
+        var data = Of([Told.ByLeader(1, commit: 9, stored: [9, 9, 9]), Told.ByLeader(2, commit: 9, stored: [9, 9, 9])]);
+
+        (data.IsWell, data.CanWrite, data.Verdict).ShouldBe((false, null, "There are two clusters of this name."));
+    }
+
     static GroupData Of(RaftExplanation[] answers, params int[] silent) =>
         GroupReport.Of(new ClusterId("orders"), new GroupId("main"), Diagnosis.Of(answers, silent.Select(Told.Silent)));
 }

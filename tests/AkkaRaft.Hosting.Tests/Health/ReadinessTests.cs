@@ -48,6 +48,26 @@ public sealed class ReadinessTests
         StatusOf(RaftRole.Leader, "1") with { Journal = RaftJournalStatus.None with { Trouble = "full" } }, null, null)
         .ShouldBeFalse();
 
+    [Fact]
+    public void A_node_is_not_ready_while_it_repairs_its_log()
+    {
+        var status = StatusOf(RaftRole.Follower, null);
+
+        IsReady(status with { Repair = new() { FloorTerm = new Term(3) } }, null, silence: 60).ShouldBeFalse();
+        IsReady(status with { Repair = new() { IsReplacingSnapshot = true, Faults = 1 } }, null, 60).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void A_node_that_hears_another_cluster_of_its_name_is_not_ready()
+    {
+        var other = RaftMember.Parse("4=d:1");
+
+        IsReady(StatusOf(RaftRole.Leader, "1") with { Bootstrap = new() { OtherCluster = other } }, null, null)
+            .ShouldBeFalse();
+        IsReady(StatusOf(RaftRole.Follower, null) with { Bootstrap = new() { PreventedBy = other } }, null, 60)
+            .ShouldBeFalse();
+    }
+
     static RaftStatus StatusOf(RaftRole role, string? leader) => new(new NodeId("1"), role, new Term(3),
         leader is null ? null : new NodeId(leader), EntryId.Zero, LogIndex.Zero, LogIndex.Zero, LogIndex.Zero);
 

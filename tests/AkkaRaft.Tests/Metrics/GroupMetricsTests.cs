@@ -17,10 +17,12 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_entries_applied_total counter",
         "akkaraft_journal_write_duration_seconds histogram",
         "akkaraft_leader_changes_total counter",
+        "akkaraft_node_repairing gauge",
         "akkaraft_node_role gauge",
         "akkaraft_peer_lag gauge",
         "akkaraft_proposals_refused_total counter",
         "akkaraft_snapshot_size_bytes gauge",
+        "akkaraft_storage_corruptions_total counter",
     ];
 
     static readonly string[] Nodes = ["group=default node=1", "group=default node=2", "group=default node=3"];

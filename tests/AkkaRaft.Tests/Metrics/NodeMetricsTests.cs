@@ -74,6 +74,32 @@ public sealed class NodeMetricsTests
         collector.Collect("akkaraft.node.role").ShouldBeEmpty();
     }
 
+    [Fact]
+    public void A_repair_shows_while_it_lasts_and_stays_counted()
+    {
+        using var collector = new Collector("repairs");
+        var metrics = new NodeMetrics(Settings("repairs"));
+        RaftMeter.Add(metrics);
+        var state = new CoreCluster(3)[1].State;
+        Shown().ShouldBe((0, 0));
+
+        metrics.Repairs.Found(new NodeFault(JournalKind.Log, FaultKind.Corrupt, "a flipped bit"));
+        state.Repair = new RepairState(VoteFloor.Open(new Term(1)), 1);
+        Shown().ShouldBe((1, 1));
+        (state.Repair, state.ReplaceSnapshotAt) = (null, TimeSpan.Zero);
+        Shown().ShouldBe((1, 1));
+        state.ReplaceSnapshotAt = null;
+        Shown().ShouldBe((0, 1));
+        RaftMeter.Remove(metrics);
+
+        (double, double) Shown()
+        {
+            metrics.Look(state);
+            return (collector.Collect("akkaraft.node.repairing")[Node],
+                collector.Collect("akkaraft.storage.corruptions")[Node]);
+        }
+    }
+
     /// <summary>No other test listens meanwhile: all that do are in this collection.</summary>
     [Fact]
     public void Without_a_listener_a_write_costs_no_memory()

@@ -17,6 +17,7 @@ internal static class AccountGen
         Gen.Select(Gen.Int[0, 100], Number), MaybeOne(Transfer), (who, heard, state, indexes, lag, inflight, transfer) => new RaftPeerStatus(who.Item1, who.Item2)
         {
             HeardAgo = heard, State = state, Match = indexes.Item1, Next = indexes.Item2, Lag = lag, InflightAppends = inflight.Item1, InflightBytes = inflight.Item2, Transfer = transfer,
+            IsRepairing = lag % 2 == 1,
         });
 
     static readonly Gen<RaftSnapshotStatus> Snapshot = Gen.Select(Maybe(Id), Number, Maybe(Id), MaybeOne(Transfer), Gen.Bool, MaybeOne(Gen.Const("full")), (last, bytes, taking, receiving, restoring, trouble) =>
@@ -54,7 +55,20 @@ internal static class AccountGen
             Dropped = dropped,
         });
 
-    static readonly Gen<RaftStatus> Status = Gen.OneOf(Basic, More);
+    static readonly Gen<RaftRepairStatus> Repair = Gen.Select(Maybe(Term), Maybe(Index), Gen.Bool, Gen.Bool, Number,
+        (term, index, informed, replacing, faults) => new RaftRepairStatus
+        {
+            FloorTerm = term, FloorIndex = index, IsLeaderInformed = informed, IsReplacingSnapshot = replacing,
+            Faults = faults, LastFault = faults > 0 ? "a flipped bit" : null,
+        });
+
+    static readonly Gen<RaftMember?> Member = MaybeOne(Gen.Select(Node, Address, (n, a) => new RaftMember(n, a)));
+
+    static readonly Gen<RaftBootstrapStatus> Bootstrap = Gen.Select(Maybe(Gen.UInt), Member, Member,
+        (mark, by, other) => new RaftBootstrapStatus { Checksum = mark, PreventedBy = by, OtherCluster = other });
+
+    static readonly Gen<RaftStatus> Status = Gen.OneOf(Basic, More, Gen.Select(Basic, Repair, Bootstrap,
+        (status, repair, bootstrap) => status with { Repair = repair, Bootstrap = bootstrap }));
 
     static readonly Gen<RaftVoterAnswer> Answer = Gen.Select(Node, Gen.Enum<RaftVoteAnswer>(), Term, Maybe(Duration), (v, a, t, ago) => new RaftVoterAnswer(v, a, t, ago));
 

@@ -10,7 +10,7 @@ internal static class Election
         if (node.LeaderIsAlive) return;
         // A leader silent for so long sends no more chunks. A restore that has begun goes on.
         SnapshotReceiving.Abandon(node, effects);
-        if (!node.MayCampaign || node.IsRestoring)
+        if (!node.MayCampaign || node.IsRestoring || Bootstrapping.IsRefused(node))
         {
             node.RestartElectionTimer();
             return;
@@ -102,6 +102,7 @@ internal static class Election
             return VoteRefusal.NotAdmitted;
         if (request.Kind == ElectionKind.Vote && node.TermAndVote.VotedFor is { } votedFor && votedFor != request.From)
             return VoteRefusal.AlreadyVoted;
+        if (Bootstrapping.IsRefused(node) && request.LastEntry == EntryId.Zero) return VoteRefusal.NotAdmitted;
         if (!node.ReachesFloor(request.LastEntry)) return VoteRefusal.LogBehind;
         return request.LastEntry.IsAtLeastAsUpToDateAs(node.Log.Last) ? VoteRefusal.None : VoteRefusal.LogBehind;
     }

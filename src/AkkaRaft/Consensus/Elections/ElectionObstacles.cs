@@ -6,6 +6,13 @@ internal static class ElectionObstacles
     public static RaftElectionObstacle Of(NodeState node, TimeSpan now)
     {
         if (node.Role == RaftRole.Leader) return RaftElectionObstacle.Leads;
+        if (!node.ReachesFloor(node.Log.Last))
+        {
+            var follows = node is { Leader: not null, LeaderIsAlive: true };
+            return follows ? RaftElectionObstacle.LeaderAlive : RaftElectionObstacle.Repairing;
+        }
+
+        if (Bootstrapping.IsRefused(node)) return RaftElectionObstacle.ClusterExists;
         if (!node.MayCampaign) return RaftElectionObstacle.NotAVoter;
         if (node.IsRestoring) return RaftElectionObstacle.InstallingSnapshot;
         if (node.Role is RaftRole.PreCandidate or RaftRole.Candidate)

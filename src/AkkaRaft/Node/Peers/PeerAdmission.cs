@@ -12,6 +12,9 @@ internal readonly record struct Admission(string? Dropped, string Why);
 /// </summary>
 internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
 {
+    /// <summary>Nodes that refuse each other try again at least every ten seconds.</summary>
+    static readonly TimeSpan OtherClusterIsRecentFor = TimeSpan.FromSeconds(30);
+
     readonly Dictionary<NodeId, StorageId> _storages = [];
     readonly HashSet<NodeId> _unnamed = [];
 
@@ -20,6 +23,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
 
     // The newest configuration by which a leader sent entries to this storage.
     LogIndex _fedBy;
+
+    RaftMember? _existingCluster;
+    (RaftMember Node, TimeSpan At)? _otherCluster;
 
     /// <summary>The mark of the founding members; 0 if this node joined.</summary>
     public uint Founders { get; } = me.FirstConfiguration.Members.IsEmpty ? 0 : me.FirstConfiguration.Mark;
@@ -107,6 +113,26 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
 
         return default;
     }
+
+    /// <summary>
+    /// Whether this is the first message to show an initial member without data that its cluster exists already
+    /// (<see cref="Bootstrapping"/>). A sender that joined has no mark, and proves that as well.
+    /// </summary>
+    public bool IsNewsOfCluster(PeerHeader header, TimeSpan now)
+    {
+        if (!header.HasData || Founders == 0 || header.Founders == Founders || !IsOfGroup(header)) return false;
+        if (IsOfOtherFounders(header)) _otherCluster = (new RaftMember(header.From, header.FromAddress), now);
+        if (HasData || _existingCluster is not null) return false;
+        _existingCluster = new RaftMember(header.From, header.FromAddress);
+        return true;
+    }
+
+    public RaftBootstrapStatus BootstrapAt(TimeSpan now) => new()
+    {
+        Checksum = Founders == 0 ? null : Founders,
+        PreventedBy = HasData ? null : _existingCluster,
+        OtherCluster = _otherCluster is var (node, at) && now - at < OtherClusterIsRecentFor ? node : null,
+    };
 
     /// <summary>A newcomer has no history yet, and sends only answers.</summary>
     public bool IsOfOtherHistory(PeerHeader header) =>

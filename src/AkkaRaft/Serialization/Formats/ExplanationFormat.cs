@@ -15,13 +15,20 @@ internal static class ExplanationFormat
     public static IMessage Write(ExplainReply m)
     {
         var told = m.Explanation;
+        var later = told.Obstacle switch
+        {
+            RaftElectionObstacle.Repairing => Proto.LaterObstacle.Repairing,
+            RaftElectionObstacle.ClusterExists => Proto.LaterObstacle.ClusterExists,
+            _ => Proto.LaterObstacle.Unspecified,
+        };
         var written = new Proto.ExplainReply
         {
             Version = WireChecks.FormatVersion,
             Status = StatusFormat.Write(new StatusReply(told.Status)),
             Voters = { told.Voters.Select(voter => WireChecks.Node(voter.Value).Value) },
             Outgoing = { told.Outgoing.Select(voter => WireChecks.Node(voter.Value).Value) },
-            Obstacle = Write(told.Obstacle),
+            Obstacle = Write(later == Proto.LaterObstacle.Unspecified ? told.Obstacle : RaftElectionObstacle.NotAVoter),
+            LaterObstacle = later,
             ElectionTimeoutMinUs = StatusFormat.Micros(told.ElectionTimeoutMin),
             ElectionTimeoutMaxUs = StatusFormat.Micros(told.ElectionTimeoutMax),
         };
@@ -44,7 +51,12 @@ internal static class ExplanationFormat
         {
             Voters = [.. m.Voters.Select(WireChecks.Node)],
             Outgoing = [.. m.Outgoing.Select(WireChecks.Node)],
-            Obstacle = Read(m.Obstacle),
+            Obstacle = m.LaterObstacle switch
+            {
+                Proto.LaterObstacle.Repairing => RaftElectionObstacle.Repairing,
+                Proto.LaterObstacle.ClusterExists => RaftElectionObstacle.ClusterExists,
+                _ => Read(m.Obstacle),
+            },
             LastCampaign = m.Campaign is { } campaign ? Read(campaign) : null,
             Commit = m.Commit is { } commit ? Read(commit) : null,
             ElectionTimeoutMin = StatusFormat.Time(m.ElectionTimeoutMinUs),

@@ -36,6 +36,8 @@ internal static class StatusFormat
         if (status.Snapshot != RaftSnapshotStatus.None) written.Snapshot = Write(status.Snapshot);
         if (status.Pending != RaftPendingStatus.None) written.Pending = Write(status.Pending);
         if (status.Journal != RaftJournalStatus.None) written.Journal = Write(status.Journal);
+        if (status.Repair != RaftRepairStatus.None) written.Repair = Write(status.Repair);
+        if (status.Bootstrap != RaftBootstrapStatus.None) written.Bootstrap = Write(status.Bootstrap);
         if (status.Release is { } release) written.Release = Write(release);
         if (status.Upgrade is { } upgrade)
         {
@@ -71,6 +73,8 @@ internal static class StatusFormat
             Snapshot = m.Snapshot is { } snapshot ? Read(snapshot) : RaftSnapshotStatus.None,
             Pending = m.Pending is { } pending ? Read(pending) : RaftPendingStatus.None,
             Journal = m.Journal is { } journal ? Read(journal) : RaftJournalStatus.None,
+            Repair = m.Repair is { } repair ? Read(repair) : RaftRepairStatus.None,
+            Bootstrap = m.Bootstrap is { } bootstrap ? Read(bootstrap) : RaftBootstrapStatus.None,
             Dropped = [.. m.Dropped.Select(d => new RaftDroppedMessages(d.Reason, Count(d.Count)))],
             Release = m.Release is { } release ? Read(release) : null,
             Upgrade = m.Upgrade is { } upgrade
@@ -106,6 +110,7 @@ internal static class StatusFormat
             Lag = Count(peer.Lag),
             InflightAppends = (int)Count(peer.InflightAppends),
             InflightBytes = Count(peer.InflightBytes),
+            IsRepairing = peer.IsRepairing,
         };
         if (peer.HeardAgo is { } heard) written.HeardUs = Micros(heard);
         if (peer.Transfer is { } transfer) written.Transfer = Write(transfer);
@@ -130,6 +135,7 @@ internal static class StatusFormat
         Lag = Count(peer.Lag),
         InflightAppends = (int)Count(peer.InflightAppends),
         InflightBytes = Count(peer.InflightBytes),
+        IsRepairing = peer.IsRepairing,
         Transfer = peer.Transfer is { } transfer ? Read(transfer) : null,
         Release = peer.Release is { } release ? Read(release) : null,
     };
@@ -221,6 +227,52 @@ internal static class StatusFormat
         FailingFor = journal.HasFailingUs ? Time(journal.FailingUs) : null,
         RetryIn = journal.HasRetryUs ? Time(journal.RetryUs) : null,
     };
+
+    static Proto.RepairStatus Write(RaftRepairStatus repair)
+    {
+        var written = new Proto.RepairStatus
+        {
+            LeaderInformed = repair.IsLeaderInformed,
+            ReplacingSnapshot = repair.IsReplacingSnapshot,
+            Faults = Count(repair.Faults),
+        };
+        if (repair.FloorTerm is { } term) written.FloorTerm = WireChecks.Term(term.Value).Value;
+        if (repair.FloorIndex is { } index) written.FloorIndex = WireChecks.Index(index.Value, "floor").Value;
+        if (repair.LastFault is { } fault) written.LastFault = fault;
+        return written;
+    }
+
+    static RaftRepairStatus Read(Proto.RepairStatus repair) => new()
+    {
+        FloorTerm = repair.HasFloorTerm ? WireChecks.Term(repair.FloorTerm) : null,
+        FloorIndex = repair.HasFloorIndex ? WireChecks.Index(repair.FloorIndex, "floor") : null,
+        IsLeaderInformed = repair.LeaderInformed,
+        IsReplacingSnapshot = repair.ReplacingSnapshot,
+        Faults = Count(repair.Faults),
+        LastFault = repair.HasLastFault ? repair.LastFault : null,
+    };
+
+    static Proto.BootstrapStatus Write(RaftBootstrapStatus bootstrap)
+    {
+        var written = new Proto.BootstrapStatus
+            { PreventedBy = Write(bootstrap.PreventedBy), OtherCluster = Write(bootstrap.OtherCluster) };
+        if (bootstrap.Checksum is { } checksum) written.Checksum = checksum;
+        return written;
+    }
+
+    static RaftBootstrapStatus Read(Proto.BootstrapStatus bootstrap) => new()
+    {
+        Checksum = bootstrap.HasChecksum ? bootstrap.Checksum : null,
+        PreventedBy = Read(bootstrap.PreventedBy),
+        OtherCluster = Read(bootstrap.OtherCluster),
+    };
+
+    static Proto.BootstrapStatus.Types.Node? Write(RaftMember? member) => member is { } node
+        ? new() { Id = WireChecks.Node(node.Id.Value).Value, Address = WireChecks.Address(node.Address) }
+        : null;
+
+    static RaftMember? Read(Proto.BootstrapStatus.Types.Node? node) =>
+        node is null ? null : new RaftMember(WireChecks.Node(node.Id), WireChecks.Address(node.Address));
 
     static Proto.Role Write(RaftRole role) => WireEnum<RaftRole, Proto.Role>.Write(role, "role");
 

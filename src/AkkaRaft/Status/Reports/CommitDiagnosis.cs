@@ -89,6 +89,7 @@ internal static class CommitDiagnosis
         if (!(peer.HeardAgo <= leader.ElectionTimeoutMax))
             return (RaftCause.VoterUnreachable,
                 $"{heard}; {(own is null ? "it does not answer here either" : "it answers here")}");
+        if (peer.IsRepairing) return (RaftCause.NodeRepairing, $"is {peer.Lag} entries behind, and {heard}");
         if (peer.State == RaftPeerState.Snapshot) return (RaftCause.VoterNeedsSnapshot, Snapshot(peer));
         if (own?.Status.Journal.WritingFor > leader.ElectionTimeoutMin / 2)
             return (RaftCause.DiskPending, Disk(own.Status));
@@ -116,6 +117,7 @@ internal static class CommitDiagnosis
         RaftCause.NodeRecovering => ("A voter reads its journals, or waits until they can be opened again.", null),
         RaftCause.VoterUnreachable =>
             ("A voter does not answer the leader: it is down, or the network between them is cut.", null),
+        RaftCause.NodeRepairing => ("A voter is repairing its log, and counts again when it has caught up.", null),
         RaftCause.VoterNeedsSnapshot =>
             ("A voter needs entries that are compacted, and counts again when it has the snapshot.", null),
         _ => ("A voter answers, and has not stored the entry yet.", null),

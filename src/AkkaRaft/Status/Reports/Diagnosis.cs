@@ -7,7 +7,8 @@ internal static class Diagnosis
     {
         var evidence = new GroupEvidence([.. answers.OrderBy(answer => answer.Status.Node)],
             [.. silent.OrderBy(node => node.Node)]);
-        var noLeader = LeaderDiagnosis.Of(evidence);
+        // What one cluster's nodes say of votes and majorities means nothing beside another's.
+        var noLeader = ClustersDiagnosis.Of(evidence) ?? LeaderDiagnosis.Of(evidence);
         return new RaftDiagnosis(noLeader, CommitDiagnosis.Of(evidence, noLeader), evidence.Answers, evidence.Silent)
             { OddNodes = NodesDiagnosis.Of(evidence, noLeader) };
     }

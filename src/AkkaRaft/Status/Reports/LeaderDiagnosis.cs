@@ -19,6 +19,8 @@ internal static class LeaderDiagnosis
                 [unreached.Finding]);
 
         List<RaftFinding> findings = [.. NoMajority(group), .. HeldUp(group), .. Refused(group)];
+        if (RepairDiagnosis.NoCompleteLog(group) is { } floors)
+            findings = [floors, .. findings.Where(finding => finding.Cause != RaftCause.LogBehind)];
         if (findings.Count == 0) findings.Add(UnderWay(group));
         return new RaftAnswer("There is no leader.", findings);
     }
@@ -134,6 +136,12 @@ internal static class LeaderDiagnosis
                 strangers,
                 a => $"is none of its voters {Diagnosis.Names(a.Voters)}");
 
+        var refusing = With(group, RaftElectionObstacle.ClusterExists);
+        if (refusing.Count > 0)
+            yield return Finding(RaftCause.BootstrapRefused,
+                "A node with an empty log that has heard of an existing cluster does not bootstrap another one.",
+                refusing, a => NodesDiagnosis.HeardOfCluster(a.Status), ClustersDiagnosis.InsteadOfBootstrap);
+
         List<RaftExplanation> writing = [.. With(group, RaftElectionObstacle.LogBeingWritten),
             .. With(group, RaftElectionObstacle.VoteBeingWritten)];
         if (writing.Count > 0)
@@ -216,6 +224,10 @@ internal static class LeaderDiagnosis
             RaftVoteAnswer.LeaderAlive =>
                 $"it heard {(voter?.Leader is { } leader ? $"node {leader}" : "a leader, or has just started")}, in "
                 + $"term {answer.Term}",
+            RaftVoteAnswer.LogBehind when voter is not null && !RepairDiagnosis.ReachesFloor(candidate.Status, voter) =>
+                $"it {voter.Repair}",
+            RaftVoteAnswer.NotAdmitted when voter?.Bootstrap.PreventedBy is not null =>
+                $"it {NodesDiagnosis.HeardOfCluster(voter)}",
             RaftVoteAnswer.LogBehind =>
                 "its log is ahead of "
                 + $"{candidate.Status.LastEntry}{(voter is not null ? $"; it ends at {voter.LastEntry}" : "")}",

@@ -34,12 +34,26 @@ internal static class LogText
 
         if (status.Journal.Trouble is not null) text.Append($"; {Trouble(status.Journal)}");
         else if (status.Journal.Failures > 0) text.Append($"; {status.Journal.Failures} journal failures");
+        if (status.Repair != RaftRepairStatus.None) text.Append($"; {status.Repair}");
         if (status.Dropped.Count > 0)
             text.Append("; dropped messages: "
                 + $"{List(status.Dropped, dropped => $"{dropped.Count} ({dropped.Reason})")}");
         if (status.Upgrade is { HeldUp: { Count: > 0 } heldUp }) text.Append($"; upgrade: {string.Join("; ", heldUp)}");
         if (status.Uptime is { } uptime) text.Append($"; up for {In(uptime)}");
         return text.ToString();
+    }
+
+    public static string Of(RaftRepairStatus repair)
+    {
+        List<string> parts = [];
+        if (repair.Floor is { } floor)
+            parts.Add($"is repairing its log: it may have acknowledged {floor}, and "
+                + (repair.IsLeaderInformed ? "is getting it from a leader" : "waits for a leader that has it"));
+        if (repair.IsReplacingSnapshot) parts.Add("is replacing a corrupt snapshot from memory");
+        if (repair.Faults > 0)
+            parts.Add($"has found corrupt data {(repair.Faults == 1 ? "once" : $"{repair.Faults} times, last")}: "
+                + repair.LastFault);
+        return parts.Count == 0 ? "has found no corrupt data" : string.Join("; ", parts);
     }
 
     public static string Trouble(RaftJournalStatus journal) =>

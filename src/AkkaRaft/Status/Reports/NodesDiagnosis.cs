@@ -16,7 +16,9 @@ internal static class NodesDiagnosis
             .. group.Silent.Select(silent => silent.Node)
                 .Where(node => !told.Contains(node) && (members is null || members.Find(node) is not null))
                 .Select(node => Silent(group, node)),
-            .. group.Answers.SelectMany(answer => Odd(answer, told.Contains(answer.Status.Node))),
+            .. group.Answers.SelectMany(answer => Odd(answer, told.Contains(answer.Status.Node)))
+                .Where(odd => odd.Cause != RaftCause.BootstrapRefused
+                    || noLeader.Findings.All(finding => finding.Cause != odd.Cause)),
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch
@@ -26,6 +28,10 @@ internal static class NodesDiagnosis
             _ => $"{count} nodes are odd.",
         }, findings);
     }
+
+    public static string HeardOfCluster(RaftStatus status) => "has an empty log, and has heard from "
+        + (status.Bootstrap.PreventedBy is { } other ? $"node {other.Id} at {other.Address}" : "a node")
+        + ", which has data";
 
     static RaftFinding Silent(GroupEvidence group, NodeId node) => new(RaftCause.NodeSilent,
         $"Node {node} does not answer.", "Start it again, or mend the way there; if it is lost, replace it.",
@@ -60,6 +66,12 @@ internal static class NodesDiagnosis
         if (status.Snapshot.Trouble is { } trouble)
             yield return Finding(RaftCause.SnapshotFails, "could not take its last snapshot, so that its log grows.",
                 "Mend the cause; the node tries again by itself.", trouble);
+        if (status.Repair is { IsRepairingLog: true } or { IsReplacingSnapshot: true })
+            yield return Finding(RaftCause.NodeRepairing, "is repairing corrupt data.",
+                "Leave it running, and have its disk checked.", $"{status.Repair}");
+        if (status.Bootstrap.PreventedBy is not null)
+            yield return Finding(RaftCause.BootstrapRefused, "does not bootstrap a cluster, because one exists.",
+                ClustersDiagnosis.InsteadOfBootstrap, HeardOfCluster(status));
         if (status.IsRemoved)
             yield return Finding(RaftCause.NodeWasRemoved, "is no member any more, and still runs.",
                 "Stop it; its data folder is no longer needed.", "was removed from the group");

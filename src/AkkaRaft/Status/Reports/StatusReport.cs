@@ -18,6 +18,13 @@ internal static class StatusReport
             Peers = [.. state.Configuration.Members.Where(member => member.Id != state.Self)
                 .Select(member => PeerOf(state, member, now, heardAt(member.Id)))],
             Snapshot = SnapshotOf(state),
+            Repair = new RaftRepairStatus
+            {
+                FloorTerm = state.Repair?.Floor.Last.Term,
+                FloorIndex = state.Repair?.Floor is { IsOpen: false } floor ? floor.Last.Index : null,
+                IsLeaderInformed = state.Repair is { IsAnswered: true },
+                IsReplacingSnapshot = state.ReplaceSnapshotAt is not null,
+            },
             Pending = new RaftPendingStatus
             {
                 Proposals = state.Role == RaftRole.Leader ? state.Log.Last.Index - state.CommitIndex : 0,
@@ -42,6 +49,7 @@ internal static class StatusReport
                 _ => throw new ArgumentOutOfRangeException(nameof(state), progress.State,
                     "There is no such state of a peer."),
             },
+            IsRepairing = progress.IsRepairing,
             Match = progress.Match,
             Next = progress.Next,
             Lag = state.Log.Last.Index - progress.Match,

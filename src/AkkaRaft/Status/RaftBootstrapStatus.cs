@@ -1,0 +1,26 @@
+namespace AkkaRaft;
+
+/// <summary>Which cluster of its name a node belongs to, and whether it has heard of another one.</summary>
+public sealed record RaftBootstrapStatus
+{
+    /// <summary>Nothing is known.</summary>
+    public static readonly RaftBootstrapStatus None = new();
+
+    /// <summary>
+    /// A checksum of the node's list of initial members: nodes with different ones refuse each other. Null if the node
+    /// joined a running cluster.
+    /// </summary>
+    public uint? Checksum { get; init; }
+
+    /// <summary>
+    /// The node of an existing cluster that this one has heard from while its own log is empty, so that it does not
+    /// bootstrap a cluster. Else null.
+    /// </summary>
+    public RaftMember? PreventedBy { get; init; }
+
+    /// <summary>
+    /// A node with data, of the same cluster and group but of other initial members, that this one has heard from in
+    /// the last 30 seconds. Else null.
+    /// </summary>
+    public RaftMember? OtherCluster { get; init; }
+}

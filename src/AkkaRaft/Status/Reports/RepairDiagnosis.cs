@@ -1,0 +1,40 @@
+namespace AkkaRaft;
+
+/// <summary>Finds out whether vote floors prevent every election (<see cref="Repairing"/>).</summary>
+internal static class RepairDiagnosis
+{
+    /// <summary>Null if no voter is below its floor, or some voter can win all the same.</summary>
+    public static RaftFinding? NoCompleteLog(GroupEvidence group)
+    {
+        var voters = group.Active.Select(answer => answer.Status).ToList();
+        var waiting = voters.FindAll(voter => !ReachesFloor(voter, voter));
+        if (waiting.Count == 0 || voters.Exists(CanWin)) return null;
+
+        var absent = group.Voters.Except(voters.Select(voter => voter.Node)).ToList();
+        var latest = voters.MaxBy(voter => (voter.LastEntry.Term, voter.LastEntry.Index))!.Node;
+        var what = waiting.Count == group.Voters.Count
+            ? "All voters have corrupt data, and none has all that it may have acknowledged."
+            : $"No node can be elected: {Diagnosis.Nodes(waiting.Select(voter => voter.Node))} may have acknowledged "
+            + "entries that are corrupt now, and no majority can vouch for a log that has them.";
+        // Only an entry of a later term reaches an open floor, and without a leader there will be none.
+        var mayEnd = absent.Count > 0 && group.Quorum.Holds(voter =>
+            !waiting.Exists(one => one.Node == voter && one.Repair.Floor!.Value.IsOpen));
+        return new RaftFinding(RaftCause.NoCompleteLog,
+            $"{what} The nodes keep their files and wait, so nothing is lost by waiting.",
+            mayEnd
+                ? $"Bring back {Diagnosis.Nodes(absent)}, which may have those entries. If that is impossible, run "
+                + $"akkaraft recover on node {latest}: it accepts their loss."
+                : "Waiting will not end this. Put back a copy of a corrupt node's data-dir that was made after its "
+                + "last write, or run akkaraft recover on the node with the latest log (of those that answer, node "
+                + $"{latest}): it accepts the loss of all that this log lacks.",
+            [.. voters.Select(voter => new RaftEvidence(voter.Node, $"its log ends at {voter.LastEntry}"
+                + (voter.Repair.IsRepairingLog ? $"; it {voter.Repair}" : "")))]);
+
+        bool CanWin(RaftStatus candidate) => ReachesFloor(candidate, candidate) && group.Quorum.Holds(id =>
+            voters.Exists(voter => voter.Node == id && ReachesFloor(candidate, voter)
+                && candidate.LastEntry.IsAtLeastAsUpToDateAs(voter.LastEntry)));
+    }
+
+    public static bool ReachesFloor(RaftStatus candidate, RaftStatus voter) =>
+        voter.Repair.Floor?.IsReachedBy(candidate.LastEntry) ?? true;
+}
