@@ -7,7 +7,7 @@ public static class Hunts
 {
     /// <summary>Users of the TestKit opt in to these; every hunt with faults has them.</summary>
     const FaultKinds Everywhere = FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods
-        | FaultKinds.LongOutages;
+        | FaultKinds.LongOutages | FaultKinds.Corruption;
 
     public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter"];
 

@@ -29,10 +29,14 @@ var html = new Option<FileInfo?>("--html") { Description = "with --seed: write a
 var trace = new Option<FileInfo?>("--trace") { Description = "with --seed: write the protocol events of all nodes as JSON lines (docs/trace.md)" };
 
 var powerCuts = new Option<long?>("--power-cuts") { Description = "instead of clusters: cut the power under the log of a node so many times, and see whether it lost anything" };
+var sweep = new Option<bool>("--corruption-sweep")
+{
+    Description = "instead of seeds: damage each block of each file of a node in turn, and count what is repaired",
+};
 
 var root = new RootCommand("Runs simulated AkkaRaft clusters under faults, seed after seed, with all invariants checked after every step.")
 {
-    machine, faults, nodes, seconds, seed, first, seeds, hours, minutes, threads, failures, html, trace, powerCuts,
+    machine, faults, nodes, seconds, seed, first, seeds, hours, minutes, threads, failures, html, trace, powerCuts, sweep,
 };
 AtLeast(seconds, 1);
 AtLeast(seeds, 1);
@@ -57,6 +61,13 @@ root.SetAction(parsed =>
         var (made, events) = PowerCuts.Run(parsed.GetValue(first) ?? parsed.GetValue(seed) ?? Hunt.FreshSeed(), cuts, parsed.GetValue(threads), Console.WriteLine);
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{made} power cuts, {events} acknowledged events read, nothing lost"));
         return 0;
+    }
+
+    if (parsed.GetValue(sweep))
+    {
+        var results = CorruptionSweep.Run(stride: 1, parsed.GetValue(threads));
+        foreach (var line in CorruptionSweep.Report(results)) Console.WriteLine(line);
+        return results.Any(one => one.Outcome > SweepOutcome.Repaired) ? 1 : 0;
     }
 
     List<Hunt> hunts = [.. parsed.GetValue(faults)!.Distinct(StringComparer.OrdinalIgnoreCase).Select(profile =>

@@ -43,8 +43,9 @@ public sealed record ClusterOptions
     public bool RestartStoppedNodes { get; init; }
 
     /// <summary>
-    /// Whether nodes keep their journals in the real log, on simulated files: a crash keeps any part of what was not
-    /// synced. Default true. Otherwise, and with <see cref="SharedDatabase"/>, the journal is simulated, too.
+    /// Whether nodes keep their data in the real log and snapshot files, on a simulated disk: a crash keeps any part of
+    /// what was not synced. Default true. Otherwise, and with <see cref="SharedDatabase"/>, journal and snapshot store
+    /// are simulated, too.
     /// </summary>
     public bool OwnLog { get; init; } = true;
 

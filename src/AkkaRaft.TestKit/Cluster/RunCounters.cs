@@ -129,6 +129,15 @@ public sealed record RunCounters
     /// <summary>Failed reads of journals and snapshots.</summary>
     public long ReadErrors { get; set; }
 
+    /// <summary>Blocks and files that were corrupted.</summary>
+    public long Corruptions { get; set; }
+
+    /// <summary>Repairs that nodes completed after they had stored a floor.</summary>
+    public long Repairs { get; set; }
+
+    /// <summary>Runs that ended waiting, because corruption had left no majority that could elect a leader.</summary>
+    public long BeyondRepair { get; set; }
+
     internal void Add(RunCounters run)
     {
         Runs += run.Runs;
@@ -173,6 +182,9 @@ public sealed record RunCounters
         WritesKept += run.WritesKept;
         WritesFailed += run.WritesFailed;
         ReadErrors += run.ReadErrors;
+        Corruptions += run.Corruptions;
+        Repairs += run.Repairs;
+        BeyondRepair += run.BeyondRepair;
     }
 
     internal void Add(NetworkCounters network)
@@ -202,6 +214,7 @@ public sealed record RunCounters
         + $"{TransfersAsked} transfers asked {TransfersDone} done, {Reconfigurations} reconfigurations, "
         + $"{DisksWiped} disks wiped {WipedRefused} refused, {Recoveries} recoveries, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
+        + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, "
         + $"{Cuts} cuts, {ClockChanges} clock changes, {Truncations} truncations, "
         + $"snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} gaps {SnapshotsInstalled} "
         + $"installed {SnapshotStarts} started from {Compactions} compactions, "

@@ -1,3 +1,4 @@
+using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;
 
@@ -339,6 +340,41 @@ public sealed partial class SimulatedCluster
         Observer?.DiskHangs(NodeAt(node), duration);
     }
 
+    /// <summary>
+    /// Corrupts a node's data for good; the node is to repair itself when it finds that. No effect where it could not
+    /// (docs/recovery.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
+    /// with zeros, a truncation or a deletion that looks like a crash during a write. Those three need a node that is
+    /// down.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="file">Where.</param>
+    /// <param name="how">What happens there.</param>
+    /// <param name="place">Counts the blocks in use from the last one, 0, and wraps around.</param>
+    /// <returns>Whether it had an effect.</returns>
+    public bool Corrupt(int node, NodeFile file, Corruption how = Corruption.FlippedBit, int place = 0)
+    {
+        RequireUsable();
+        ArgumentOutOfRangeException.ThrowIfNegative(place);
+        if (!Enum.IsDefined(file) || !Enum.IsDefined(how))
+            throw new ArgumentException($"There is no corruption {how} of a file {file}. Nothing was changed.");
+        if (NodeAt(node).Corruption.Try(file, how, place) is not { } where) return false;
+        _trace.Note(Now, $"n{node}", $"corrupt: {how} in {where}");
+        _counters.Corruptions++;
+        return true;
+    }
+
+    /// <summary>From now on another group writes to the node's log, and verifies its part at each start.</summary>
+    /// <param name="node">Its number.</param>
+    public void ShareLog(int node)
+    {
+        RequireUsable();
+        var host = NodeAt(node);
+        if (host.Neighbor is not null) return;
+        host.Neighbor = new NeighborGroup(host, Random.For($"neighbor of node {node}"),
+            what => Fail("shared log", what));
+        host.StartNeighbor();
+    }
+
     /// <summary>Ends all faults and pauses, starts all nodes, and moves clients back to their own processes.</summary>
     public void EndFaults()
     {
@@ -358,6 +394,7 @@ public sealed partial class SimulatedCluster
             if (node.Clock.Rate != 1) node.Clock.SetRate(1);
             node.MessagesToCrash = null;
             node.MessagesToCrashInInstall = null;
+            node.FailsInstall = false;
             Resume(node.Number);
             Restart(node.Number);
         }

@@ -14,7 +14,7 @@ public sealed partial class SimulatedCluster
     /// Loses a majority for good: all nodes crash, and the survivor becomes the only voter with its own data
     /// (<see cref="RaftOfflineNode.Recover"/>). The others are left behind: one at a time may <see cref="Restart"/>
     /// with old data, if it cannot serve clients alone. <see cref="StartAnew"/> and a membership change bring them
-    /// back. No effect if the survivor was left behind or wiped, has no data, or is no member by its log.
+    /// back. No effect if the survivor was left behind, wiped or corrupted, has no data, or is no member.
     /// </summary>
     /// <param name="survivor">Its number.</param>
     /// <param name="others">Numbers of nodes that stay members, if the survivor knows them, and only need
@@ -26,7 +26,8 @@ public sealed partial class SimulatedCluster
         RequireUsable();
         var recovered = NodeAt(survivor);
         List<NodeId> wanted = [recovered.Id, .. others.Select(number => NodeAt(number).Id)];
-        if (recovered.IsLeftBehind || recovered.IsWiped || IsEmpty(recovered.View)) return;
+        if (recovered.IsLeftBehind || recovered.IsWiped || IsEmpty(recovered.View)
+            || recovered.Corruption.HasHappened) return;
         foreach (var node in _nodes) Crash(node.Number);
         var until = Now + DefaultPatience;
         while (!TryRecover(recovered, wanted))
@@ -102,7 +103,7 @@ public sealed partial class SimulatedCluster
     }
 
     static bool IsEmpty(NodeView node) =>
-        node.Disk.Last == EntryId.Zero && (node.State is null || node.State.Log.Last == EntryId.Zero);
+        node.Disk is { Floor: null, Last.Index.Value: 0 } && (node.State is null || node.State.Log.Last == EntryId.Zero);
 
     /// <summary>Empties a node that a recovery left behind, and starts it for <see cref="AddMember"/>.</summary>
     /// <param name="node">Its number.</param>

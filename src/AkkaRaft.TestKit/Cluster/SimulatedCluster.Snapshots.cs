@@ -1,5 +1,6 @@
 using AkkaRaft.Journals;
 using AkkaRaft.TestKit.Cluster;
+using SimulatedFolder = AkkaRaft.TestKit.Storage.SimulatedFolder;
 
 namespace AkkaRaft.TestKit;
 
@@ -12,8 +13,8 @@ public sealed partial class SimulatedCluster
     readonly HashSet<LogIndex> _snapshotPlaces = [];
 
     /// <summary>
-    /// Flips a bit of the newest snapshot on a node's disk. The node stops when it reads it, at a start or to send it.
-    /// <see cref="EndFaults"/> does not repair it.
+    /// Flips a bit of the newest snapshot on a node's disk. A running node that finds it takes a new one. A starting
+    /// node repairs itself from its peers if it can, and else stops. <see cref="EndFaults"/> does not repair it.
     /// </summary>
     /// <param name="node">Its number.</param>
     /// <param name="chunk">Number of the stored chunk, from 1.</param>
@@ -26,8 +27,7 @@ public sealed partial class SimulatedCluster
         var rows = damaged.View.Disk.Snapshots;
         foreach (var slot in rows.Slots)
         {
-            if (slot.Snapshot != rows.Newest || !damaged.Disk.Contents.Damage(ChunksId(damaged, slot.Number), chunk))
-                continue;
+            if (slot.Snapshot != rows.Newest || !TryDamage(damaged, slot, chunk)) continue;
             damaged.IsDamaged = true;
             _trace.Note(Now, $"n{node}", $"chunk {chunk} of its snapshot of {slot.Snapshot.Last} is damaged on disk");
             return;
@@ -36,6 +36,42 @@ public sealed partial class SimulatedCluster
         throw new InvalidOperationException(
             $"Nothing was damaged: the disk of node {node} has "
             + (rows.Newest is { } newest ? $"a snapshot of {newest.Last} without a chunk {chunk}." : "no snapshot."));
+    }
+
+    /// <summary>
+    /// The next time that the node's state machine restores a snapshot while it arrives, storing it hangs until the
+    /// leader has begun to send it again, and then fails.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void FailInstall(int node) => NodeAt(node).FailsInstall = HasDataFolders;
+
+    internal void OnInstallToFail(SimulatedNode node)
+    {
+        node.FailsInstall = false;
+        var folder = node.Disk.Data.Snapshots(GroupId);
+        var silence = 3 * _settings.ElectionTimeoutMax;
+        node.Disk.Delay(folder, silence + _settings.ElectionTimeoutMax);
+        folder.FailsNextReplace = true;
+        StallLinks(node.Number, silence, LinkDirection.To);
+    }
+
+    bool TryDamage(SimulatedNode node, SnapshotSlot slot, int chunk)
+    {
+        if (!HasDataFolders) return node.Disk.Contents.Damage(ChunksId(node, slot.Number), chunk);
+        var offset = (chunk - 1L) * _settings.SnapshotStoreChunkBytes;
+        if (offset >= slot.Snapshot.Length) return false;
+        node.Disk.Data.Snapshots(GroupId).Find(SnapshotNames.OfSlot(slot.Number))
+            ?.Flip(new SnapshotBlocks(slot.ChunkBytes).PlaceOf(offset));
+        return true;
+    }
+
+    void OnFileChanged(SimulatedNode node, SimulatedFolder folder, string name)
+    {
+        var (data, snapshots) = (node.Disk.Data, node.View.Disk.Snapshots);
+        if (folder != data.Snapshots(GroupId)) return;
+        if (name != SnapshotNames.Directory) snapshots.FileDeleted();
+        else snapshots.Replace(SnapshotNames.ReadDirectory(folder)!, slot => data.WhyNotWhole(GroupId, slot));
+        TellStored(node);
     }
 
     internal void OnInput(Input input)

@@ -1,4 +1,3 @@
-using System.Runtime.Serialization;
 using Akka.Event;
 using AkkaRaft.Journals;
 using AkkaRaft.Protocol;
@@ -32,6 +31,8 @@ public sealed partial class SimulatedCluster
     internal void OnJoined(SimulatedNode node)
     {
         _history.View.Now = Now;
+        if (node.View.Disk.Snapshots is { IsDirectoryLost: true } lost)
+            lost.Replace(new SnapshotDirectory(0, []), _ => null);
         if (node.View.State?.Snapshot is not null) _counters.SnapshotStarts++;
         foreach (var invariant in node.History.Invariants) invariant.OnJoined(node.View, node.History.View);
     }
@@ -47,6 +48,7 @@ public sealed partial class SimulatedCluster
         }
 
         CountSnapshots(effect);
+        if (effect is PersistFloor { Floor: null }) _counters.Repairs++;
         if (HasNextRelease && effect is AppendToLog append) NoteWhatIsTaken(node, append.Entries);
         foreach (var invariant in node.History.Invariants) invariant.OnEffect(node.View, effect, node.History.View);
         if (effect is TakeSnapshot take) LookWhereSnapshotStands(take.At.Last.Index);
@@ -128,6 +130,7 @@ public sealed partial class SimulatedCluster
                 break;
             case TermChanged change:
                 disk.Store(change.Term, change.VotedFor);
+                (disk.Basis, disk.Floor) = (change.Basis, change.Floor);
                 break;
             case EntriesAppended appended:
                 if (appended.Previous.Index < disk.LogLast.Index) _counters.Truncations++;
@@ -203,8 +206,10 @@ public sealed partial class SimulatedCluster
         var isLeftBehind = node.IsLeftBehind
             && cause is RaftNodeException { Reason: RaftNodeFailure.RecoveredWithoutIt };
         var isTooOld = cause is not null && IsTooOld(node, cause);
-        var mayStop = isRefused || isLeftBehind || isTooOld
-            || (node.IsDamaged && cause is RaftNodeException { InnerException: SerializationException });
+        node.IsBeyondRepair |= node.Corruption.HasHappened && cause is RaftNodeException
+            && VoteFile.TryRead(node.Disk.Data.Group(GroupId)) is { State.Basis.IsOnlyVoter: true };
+        var mayStop = isRefused || isLeftBehind || isTooOld || node.IsBeyondRepair
+            || (node.IsDamaged && cause is RaftNodeException { Reason: RaftNodeFailure.SnapshotUnreadable });
         if (isRefused) _counters.WipedRefused++;
         if (isTooOld) _counters.TooOld++;
         if (cause is not null && !mayStop && (!diskFailed || IsBroken(cause)))

@@ -31,6 +31,7 @@ public sealed partial class SimulatedCluster : IDisposable
 
     SimulationFailedException? _failure;
     bool _isDisposed;
+    bool _isBeyondRepair;
     JudgedHistory _history;
     TimeSpan _ranUntil;
     LogIndex _committed;
@@ -57,6 +58,7 @@ public sealed partial class SimulatedCluster : IDisposable
         _history.View.Clients.AsCounted = command => _counted.GetValueOrDefault(command, command);
         foreach (var node in _nodes) node.History = _history;
         _settings = options.Settings(BaseSettings());
+        foreach (var node in _nodes) node.Disk.Owner = LogMark.OwnerOf(_settings.ClusterId, GroupId, node.Id);
         _clients = [.. MakeClients()];
     }
 
@@ -130,7 +132,10 @@ public sealed partial class SimulatedCluster : IDisposable
 
     internal bool SharedDatabase => _options.SharedDatabase;
 
-    internal string OwnerOf(SimulatedNode node) => $"{_settings.ClusterId}/{_settings.GroupId}/{node.Id}";
+    /// <summary>Else journals and snapshots are rows of simulated plug-ins.</summary>
+    internal bool HasDataFolders => _options.OwnLog && !SharedDatabase;
+
+    internal GroupId GroupId => _settings.GroupId;
 
     internal HistoryRecorder Recorder { get; } = new();
 
@@ -251,6 +256,7 @@ public sealed partial class SimulatedCluster : IDisposable
         {
             if (!Kernel.Step(until))
             {
+                _isBeyondRepair = _failure is null && RepairLimits.AreExceeded(_nodes);
                 // Named after the condition: each is another problem.
                 Fail($"{condition.Name} does not come",
                     $"\"{condition.Name}\" did not hold in time, up to {until.TotalSeconds:0.######} virtual seconds. "
@@ -300,6 +306,8 @@ public sealed partial class SimulatedCluster : IDisposable
         foreach (var node in _nodes.Where(node => leader.View.State.Configuration.Find(node.Id) is not null))
         {
             if (node.View.State is not { } state) return $"Node {node.Number} is down or recovering.";
+            if (state.Repair is not null || state.ReplaceSnapshotAt is not null)
+                return $"Node {node.Number} has not completed its repair.";
             if (state.Log.Last != log.Last)
                 return $"Node {node.Number} has a log up to {state.Log.Last}, leader {leading} up to {log.Last}.";
             if (state.CommitIndex != log.Last.Index || state.Applied != log.Last.Index)
@@ -331,6 +339,18 @@ public sealed partial class SimulatedCluster : IDisposable
         foreach (var node in _nodes) node.Host?.Crash();
         foreach (var host in _clientHosts) host.Crash();
         SynchronizationContext.SetSynchronizationContext(_previousContext);
+    }
+
+    /// <summary>
+    /// Forgets the failure if the run only waited in vain because corruption has left no majority with its data. Such
+    /// a group must wait, and lose nothing.
+    /// </summary>
+    internal bool TryAcceptWaiting()
+    {
+        if (!_isBeyondRepair) return false;
+        (_failure, _isBeyondRepair) = (null, false);
+        _counters.BeyondRepair++;
+        return true;
     }
 
     internal SimulationFailedException? Failure => _failure;
@@ -388,15 +408,15 @@ public sealed partial class SimulatedCluster : IDisposable
         disk.EventsDeleted = (id, upTo) => OnDeleted(node, id, upTo);
         disk.SnapshotStored = (id, number, stored) => OnSnapshotStored(node, id, number, stored);
         disk.SnapshotDeleted = (id, number) => OnSnapshotDeleted(node, id, number);
+        disk.FileChanged = (folder, name) => OnFileChanged(node, folder, name);
         return node;
     }
 
     RaftSettings BaseSettings() => RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))
         .WithClusterId(new ClusterId("simulation"))
         .WithMembers(_nodes.Take(_options.Nodes).Select(node => node.Member))
-        .WithJournalPluginId(
-            SharedDatabase || !_options.OwnLog ? SimulatedStorage.JournalPluginId : SimulatedStorage.LogPluginId)
-        .WithSnapshotPluginId(SimulatedStorage.SnapshotPluginId);
+        .WithJournalPluginId(HasDataFolders ? SimulatedStorage.LogPluginId : SimulatedStorage.JournalPluginId)
+        .WithSnapshotPluginId(HasDataFolders ? "" : SimulatedStorage.SnapshotPluginId);
 
     IEnumerable<SimulatedClient> MakeClients()
     {

@@ -86,6 +86,18 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>A snapshot was damaged: the node may stop.</summary>
     public bool IsDamaged { get; set; }
 
+    public NodeCorruption Corruption => field ??=
+        new NodeCorruption(this, _cluster.GroupId, _cluster.Random.For($"corruption of node {Number}"));
+
+    /// <summary>Null unless another group shares its log.</summary>
+    public NeighborGroup? Neighbor { get; set; }
+
+    /// <summary>The next snapshot that its state machine restores on arrival will not be stored.</summary>
+    public bool FailsInstall { get; set; }
+
+    /// <summary>It has refused to start, as its only voter with corrupt data.</summary>
+    public bool IsBeyondRepair { get; set; }
+
     /// <summary>The persistence id of its snapshot directory.</summary>
     public string? SnapshotsId { get; set; }
 
@@ -108,16 +120,25 @@ internal sealed class SimulatedNode : INodeObserver
         var system = Host.Boot(HostConfig.SystemName, HostConfig.Bootstrap,
             RaftSetup.Create().WithTimeProvider(Host.Time).WithEntropy(_entropy.Bits)
                 .WithObserver(NodeObservers.Of(_trace, this)!).WithOwnJournals(!_cluster.SharedDatabase)
+                .WithDataFolder(DataFolder)
                 // The application's older release comes with an older one of the library.
                 .WithReads(_cluster.HasNextRelease && !RunsNext ? Formats.Upgrades : Formats.Newest),
                 new SimulatedDiskSetup(Disk));
-        SimulatedLog.AddTo(system, Disk, _cluster.OwnerOf(this));
         PayloadTypes.Get(system).Register([.. _cluster.KnownTypes]);
         _codec = PayloadCodec.Get(system);
         _cluster.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).Start(Props.CreateBy(new MachineProducer(this, machine)), settings));
         LocalCalls = new LocalCalls(Host, Group!.Client);
+        StartNeighbor();
     }
+
+    public void StartNeighbor()
+    {
+        if (Host is { } host && DataFolder is not null)
+            _cluster.Kernel.RunAs(host, () => Neighbor?.StartIn(host.System!));
+    }
+
+    SimulatedDataFolder? DataFolder => _cluster.HasDataFolders ? Disk.Data : null;
 
     /// <summary>Whether the release of the application that runs here could send this command or query.</summary>
     public bool Knows(object input) => View.State is not null
@@ -137,8 +158,7 @@ internal sealed class SimulatedNode : INodeObserver
         _cluster.Network.Attach(host);
         var system = host.Boot(HostConfig.SystemName, HostConfig.Bootstrap,
             RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits)
-                .WithOwnJournals(!_cluster.SharedDatabase), new SimulatedDiskSetup(Disk));
-        SimulatedLog.AddTo(system, Disk, _cluster.OwnerOf(this));
+                .WithOwnJournals(!_cluster.SharedDatabase).WithDataFolder(DataFolder), new SimulatedDiskSetup(Disk));
         _cluster.Kernel.RunAs(host, () => work(system));
         return host;
     }
@@ -155,7 +175,9 @@ internal sealed class SimulatedNode : INodeObserver
     {
         Disk.Wipe();
         SnapshotsId = null;
-        IsDamaged = false;
+        IsDamaged = IsBeyondRepair = false;
+        Corruption.Forget();
+        Neighbor?.Forget();
         IsWiped = true;
         View = new NodeView { Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic };
     }
@@ -190,6 +212,9 @@ internal sealed class SimulatedNode : INodeObserver
         {
             _cluster.OnEffect(this, effect);
             if (effect is RenewMachine) MachineActor = null;
+            if (FailsInstall && effect is StoreSnapshotChunk
+                && core.State.Incoming is { FeedsMachine: true } incoming && incoming.Next == incoming.Snapshot.Length)
+                _cluster.OnInstallToFail(this);
             if (effect is not BeginReceiving || MessagesToCrashInInstall is not { } messages) continue;
             (MessagesToCrash, MessagesToCrashInInstall) = (messages, null);
         }

@@ -165,4 +165,10 @@ public enum FaultKinds
 
     /// <summary>One node is down for an idle period, or all nodes are down or paused for hours.</summary>
     LongOutages = 1 << 29,
+
+    /// <summary>
+    /// Stored files become corrupt or unreadable, and nodes repair themselves. Other groups write to the same log, and
+    /// snapshots fail to be stored while the state machine restores them.
+    /// </summary>
+    Corruption = 1 << 30,
 }

@@ -2,7 +2,7 @@ namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
 /// A leader commits with an entry of its own term on a majority of disks (Raft 5.3, 5.4.2). Each disk keeps it from
-/// then on, in its log or a snapshot.
+/// then on, in its log or a snapshot. If corruption takes it, the disk has a floor that covers it until it is back.
 /// </summary>
 internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvariant
 {
@@ -36,7 +36,15 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
         }
 
         Advance(node, past);
+        // A floor is lowered or removed only when the node has all that it once had, or answers for it.
+        if (past.Owed <= past.Held) past.Owed = LogIndex.Zero;
+        before = LogIndex.Max(before, past.Owed);
         if (past.Held >= before) return;
+        if (node.Disk.HasFloorAbove(committed[before].Entry.Id))
+        {
+            past.Owed = before;
+            return;
+        }
 
         var lost = committed[past.Held.Next].Entry.Id;
         cluster.Report(Name, node.Disk.Find(past.Held.Next) is { } other && other.Id != lost
@@ -83,7 +91,8 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
         var holders = new HashSet<NodeId>();
         foreach (var node in cluster.Nodes)
         {
-            if (_past[node].Held >= index) holders.Add(node.Id);
+            if (_past[node].Held >= index || node.Disk.HasFloorAbove(committed[index].Entry.Id))
+                holders.Add(node.Id);
         }
 
         return holders;
@@ -93,6 +102,9 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
     {
         /// <summary>Committed entries on disk.</summary>
         public LogIndex Held { get; set; }
+
+        /// <summary>Committed entries that were on disk before corruption took them.</summary>
+        public LogIndex Owed { get; set; }
 
         public long Directory { get; set; }
     }

@@ -1,3 +1,5 @@
+using AkkaRaft.Journals;
+
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>The log as a replay would find it, and the snapshots.</summary>
@@ -11,6 +13,15 @@ internal sealed class DiskView
     public Term Term { get; private set; }
 
     public NodeId? VotedFor { get; private set; }
+
+    /// <summary>Null while the node cannot repair itself.</summary>
+    public RepairBasis? Basis { get; set; }
+
+    /// <summary>Up to here the node answers for entries that the disk has lost.</summary>
+    public VoteFloor? Floor { get; set; }
+
+    /// <summary>Whether the node votes for no log that lacks this entry, if it ever had it.</summary>
+    public bool HasFloorAbove(EntryId id) => Floor?.Last.IsAtLeastAsUpToDateAs(id) == true;
 
     /// <summary>The entry before the first one of <see cref="Log"/>.</summary>
     public EntryId LogBase { get; private set; }

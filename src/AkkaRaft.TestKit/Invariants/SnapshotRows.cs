@@ -9,6 +9,11 @@ internal sealed class SnapshotRows
     readonly SortedDictionary<long, SnapshotDirectory> _directories = [];
     readonly Dictionary<int, SortedDictionary<long, StoredRow>> _slots = [];
 
+    Func<SnapshotSlot, string?>? _ofFile;
+
+    /// <summary>Its file was deleted on purpose. What it said counts until a start has found that out.</summary>
+    public bool IsDirectoryLost { get; set; }
+
     public long Version { get; private set; }
 
     /// <summary>Grows with each change of the directories.</summary>
@@ -38,6 +43,15 @@ internal sealed class SnapshotRows
         Changed(null);
     }
 
+    /// <summary>For snapshots in files; <paramref name="whyNotWhole"/> looks at them.</summary>
+    public void Replace(SnapshotDirectory directory, Func<SnapshotSlot, string?> whyNotWhole)
+    {
+        (_ofFile, IsDirectoryLost) = (whyNotWhole, false);
+        Store(0, directory);
+    }
+
+    public void FileDeleted() => Version++;
+
     public void Store(int slot, long number, StoredRow chunk)
     {
         if (!_slots.TryGetValue(slot, out var chunks)) _slots[slot] = chunks = [];
@@ -58,6 +72,7 @@ internal sealed class SnapshotRows
     /// <summary>The first error; null for none.</summary>
     public string? WhyNotWhole(SnapshotSlot slot)
     {
+        if (_ofFile is not null) return _ofFile(slot);
         _slots.TryGetValue(slot.Number, out var chunks);
         var hash = new XxHash64();
         long length = 0;

@@ -30,7 +30,8 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
         var past = PastOf(node);
         // The next machine is made after this, and asked before.
         if (effect is RenewMachine) past.StartOver(past.Machine + 1);
-        else if (effect is RestoreMachine restore) past.Asked.Enqueue(restore.Snapshot.Last);
+        else if (effect is BeginReceiving { FeedsMachine: true } coming) past.Asked.Enqueue(coming.Snapshot.Last);
+        else if (effect is RestoreMachine { HasBegun: false } restore) past.Asked.Enqueue(restore.Snapshot.Last);
     }
 
     /// <summary>A machine that the node asked for may never have been made.</summary>

@@ -9,6 +9,7 @@ internal sealed class FaultPlanner
     readonly SimulationRandom _recoveries;
     readonly SimulationRandom _upgrades;
     readonly ApplicationPlanner _application;
+    readonly CorruptionPlanner _corruption;
     readonly FaultKinds _kinds;
     readonly int _nodes;
     readonly int _clients;
@@ -31,6 +32,7 @@ internal sealed class FaultPlanner
         _recoveries = new SimulationRandom(seed, "recoveries");
         _upgrades = new SimulationRandom(seed, "upgrades");
         _application = new ApplicationPlanner(new SimulationRandom(seed, "application"), nodes, clients, duration);
+        _corruption = new CorruptionPlanner(new SimulationRandom(seed, "corruption"), nodes, duration);
         _kinds = Swarm(faults.Kinds);
         _good = [.. Enumerable.Range(0, nodes + 1).Select(_ => DrawGoodDisk())];
     }
@@ -49,6 +51,7 @@ internal sealed class FaultPlanner
         PlanRecoveries();
         PlanUpgrades();
         AddEpisodes(_application.Plan(_kinds));
+        AddEpisodes(_corruption.Plan(_kinds));
         return _actions;
     }
 
@@ -58,7 +61,8 @@ internal sealed class FaultPlanner
         // Added later, in separate streams, so that a seed's other faults stay the same. Those in Always are never left
         // out here.
         const FaultKinds Always = FaultKinds.Membership | FaultKinds.Recovery | FaultKinds.Upgrades
-            | FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods | FaultKinds.LongOutages;
+            | FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods | FaultKinds.LongOutages
+            | FaultKinds.Corruption;
         const FaultKinds Later = FaultKinds.LongAbsence | FaultKinds.WipedDisk | Always;
         var isWiped = (kinds & FaultKinds.WipedDisk) != 0 && _members.Chance(0.4);
         var members = (kinds & Always) | (isWiped ? FaultKinds.WipedDisk : FaultKinds.None);

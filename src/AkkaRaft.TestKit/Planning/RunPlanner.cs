@@ -32,8 +32,16 @@ internal static class RunPlanner
             Duration = actions.Count > 0 && actions[^1].At > duration ? actions[^1].At : duration,
             HealWithin = scenario.HealTime,
         };
-        return new GapPlanner(new SimulationRandom(seed, "gaps"), nodes + spares)
+        plan = new GapPlanner(new SimulationRandom(seed, "gaps"), nodes + spares)
             .Insert(plan, scenario.FaultProfile.Kinds);
+        // A run of hours has the default's scrubs; more would cost most of its time.
+        var scrubsOften = (scenario.FaultProfile.Kinds & FaultKinds.Corruption) != 0
+            && plan.Duration < TimeSpan.FromMinutes(1) && new SimulationRandom(seed, "scrub").Chance(0.5);
+        return !scrubsOften ? plan : plan with
+        {
+            Settings = [.. plan.Settings,
+                new PlannedSetting("WithScrubInterval(2.Seconds())", s => s.WithScrubInterval(2.Seconds()))],
+        };
     }
 
     /// <summary>Scripts have no smaller unit.</summary>

@@ -27,9 +27,9 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         try
         {
             DoPlan(cluster);
-            Heal(cluster);
+            var isHealed = TryHeal(cluster);
             foreach (var check in scenario.Checks) cluster.Check(check.Of);
-            if (!plan.IsScript) RequireEvents(cluster);
+            if (!plan.IsScript && isHealed) RequireEvents(cluster);
         }
         catch (SimulationFailedException failed)
         {
@@ -88,6 +88,20 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         {
             if (until > at) cluster.RunFor(until - at);
             at = until;
+        }
+    }
+
+    bool TryHeal(SimulatedCluster cluster)
+    {
+        try
+        {
+            Heal(cluster);
+            return true;
+        }
+        catch (SimulationFailedException) when (cluster.TryAcceptWaiting())
+        {
+            cluster.RunUntil(Conditions.OperationsEnded);
+            return false;
         }
     }
 

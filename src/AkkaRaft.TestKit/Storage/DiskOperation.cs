@@ -219,8 +219,8 @@ internal sealed class ChangeOperation(
 }
 
 /// <summary>A request of a <see cref="SimulatedFolder"/>, which itself knows what a crash keeps.</summary>
-internal sealed class FileOperation(SimulatedDisk disk, Action what)
-    : DiskOperation(new DiskSession(disk, TimeSpan.MaxValue), "files")
+internal sealed class FileOperation(SimulatedDisk disk, string folder, Action what)
+    : DiskOperation(new DiskSession(disk, TimeSpan.MaxValue), folder)
 {
     protected override Action TakeEffect()
     {

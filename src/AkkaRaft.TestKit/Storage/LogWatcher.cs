@@ -13,19 +13,24 @@ internal sealed class LogWatcher(SimulatedDisk disk)
     readonly Dictionary<string, (long Highest, long Deleted)> _told = new(StringComparer.Ordinal);
     readonly RaftJournalSerializer _serializer = new(null!);
 
-    /// <summary>The beginning of the node's persistence ids.</summary>
-    public string PersistenceIds { get; set; } = "";
+    ulong _mark;
+    ulong _group;
+
+    /// <summary>Cluster, group and node; the events of other groups are not told.</summary>
+    public string Owner { get; set; } = "";
 
     /// <summary>False if no whole batch begins there.</summary>
     public bool Read(SimulatedFile file, long offset)
     {
-        var bytes = new byte[file.Length - offset];
-        file.Read(bytes, offset);
-        if (LogBatch.ReadHead(bytes) is not var (length, _, _) || length > bytes.Length
-            || !IsWhole(bytes.AsSpan(0, length))) return false;
+        var bytes = file.Bytes[(int)Math.Min(offset, file.Length)..];
+        if (LogBatch.ReadHead(bytes) is not var (length, _, mark) || length > bytes.Length
+            || !IsWhole(bytes[..length])) return false;
+        // A log that was lost entirely begins again with the first event.
+        if (mark != _mark) Forget();
+        _mark = mark;
         for (var at = LogBatch.HeadBytes; at < length;)
         {
-            LogRecord.TryRead(bytes.AsSpan(at), out var record);
+            LogRecord.TryRead(bytes[at..], out var record);
             Tell(record);
             at += record.Whole.Length;
         }
@@ -48,8 +53,9 @@ internal sealed class LogWatcher(SimulatedDisk disk)
 
     void Tell(LogRecord record)
     {
-        if (record.Kind == LogRecordKind.Group) return;
-        var id = PersistenceIds + record.Name;
+        if (record.Kind == LogRecordKind.Group && Encoding.UTF8.GetString(record.Rest) == Owner) _group = record.Group;
+        if (record.Kind == LogRecordKind.Group || record.Group != _group || _group == 0) return;
+        var id = NodeJournal.PersistenceIdsOf(Owner) + record.Name;
         var (highest, deleted) = _told.GetValueOrDefault(id);
         if (record.Kind == LogRecordKind.Event)
         {

@@ -20,7 +20,6 @@ internal sealed class SimulatedDisk
     readonly List<string> _held = [];
     readonly LogWatcher _watcher;
 
-    SimulatedFolder? _log;
     bool _isCut;
     int _stalls;
     int _stallEra;
@@ -32,12 +31,17 @@ internal sealed class SimulatedDisk
         _random = random;
         _watcher = new LogWatcher(this);
         Dice = new DiskDice(random);
+        Data = new SimulatedDataFolder(MakeFolder);
     }
 
     public DiskFaults Faults
     {
         get;
-        set => field = value.Checked();
+        set
+        {
+            field = value.Checked();
+            foreach (var folder in Data.Folders) folder.FailProbability = field.FailProbability;
+        }
     } = DiskFaults.None;
 
     public DiskCounters Counters { get; } = new();
@@ -62,22 +66,25 @@ internal sealed class SimulatedDisk
 
     public DiskContents Contents { get; private set; } = new();
 
-    /// <summary>The folder of the node's own log.</summary>
-    public SimulatedFolder Log => _log ??= new SimulatedFolder(_random.For("files"), Run) 
-        { Synced = ReadLog, Counters = Counters };
+    /// <summary>Unless the journals and snapshots are rows of <see cref="Contents"/>.</summary>
+    public SimulatedDataFolder Data { get; }
 
-    /// <summary>The beginning of the persistence ids in <see cref="Log"/>.</summary>
-    public string LogIds
+    /// <summary>Folder and name of a file in <see cref="Data"/> that is replaced or deleted.</summary>
+    public Action<SimulatedFolder, string>? FileChanged { get; set; }
+
+    /// <summary>Cluster, group and node of those events in the log that are told.</summary>
+    public string Owner
     {
-        get => _watcher.PersistenceIds;
-        set => _watcher.PersistenceIds = value;
+        get => _watcher.Owner;
+        set => _watcher.Owner = value;
     }
 
     /// <summary>The node must be down.</summary>
     public void Wipe()
     {
         Contents = new DiskContents();
-        _log?.Wipe();
+        foreach (var folder in Data.Folders) folder.Wipe();
+        Data.Lost.Clear();
         _watcher.Forget();
     }
 
@@ -114,7 +121,7 @@ internal sealed class SimulatedDisk
         }
 
         _isCut = true;
-        _log?.CutPower();
+        foreach (var folder in Data.Folders.ToList()) folder.CutPower();
         _isCut = false;
     }
 
@@ -141,6 +148,11 @@ internal sealed class SimulatedDisk
     {
         var (time, isSlow) = Dice.Latency(Faults);
         if (isSlow) Counters.Slow++;
+        Enqueue(operation, time);
+    }
+
+    void Enqueue(DiskOperation operation, TimeSpan time)
+    {
         _underWay.Add(operation);
         if (!_lanes.TryGetValue(operation.Lane, out var lane))
             _lanes[operation.Lane] = lane = new Queue<DiskOperation>();
@@ -182,11 +194,20 @@ internal sealed class SimulatedDisk
             SnapshotDeleted?.Invoke(persistenceId, sequenceNr);
     }
 
-    /// <summary>What a file waits for: it takes its time, and none passes while the disk hangs.</summary>
-    void Run(Action what)
+    /// <summary>No later operation in this folder takes effect for so long.</summary>
+    internal void Delay(SimulatedFolder folder, TimeSpan time) =>
+        Enqueue(new FileOperation(this, folder.Path, () => { }), time);
+
+    // What a file waits for takes its time, and none passes while the disk hangs.
+    SimulatedFolder MakeFolder(string path)
     {
-        _log!.FailProbability = Faults.FailProbability;
-        Start(new FileOperation(this, what));
+        SimulatedFolder folder = null!;
+        return folder = new SimulatedFolder(_random.For(path), what => Start(new FileOperation(this, path, what)))
+        {
+            FailProbability = Faults.FailProbability,
+            Path = path, Counters = Counters, Changed = name => FileChanged?.Invoke(folder, name),
+            Synced = path == SimulatedDataFolder.LogPath ? ReadLog : _ => { },
+        };
     }
 
     void ReadLog(SimulatedFile file)

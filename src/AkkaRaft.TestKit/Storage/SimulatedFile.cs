@@ -11,6 +11,8 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
 
     readonly List<int> _order = [];
 
+    readonly HashSet<int> _unreadableBlocks = [];
+
     byte[] _bytes = new byte[length];
 
     // What the disk has of sectors that were written since the last sync, while one is under way, and of those that a
@@ -23,6 +25,48 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
 
     /// <summary>Where the last write began.</summary>
     public long LastWrite { get; private set; }
+
+    /// <summary>Whether a power cut would keep all of it.</summary>
+    public bool IsDurable => _written.Count + _syncing.Count + _lost.Count == 0;
+
+    /// <summary>It was corrupted on purpose.</summary>
+    public bool IsCorrupt { get; private set; }
+
+    public ReadOnlySpan<byte> Bytes => _bytes;
+
+    /// <summary>Does all but <see cref="Corruption.Deletion"/>. A bit is flipped among the bytes in use.</summary>
+    public void Corrupt(int block, Corruption how, SimulationRandom random)
+    {
+        IsCorrupt = true;
+        var start = block * SegmentLayout.Block;
+        var bytes = _bytes.AsSpan(start, Math.Min(SegmentLayout.Block, _bytes.Length - start));
+        switch (how)
+        {
+            case Corruption.FlippedBit when !bytes.IsEmpty:
+                var last = bytes.LastIndexOfAnyExcept((byte)0);
+                bytes[random.Between(0, last < 0 ? bytes.Length - 1 : last)] ^= (byte)(1 << random.Between(0, 7));
+                break;
+            case Corruption.Noise:
+                foreach (ref var octet in bytes) octet = (byte)random.Bits();
+                break;
+            case Corruption.ReadError:
+                _unreadableBlocks.Add(block);
+                break;
+            case Corruption.Zeros:
+                bytes.Clear();
+                break;
+            case Corruption.Truncation:
+                Array.Resize(ref _bytes, start);
+                break;
+        }
+    }
+
+    /// <summary>Flips the lowest bit of a byte.</summary>
+    public void Flip(long offset)
+    {
+        IsCorrupt = true;
+        _bytes[offset] ^= 1;
+    }
 
     public int Read(Span<byte> target, long offset)
     {
@@ -41,7 +85,12 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         }
 
         bytes.CopyTo(_bytes.AsSpan((int)offset));
+        var count = bytes.Length;
+        if (_unreadableBlocks.Count > 0) _unreadableBlocks.RemoveWhere(block => Touches(block, offset, count));
     }
+
+    static bool Touches(int block, long offset, int count) =>
+        offset < (block + 1L) * SegmentLayout.Block && offset + count > (long)block * SegmentLayout.Block;
 
     /// <summary>What was written until now gets to the disk, when <see cref="EndSync"/> says so.</summary>
     public void BeginSync()
@@ -64,7 +113,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
     /// <summary>Keeps any part of what is not durable. False if there was nothing.</summary>
     public bool Cut(SimulationRandom random)
     {
-        if (_written.Count + _syncing.Count + _lost.Count == 0) return false;
+        if (IsDurable) return false;
         Revert(_written, random);
         Revert(_syncing, random);
         Revert(_lost, random);
@@ -101,6 +150,13 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         public int Read(Span<byte> target, long offset)
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
+            foreach (var block in file._unreadableBlocks)
+            {
+                if (!Touches(block, offset, target.Length)) continue;
+                file.Folder.Counters.ReadErrors++;
+                throw new ReadErrorException($"The simulated disk failed to read a file of {file.Folder.Path}.");
+            }
+
             return file.Read(target, offset);
         }
 

@@ -15,7 +15,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     // What a power cut during the making of a file makes of it.
     readonly SortedDictionary<string, Action> _making = new(StringComparer.Ordinal);
 
-    public string Path => "simulated";
+    public string Path { get; init; } = "simulated";
 
     /// <summary>Grows with each crash: nothing of an earlier life reaches the disk any more.</summary>
     public int Life { get; private set; }
@@ -26,6 +26,12 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     /// <summary>Gets each file whose last write is durable: after a sync, or because a power cut has kept it.</summary>
     public Action<SimulatedFile> Synced { get; init; } = _ => { };
 
+    /// <summary>Gets the name of each file that is replaced, durably, or deleted.</summary>
+    public Action<string> Changed { get; init; } = _ => { };
+
+    /// <summary>The next <see cref="Replace"/> fails, and changes nothing.</summary>
+    public bool FailsNextReplace { get; set; }
+
     /// <summary>Counts syncs as writes, and what fails.</summary>
     public DiskCounters Counters { get; init; } = new();
 
@@ -33,22 +39,32 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
 
     public IReadOnlyList<string> List() => [.. _files.Keys];
 
+    /// <summary>Null if there is none.</summary>
+    public SimulatedFile? Find(string name) => _files.GetValueOrDefault(name);
+
+    /// <summary>The file is gone for good, though nobody deleted it.</summary>
+    public void Lose(string name) => _files.Remove(name);
+
     public IDiskFile Open(string name) => _files.TryGetValue(name, out var file)
         ? new SimulatedFile.Handle(file)
         : throw new FileNotFoundException($"There is no simulated file {name}.");
 
     public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
     {
+        if (_files.ContainsKey(name))
+        {
+            done(null, new IOException($"The simulated file {name} exists."));
+            return;
+        }
+
         var file = new SimulatedFile(this, (int)length);
         file.Write(head.Span, 0);
-        var replaced = _files.GetValueOrDefault(name);
         _files[name] = file;
         _making[name] = () =>
         {
             // Not there yet, empty, or without its content.
             var fate = random.Between(0, 3);
-            if (fate == 0 && replaced is not null) _files[name] = replaced;
-            else if (fate == 0) _files.Remove(name);
+            if (fate == 0) _files.Remove(name);
             else if (fate == 1) _files[name] = new SimulatedFile(this, 0);
             else if (fate == 2) _files[name] = new SimulatedFile(this, (int)length);
         };
@@ -75,14 +91,13 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         _making[name] = () => { };
         Run(() =>
         {
-            if (Fails())
-            {
-                done(new IOException("The simulated disk failed to replace a file."));
-                return;
-            }
-
-            ReplaceNow(name, bytes);
-            done(null);
+            var isRefused = FailsNextReplace;
+            var fails = isRefused || Fails();
+            FailsNextReplace = false;
+            if (isRefused) Counters.Failed++;
+            // The sync of the folder may fail after the rename.
+            if (!fails || (!isRefused && random.Chance(0.5))) ReplaceNow(name, bytes);
+            done(fails ? new IOException("The simulated disk failed to replace a file.") : null);
         });
     }
 
@@ -94,11 +109,14 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         file.EndSync(isDurable: true);
         _files[name] = file;
         NamesAreDurable(name);
+        Changed(name);
     }
 
     public void Delete(string name)
     {
-        if (_files.Remove(name, out var file)) _deleted[name] = file;
+        if (!_files.Remove(name, out var file)) return;
+        _deleted[name] = file;
+        Changed(name);
     }
 
     /// <summary>The process ends; the operating system still has what it wrote.</summary>

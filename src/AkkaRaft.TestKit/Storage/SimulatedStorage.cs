@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaRaft.Journals;
 
 namespace AkkaRaft.TestKit.Storage;
@@ -7,12 +6,19 @@ internal static class SimulatedStorage
 {
     public const string JournalPluginId = "akka.persistence.journal.simulated";
     /// <summary>The real plug-in, on simulated files.</summary>
-    public const string LogPluginId = "akka.persistence.journal.simulated-log";
+    public static readonly string LogPluginId = LogStorage.PluginIdOf(SimulatedDataFolder.LogPath);
 
     public const string SnapshotPluginId = "akka.persistence.snapshot-store.simulated";
 
     /// <summary>With the timeouts and filter of a node's SQLite journal (NodeStorage).</summary>
-    public const string Hocon = """
+    public static readonly string Hocon = $$"""
+        {{LogPluginId}} {
+          class = "AkkaRaft.Journals.SegmentJournal, AkkaRaft"
+          folder = "{{SimulatedDataFolder.LogPath}}"
+          plugin-dispatcher = "akka.actor.default-dispatcher"
+          recovery-event-timeout = 30s
+          replay-filter.mode = fail
+        }
         akka.persistence {
           journal {
             plugin = "akka.persistence.journal.simulated"
@@ -29,13 +35,6 @@ internal static class SimulatedStorage
               }
               circuit-breaker.call-timeout = 10s
             }
-            simulated-log {
-              class = "AkkaRaft.Journals.SegmentJournal, AkkaRaft"
-              folder = simulated
-              plugin-dispatcher = "akka.actor.default-dispatcher"
-              recovery-event-timeout = 30s
-              replay-filter.mode = fail
-            }
           }
           snapshot-store {
             plugin = "akka.persistence.snapshot-store.simulated"
@@ -48,19 +47,4 @@ internal static class SimulatedStorage
           }
         }
         """;
-}
-
-/// <summary>The log of a simulated node, for one of its lives.</summary>
-internal static class SimulatedLog
-{
-    // Small files, so that a run has many.
-    static readonly SegmentLogOptions Sizes =
-        new() { FirstSegment = 64 * 1024, LargestSegment = 256 * 1024, MovedAtOnce = 16 * 1024 };
-
-    public static void AddTo(ActorSystem system, SimulatedDisk disk, string owner)
-    {
-        disk.LogIds = NodeJournal.PersistenceIdsOf(owner);
-        LogStores.Of(system).Get("simulated", _ => new LogStore(disk.Log, Sizes, RaftSetup.Of(system).Entropy))
-            .Join(new LogGroup(owner, 1), () => null);
-    }
 }

@@ -18,7 +18,7 @@ public sealed class SqliteMoveTests
 
         // The group switches while it runs; its data may move when it starts again.
         var switching = cluster.Start(1, Small);
-        await Eventually.Holds("format 4", async () => (await switching.GetStatus(Patience)).Upgrade?.Format == 4, Patience);
+        await Eventually.Holds("the newest format", async () => (await switching.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
         (await switching.Propose<long>(new Increase(1), Patience)).ShouldBe(31);
         await cluster.Stop(1);
         IsInTheLog(cluster).ShouldBeFalse();
@@ -148,7 +148,7 @@ public sealed class SqliteMoveTests
     {
         var cluster = new LocalCluster(1);
         var group = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite));
-        await Eventually.Holds("format 4", async () => (await group.GetStatus(Patience)).Upgrade?.Format == 4, Patience);
+        await Eventually.Holds("the newest format", async () => (await group.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
         for (var i = 1; i <= writes; i++) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(i);
         await cluster.Stop(1);
         return cluster;

@@ -1,0 +1,102 @@
+using AkkaRaft.Journals;
+using AkkaRaft.TestKit.Storage;
+
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>
+/// Corrupts the files of one disk, within the limits that docs/recovery.md states: beyond them a node may refuse to
+/// start, or lose a write, and no run could tell a bug from bad luck.
+/// </summary>
+internal sealed class NodeCorruption(SimulatedNode node, GroupId group, SimulationRandom random)
+{
+    readonly HashSet<NodeFile> _hurt = [];
+
+    public bool HasHappened => _hurt.Count > 0;
+
+    public bool HasHurtLog => _hurt.Contains(NodeFile.Log);
+
+    SimulatedDataFolder Data => node.Disk.Data;
+
+    /// <summary>Returns the file and the block; null if nothing was done.</summary>
+    public string? Try(NodeFile what, Corruption how, int place)
+    {
+        if (node.View.Disk.Basis is not { IsOnlyVoter: false } || !IsWithinLimits(what, how)) return null;
+        var (folder, blocks) = BlocksOf(what);
+        if (blocks.Count == 0) return null;
+        var (name, block) = blocks[^(1 + (place % blocks.Count))];
+        // What is corrupt before it is synced was never stored.
+        if (!folder.Find(name)!.IsDurable) return null;
+        Do(folder, name, block, how);
+        return $"block {block} of {folder.Path}/{name}";
+    }
+
+    /// <summary>Without regard to the limits.</summary>
+    public void Do(SimulatedFolder folder, string name, int block, Corruption how)
+    {
+        Data.Corrupt(folder, name, block, how, random);
+        _hurt.Add(folder == Data.Log ? NodeFile.Log : name switch
+        {
+            VoteFile.FileName => NodeFile.Vote,
+            LogMark.FileName => NodeFile.LogGroup,
+            SnapshotNames.Directory => NodeFile.SnapshotDirectory,
+            _ => NodeFile.Snapshot,
+        });
+        if (name == SnapshotNames.Directory && how == Corruption.Deletion)
+            node.View.Disk.Snapshots.IsDirectoryLost = true;
+    }
+
+    public void Forget() => _hurt.Clear();
+
+    bool IsWithinLimits(NodeFile what, Corruption how)
+    {
+        // These leave what a crash during a write leaves, unless later bytes prove that the write was complete.
+        var erases = how is Corruption.Zeros or Corruption.Truncation or Corruption.Deletion;
+        if (erases && node.Host is not null) return false;
+        return what switch
+        {
+            NodeFile.Vote => !HasHurtLog && !_hurt.Contains(NodeFile.LogGroup),
+            NodeFile.LogGroup => HasVoteFile,
+            NodeFile.Log => HasVoteFile && (!erases || (!HasHurtLog && IsLogClosed())),
+            NodeFile.SnapshotDirectory => how != Corruption.Deletion || !node.View.Disk.IsLogVoid,
+            _ => true,
+        };
+    }
+
+    bool HasVoteFile => Data.Group(group).Find(VoteFile.FileName) is { IsCorrupt: false };
+
+    bool IsLogClosed()
+    {
+        if (BlocksOf(NodeFile.Log).Blocks is not [.., var (name, block)]) return false;
+        var last = Data.Log.Find(name)!.Bytes[(block * SegmentLayout.Block)..];
+        return SegmentWitness.In(Data.Log) is [.., var witness] && SegmentLayout.NameOf(witness.Segment) == name
+            && LogBatch.ReadHead(last) is not null && LogRecord.TryRead(last[LogBatch.HeadBytes..], out var first)
+            && BatchNote.Of(first) is { IsClosing: true };
+    }
+
+    /// <summary>Those in use, oldest first.</summary>
+    (SimulatedFolder Folder, List<(string Name, int Block)> Blocks) BlocksOf(NodeFile what)
+    {
+        var snapshots = node.View.Disk.Snapshots;
+        var folder = what switch
+        {
+            NodeFile.Log => Data.Log,
+            NodeFile.Vote or NodeFile.LogGroup => Data.Group(group),
+            _ => Data.Snapshots(group),
+        };
+        var names = what switch
+        {
+            NodeFile.Log => folder.List().Where(name => SegmentLayout.NumberOf(name) is not null),
+            NodeFile.Snapshot => snapshots.Slots.Where(slot => slot.Snapshot == snapshots.Newest)
+                .Select(slot => SnapshotNames.OfSlot(slot.Number)),
+            NodeFile.SnapshotDirectory => [SnapshotNames.Directory],
+            NodeFile.Vote => [VoteFile.FileName],
+            _ => [LogMark.FileName],
+        };
+        return (folder, [.. names.SelectMany(name => Enumerable.Range(0, UsedBlocks(name)).Select(at => (name, at)))]);
+
+        // A segment with only its head is not in use yet.
+        int UsedBlocks(string name) => folder.Find(name) is not { } file ? 0
+            : SegmentLayout.Blocks(file.Bytes.LastIndexOfAnyExcept((byte)0) + 1) / SegmentLayout.Block is var used
+            && (used > 1 || what != NodeFile.Log) ? used : 0;
+    }
+}

@@ -1,0 +1,26 @@
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>Whether corruption has taken more than a group can repair by itself.</summary>
+internal static class RepairLimits
+{
+    /// <summary>Call it when all faults have ended, and all nodes have had time to start.</summary>
+    public static bool AreExceeded(IReadOnlyList<SimulatedNode> nodes)
+    {
+        if (nodes.Any(node => node.IsBeyondRepair)) return true;
+        List<NodeState> states = [.. nodes.Where(node => !node.IsWiped && !node.IsLeftBehind)
+            .Select(node => node.View.State).OfType<NodeState>()];
+        // Judged by the floors on the disks, and not by the rules under test.
+        var floors = nodes.Where(node => node.View.Disk.Floor is not null)
+            .ToDictionary(node => node.Id, node => node.View.Disk.Floor!.Value);
+        return floors.Count > 0 && !states.Exists(CouldWin);
+
+        bool CouldWin(NodeState candidate) => !candidate.Configuration.Members.IsEmpty
+            && candidate.Configurations.MayVote(candidate.Self, candidate.CommitIndex)
+            && Grants(candidate.Self, candidate.Log.Last)
+            && candidate.Quorum.Holds(voter => Grants(voter, candidate.Log.Last));
+
+        bool Grants(NodeId voter, EntryId last) =>
+            states.Find(state => state.Self == voter) is { } state && last.IsAtLeastAsUpToDateAs(state.Log.Last)
+            && (!floors.TryGetValue(voter, out var floor) || last.IsAtLeastAsUpToDateAs(floor.Last));
+    }
+}
