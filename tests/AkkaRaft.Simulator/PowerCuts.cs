@@ -132,7 +132,9 @@ public sealed class PowerCuts
         for (var count = _random.Between(1, 3); count > 0; count--)
         {
             var sequence = stream.Requested + 1;
-            var text = Encoding.ASCII.GetBytes($"{++_texts}:".PadRight(_random.Chance(0.1) ? _random.Between(100, 12_000) : _random.Between(5, 300), '.'));
+            // Zeros are what a torn write leaves, too.
+            var filler = _random.Chance(0.5) ? '.' : '\0';
+            var text = Encoding.ASCII.GetBytes($"{++_texts}:".PadRight(_random.Chance(0.1) ? _random.Between(100, 12_000) : _random.Between(5, 300), filler));
             log.Add(stream, sequence, 1, "m", "w", text);
             book.Writing(sequence, text);
             log.WhenStored(failure => book.Wrote(failure is null ? sequence : 0));

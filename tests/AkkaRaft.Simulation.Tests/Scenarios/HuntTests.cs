@@ -63,6 +63,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
         Until(nameof(Faults.Members), total => total.DisksWiped > 0 && total.WipedRefused > 0);
         Until(nameof(Faults.Upgrades), total => total.TooOld > 0 && total.VersionsRaised > 0);
+        Until(nameof(Faults.All), total => total.Repairs > 0);
 
         static void Until(string faults, Func<RunCounters, bool> seen)
         {

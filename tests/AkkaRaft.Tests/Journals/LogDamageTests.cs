@@ -130,22 +130,6 @@ public sealed class LogDamageTests : IDisposable
         using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull();
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public void A_torn_batch_is_the_last_one_only_if_nothing_stands_behind_it(bool isFollowed)
-    {
-        using var log = Open();
-        log.Write(1, "log", "torn");
-        if (isFollowed) log.Write(1, "log", "behind");
-        var from = BytesOf("00000001.log").AsSpan().IndexOf("torn"u8);
-        Change("00000001.log", bytes => bytes.AsSpan(from, isFollowed ? SegmentLayout.Block : 4).Fill(0xaa));
-
-        var found = LogScan.Read(new DiskFolder(_folder.Path));
-        found.Close();
-
-        (isFollowed ? found.LostEnd : found.CutAt).ShouldEndWith("00000001.log at byte 8192");
-        (isFollowed ? found.CutAt : found.LostEnd).ShouldBeNull();
-    }
-
     /// <summary>Its folder may come back, and must not find an earlier vote.</summary>
     [Fact]
     public void A_group_that_was_forgotten_does_not_come_back_from_a_file_that_another_one_needs()

@@ -28,6 +28,22 @@ public sealed class SegmentSpaceTests : IDisposable
         Settled(log);
     }
 
+    /// <summary>With the room of a segment that was never used, or in a smaller one.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_log_opens_on_a_nearly_full_disk(bool hasUnusedSegment)
+    {
+        using (var log = new DrivenLog(_disk)) log.Write(1, "log", "one");
+        if (hasUnusedSegment)
+            File.WriteAllBytes(Path.Combine(_folder.Path, "00000002.log"), new byte[DrivenLog.Sizes.FirstSegment]);
+        _disk.Size = Directory.EnumerateFiles(_folder.Path).Sum(file => new FileInfo(file).Length)
+            + (hasUnusedSegment ? 0 : DrivenLog.Sizes.FirstSegment / 2);
+
+        using var next = new DrivenLog(_disk);
+        next.Write(1, "log", "two");
+
+        next.Read(1, "log").ShouldBe(["one", "two"]);
+    }
+
     [Fact]
     public void What_cannot_be_read_while_it_moves_stops_nobody()
     {

@@ -73,7 +73,7 @@ public sealed class SnapshotFilesTests : IDisposable
         using var life = new Life(_data.Path);
         life.Recovered();
         life.Store.Tell((object)new BeginReceiving(First, snapshot));
-        life.Store.Tell(new BeginReading(snapshot, life.Machine));
+        life.Store.Tell(new BeginReading(snapshot, life.Machine, First));
 
         life.Store.Tell(new ReadPiece(life.Machine, snapshot.Last, 0), life.Machine);
         life.Store.Tell((object)new StoreSnapshotChunk(First, 0, content.AsMemory(0, 60)));
@@ -96,7 +96,7 @@ public sealed class SnapshotFilesTests : IDisposable
         life.Recovered();
         var snapshot = Stored(20, Bytes(450));
         life.Store.Tell((object)new BeginReceiving(First, snapshot));
-        life.Store.Tell(new BeginReading(snapshot, life.Machine));
+        life.Store.Tell(new BeginReading(snapshot, life.Machine, First));
         life.Store.Tell((object)new AbandonReceiving(First));
 
         life.Store.Tell(new ReadPiece(life.Machine, snapshot.Last, 0), life.Machine);

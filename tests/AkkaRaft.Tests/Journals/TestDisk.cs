@@ -18,6 +18,9 @@ internal sealed class TestDisk(string path) : IDiskFolder
     /// <summary>Files can be written, but none can be made.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Bytes that all files of the folder may take together.</summary>
+    public long Size { get; set; } = long.MaxValue;
+
     /// <summary>Files that may still be made or replaced, and syncs that succeed: then the disk fails.</summary>
     public int Errands { get; set; } = int.MaxValue;
 
@@ -31,7 +34,8 @@ internal sealed class TestDisk(string path) : IDiskFolder
 
     public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
     {
-        if (IsFull) done(null, new IOException("The disk is full."));
+        if (IsFull || (Size < long.MaxValue && List().Sum(LengthOf) + length > Size))
+            done(null, new IOException("The disk is full."));
         else if (Errands-- > 0)
             _folder.Create(name, length, head,
                 (file, failure) => done(file is null ? null : new TestFile(this, file), failure));
@@ -45,6 +49,8 @@ internal sealed class TestDisk(string path) : IDiskFolder
     }
 
     public void ReplaceNow(string name, ReadOnlySpan<byte> content) => _folder.ReplaceNow(name, content);
+
+    long LengthOf(string name) => new FileInfo(System.IO.Path.Combine(path, name)).Length;
 
     static IOException Failed() => new("The disk failed.");
 

@@ -118,6 +118,11 @@ internal static class Messages
         ["vote-request-transfer"] = Peer(new VoteRequest(Header.From, new Term(7), ElectionKind.Vote, 3, Id(5, 2)) { IsTransfer = true }),
         ["append-entries-reply-priority"] =
             Peer(AppendEntriesReply.Accepted(Header.From, new Term(7), 41, new LogIndex(6), new LogIndex(8)) with { Priority = 10 }),
+        ["append-entries-reply-repair"] = Peer(
+            AppendEntriesReply.Conflict(Header.From, new Term(7), 41, Id(9, 7), Id(3, 2)) with { Repair = 0x0102 }),
+        ["append-entries-heartbeat-repair"] = Peer(
+            new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4))
+                { Repair = new RepairAnswer(0x0102, Id(9, 7)) }),
         ["timeout-now"] = Peer(new TimeoutNow(Header.From, new Term(7), Id(9, 7))),
         ["transfer-request"] = new TransferRequest(Header.Cluster, Header.Group, 5, NodeId.Parse("3")),
         ["transfer-request-any"] = new TransferRequest(Header.Cluster, Header.Group, 6, null),
@@ -269,6 +274,8 @@ internal static class Messages
         ["term-changed-vote"] = new TermChanged(new Term(7), NodeId.Parse("3")),
         ["term-changed-start"] = new TermChanged(new Term(7), null) { Start = 0x1122334455667788 },
         ["term-changed-lost"] = new TermChanged(new Term(7), null) { Lost = new LostRows(new Term(8), new LogIndex(300)) },
+        ["term-changed-format-5"] = new TermChanged(new Term(7), null)
+            { Basis = new RepairBasis(0x0102, IsOnlyVoter: true), Revision = 3, Floor = VoteFloor.Open(new Term(7)) },
         ["log-started"] = new LogStarted(Storage),
         ["log-started-start"] = new LogStarted(Storage) { Start = 0x1122334455667788 },
         ["log-compacted"] = new LogCompacted(Storage, Id(9, 6)),

@@ -1,0 +1,260 @@
+using AkkaRaft.Simulator;
+using AkkaRaft.TestKit;
+
+namespace AkkaRaft.Simulation.Tests.Cluster;
+
+/// <summary>Nodes with corrupt files, on the real log and snapshot files.</summary>
+public sealed class SelfRepairTests : IDisposable
+{
+    SimulatedCluster _cluster = null!;
+    int _lines;
+    int _leader;
+
+    int Hurt => (_leader % 3) + 1;
+
+    int Third => (Hurt % 3) + 1;
+
+    public void Dispose() => _cluster?.Dispose();
+
+    /// <summary>Before the closing batch only the bytes tell it from a torn write.</summary>
+    [Theory, InlineData(0), InlineData(200)]
+    public void A_flipped_bit_in_the_last_write_elects_no_leader_without_it(int idleMilliseconds)
+    {
+        Start();
+        _cluster.Crash(Third);
+        Write(1);
+        _cluster.RunFor(idleMilliseconds.Milliseconds());
+        _cluster.Crash(_leader);
+        _cluster.Crash(Hurt);
+        CorruptLast("line6");
+
+        _cluster.Restart(Hurt);
+        _cluster.Restart(Third);
+        _cluster.RunFor(20.Seconds());
+
+        _cluster.Leader.ShouldBeNull();
+        StateOf(Hurt).Repair!.Floor.IsOpen.ShouldBe(idleMilliseconds == 0);
+        _cluster.Restart(_leader);
+        ExpectAllLines();
+    }
+
+    [Theory]
+    [InlineData(NodeFile.Log, Corruption.Deletion)]
+    [InlineData(NodeFile.Log, Corruption.Truncation)]
+    [InlineData(NodeFile.Snapshot, Corruption.ReadError)]
+    [InlineData(NodeFile.SnapshotDirectory, Corruption.Noise)]
+    public void A_follower_repairs_itself_without_an_election_or_a_membership_change(NodeFile file, Corruption how)
+    {
+        Start(lines: 25);
+        var (term, members) = (StateOf(_leader).Term, _cluster.Counters.Reconfigurations);
+        _cluster.Crash(Hurt);
+        _cluster.Corrupt(Hurt, file, how).ShouldBeTrue();
+
+        _cluster.Restart(Hurt);
+        Write(3);
+
+        ExpectAllLines();
+        (StateOf(_leader).Term, _cluster.Counters.Reconfigurations).ShouldBe((term, members));
+        _cluster.Counters.Repairs.ShouldBe(1);
+    }
+
+    [Fact]
+    public void Two_corrupt_nodes_elect_the_intact_third()
+    {
+        Start();
+        CrashAll();
+        CorruptLast("line2", node: 1);
+        CorruptLast("line4", node: 2);
+
+        _cluster.Start();
+
+        ExpectAllLines();
+        _cluster.Counters.Repairs.ShouldBe(2);
+    }
+
+    [Fact]
+    public void With_corruption_on_all_nodes_each_keeps_its_files_and_waits_until_an_operator_accepts_the_loss()
+    {
+        Start();
+        CrashAll();
+        for (var node = 1; node <= 3; node++) CorruptLast($"line{node + 1}", node: node);
+
+        for (var start = 0; start < 2; start++)
+        {
+            _cluster.Start();
+            _cluster.RunFor(10.Seconds());
+            _cluster.Leader.ShouldBeNull();
+            CrashAll();
+        }
+
+        for (var node = 1; node <= 3; node++) Find(node, "line5").ShouldNotBeNull();
+        var report = _cluster.Recover(3, 3);
+        report.MayHaveAcknowledged.ShouldBeNull();
+        _cluster.Restart(3);
+        _cluster.SendUntilDone(new ReadLines()).Result!.Output.ShouldBe("line1 line2 line3");
+    }
+
+    [Fact]
+    public void A_crash_at_any_step_of_a_repair_keeps_the_floor()
+    {
+        for (var messages = 1; messages < 140; messages += 3)
+        {
+            Start(seed: (ulong)messages);
+            _cluster.Crash(Third);
+            Write(1);
+            CrashAll();
+            CorruptLast("line2");
+
+            _cluster.Restart(Hurt);
+            _cluster.CrashAfter(Hurt, messages);
+            _cluster.RunFor(1.Seconds());
+            _cluster.Crash(Hurt);
+            _cluster.Restart(Hurt);
+            _cluster.Restart(Third);
+            _cluster.RunFor(3.Seconds());
+
+            _cluster.Leader.ShouldBeNull($"after {messages} messages");
+            _cluster.Restart(_leader);
+            ExpectAllLines();
+        }
+    }
+
+    /// <summary>Its log shows a configuration in which it is the only voter.</summary>
+    [Fact]
+    public void The_first_member_of_a_grown_group_does_not_lead_alone_on_what_is_left()
+    {
+        Start(nodes: 1, spares: 2);
+        foreach (var spare in (int[])[2, 3])
+        {
+            _cluster.AddMember(spare);
+            _cluster.RunUntil(new Condition("it votes", _ => StateOf(1).Quorum.Voters.Length == spare));
+            Write(1);
+        }
+
+        CrashAll();
+        CorruptLast("line2", node: 1);
+
+        _cluster.Restart(1);
+        _cluster.RunFor(10.Seconds());
+
+        (StateOf(1).IsOnlyVoter, StateOf(1).Role).ShouldBe((true, RaftRole.Follower));
+        _cluster.Start();
+        ExpectAllLines();
+    }
+
+    [Fact]
+    public void A_recovered_node_stays_in_its_history_when_it_loses_the_entry_that_began_it()
+    {
+        Start();
+        _cluster.RecoverFrom(1);
+        _cluster.MendRecoveries();
+        ExpectAllLines();
+        CrashAll();
+        CorruptLast("line2", node: 1);
+
+        _cluster.Start();
+
+        ExpectAllLines();
+        _cluster.Counters.Repairs.ShouldBe(1);
+    }
+
+    /// <summary>It needs no peer: the node has a good copy in memory.</summary>
+    [Theory, InlineData(NodeFile.Log), InlineData(NodeFile.Snapshot), InlineData(NodeFile.Vote)]
+    public void The_scrub_repairs_a_running_single_node_from_memory(NodeFile file)
+    {
+        Start(nodes: 1, lines: 23, scrub: 1.Seconds());
+        var data = _cluster.AllNodes[0].Disk.Data;
+        if (file == NodeFile.Log) CorruptLast("line23", node: 1);
+        else if (file == NodeFile.Snapshot) _cluster.DamageSnapshot(1);
+        else data.Group(_cluster.GroupId).Find(VoteFile.FileName)!.Flip(9);
+
+        _cluster.RunFor(5.Seconds());
+        _cluster.Crash(1);
+        _cluster.Restart(1);
+
+        ExpectAllLines();
+        VoteFile.TryRead(data.Group(_cluster.GroupId)).ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void A_snapshot_that_fails_to_be_stored_while_it_comes_again_is_restored_all_the_same()
+    {
+        Start(lines: 25);
+        _cluster.Crash(Hurt);
+        _cluster.Corrupt(Hurt, NodeFile.Snapshot).ShouldBeTrue();
+        _cluster.FailInstall(Hurt);
+
+        _cluster.Restart(Hurt);
+
+        ExpectAllLines();
+        _cluster.Counters.WritesFailed.ShouldBe(1);
+    }
+
+    /// <summary>All cases: <c>./build.sh simulate --corruption-sweep</c>.</summary>
+    [Fact]
+    public void No_fault_of_one_block_is_refused_or_loses_a_write()
+    {
+        var results = CorruptionSweep.Run(stride: 5, threads: 1);
+
+        results.Where(one => one.Outcome > SweepOutcome.Repaired).ShouldBeEmpty();
+        results.Count(one => one.Outcome == SweepOutcome.Repaired).ShouldBeGreaterThan(20);
+    }
+
+    void Start(int nodes = 3, int spares = 0, int lines = 5, ulong seed = 1, TimeSpan? scrub = null)
+    {
+        _cluster?.Dispose();
+        _cluster = new SimulatedCluster(seed, new ClusterOptions
+        {
+            Nodes = nodes,
+            Spares = spares,
+            StateMachine = () => new Journaled(),
+            Fingerprint = machine => ((Journaled)machine).State,
+            Settings = settings => settings.WithSnapshotEntries(lines > 5 ? 20 : 1000).WithSnapshotTrailingEntries(1)
+                .WithScrubInterval(scrub ?? settings.ScrubInterval),
+        });
+        _cluster.Start();
+        _cluster.RunUntil(Conditions.LeaderElected);
+        (_lines, _leader) = (0, _cluster.Leader!.Value);
+        Write(lines);
+        _cluster.RunFor(500.Milliseconds());
+    }
+
+    void Write(int count)
+    {
+        for (var i = 0; i < count; i++) _cluster.SendUntilDone(new AddLine($"line{++_lines}"));
+    }
+
+    void CrashAll()
+    {
+        _cluster.RunFor(200.Milliseconds());
+        for (var node = 1; node <= _cluster.Nodes; node++) _cluster.Crash(node);
+    }
+
+    void ExpectAllLines()
+    {
+        _cluster.SendUntilDone(new ReadLines()).Result!.Output
+            .ShouldBe(string.Join(' ', Enumerable.Range(1, _lines).Select(line => $"line{line}")));
+        _cluster.RunUntil(Conditions.Converged);
+    }
+
+    NodeState StateOf(int node) => _cluster.AllNodes[node - 1].View.State.ShouldNotBeNull();
+
+    /// <summary>Flips a bit in the newest copy of the text in the log.</summary>
+    void CorruptLast(string text, int? node = null)
+    {
+        var (file, at) = Find(node ?? Hurt, text).ShouldNotBeNull();
+        file.Flip(at);
+    }
+
+    (TestKit.Storage.SimulatedFile File, int At)? Find(int node, string text)
+    {
+        var log = _cluster.AllNodes[node - 1].Disk.Data.Log;
+        foreach (var file in log.List().Reverse().Select(log.Find))
+        {
+            var at = file!.Bytes.LastIndexOf(System.Text.Encoding.ASCII.GetBytes(text));
+            if (at >= 0) return (file, at);
+        }
+
+        return null;
+    }
+}

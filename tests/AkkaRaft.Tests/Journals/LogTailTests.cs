@@ -1,0 +1,146 @@
+using System.Text;
+
+namespace AkkaRaft.Tests.Journals;
+
+/// <summary>A torn last batch is dropped; a corrupt one never is.</summary>
+public sealed class LogTailTests : IDisposable
+{
+    const int Sector = BatchNote.SectorBytes;
+    const string First = "00000001.log";
+
+    readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    /// <summary>Text; zeros, as a torn write leaves them; a sector that one flipped bit makes blank.</summary>
+    public static TheoryData<string> Payloads { get; } =
+    [
+        new string('t', 3 * Sector),
+        new string('\0', 3 * Sector),
+        new string('\0', Sector * 3 / 2) + '\u0001' + new string('\0', Sector * 3 / 2),
+    ];
+
+    [Theory, MemberData(nameof(Payloads), DisableDiscoveryEnumeration = true)]
+    public void No_flipped_bit_makes_a_batch_look_torn(string payload)
+    {
+        var (tail, length) = BatchOf(payload);
+
+        for (var bit = 0; bit < 8 * length; bit++)
+        {
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+            Judge(tail).ShouldBe(bit < 8 * LogBatch.HeadBytes ? TailState.Salvageable : TailState.Corrupt, $"{bit}");
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+        }
+    }
+
+    [Theory, MemberData(nameof(Payloads), DisableDiscoveryEnumeration = true)]
+    public void Any_sectors_that_a_power_cut_loses_make_it_torn(string payload)
+    {
+        var (written, length) = BatchOf(payload);
+
+        for (var lost = 1; lost < 1 << ((length + Sector - 1) / Sector); lost++)
+        {
+            var tail = written.ToArray();
+            for (var sector = 0; lost >> sector > 0; sector++)
+            {
+                if (((lost >> sector) & 1) == 1) tail.AsSpan(sector * Sector, Sector).Clear();
+            }
+
+            // A difference of one bit is a flipped bit.
+            if (tail.Zip(written).Sum(pair => int.PopCount(pair.First ^ pair.Second)) > 1)
+                Judge(tail).ShouldBe(TailState.Torn, $"{lost:b}");
+        }
+    }
+
+    [Fact]
+    public void A_flipped_bit_in_a_closing_batch_loses_nothing()
+    {
+        var batch = new LogBatch();
+        batch.AddClosingNotes();
+        batch.AddStream(new EventStream(1, "log"), 7, 0);
+        var (tail, length) = Finished(batch);
+
+        for (var bit = 0; bit < 8 * length; bit++)
+        {
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+            Judge(tail).ShouldBe(TailState.Salvageable, $"{bit}");
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+        }
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_batch_with_a_sector_of_zeros_is_torn_only_if_nothing_stands_behind_it(bool isFollowed)
+    {
+        using var log = new DrivenLog(new DiskFolder(_folder.Path));
+        log.Write(1, "log", new string('t', 2 * Sector));
+        Change(bytes =>
+        {
+            bytes.AsSpan((2 * SegmentLayout.Block) + Sector, Sector).Clear();
+            if (isFollowed) bytes.AsSpan(3 * SegmentLayout.Block, 100).Fill(0xaa);
+        });
+
+        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        found.Close();
+
+        (isFollowed ? found.LostEnd : found.CutAt).ShouldEndWith($"{First} at byte 8192");
+        (isFollowed ? found.CutAt : found.LostEnd).ShouldBeNull();
+    }
+
+    [Fact]
+    public void The_bytes_of_a_dropped_batch_are_kept()
+    {
+        using (var log = new DrivenLog(new DiskFolder(_folder.Path))) log.Write(1, "log", new string('t', 2 * Sector));
+        // Neither its head nor the closing batch has reached the disk.
+        Change(bytes =>
+        {
+            bytes.AsSpan(2 * SegmentLayout.Block, Sector).Clear();
+            bytes.AsSpan(3 * SegmentLayout.Block).Clear();
+        });
+
+        using var next = new DrivenLog(new DiskFolder(_folder.Path));
+
+        (next[1, "log"].Highest, next[1, "log"].Damage).ShouldBe((0, null));
+        File.ReadAllText(Path.Combine(_folder.Path, "dropped")).ShouldContain(new string('t', Sector));
+    }
+
+    /// <summary>A floor from the last event that is known would be too low.</summary>
+    [Fact]
+    public void An_unknown_end_is_noted_also_behind_a_known_gap()
+    {
+        using var log = new DrivenLog(new DiskFolder(_folder.Path));
+        foreach (var text in (string[])["first", "second", "third"]) log.Write(1, "log", text);
+        Change(bytes =>
+        {
+            bytes[bytes.AsSpan().IndexOf("first"u8)] ^= 1;
+            bytes[bytes.AsSpan().IndexOf("third"u8)] ^= 1;
+        });
+
+        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        found.Close();
+
+        found.Contents.Stream(1, "log").Highest.ShouldBeGreaterThan(int.MaxValue);
+    }
+
+    static TailState Judge(byte[] tail) => LogTail.Of(tail, LogBatch.ReadHead(tail)?.Length);
+
+    static (byte[] Tail, int Length) BatchOf(string payload)
+    {
+        var batch = new LogBatch();
+        batch.AddEvent(new EventStream(1, "log"), 1, 1, "", "", Encoding.ASCII.GetBytes(payload));
+        return Finished(batch);
+    }
+
+    static (byte[] Tail, int Length) Finished(LogBatch batch)
+    {
+        var tail = new byte[2 * SegmentLayout.Block];
+        batch.Finish(1, 7).CopyTo(tail);
+        return (tail, batch.Length);
+    }
+
+    void Change(Action<byte[]> change)
+    {
+        var bytes = File.ReadAllBytes(Path.Combine(_folder.Path, First));
+        change(bytes);
+        File.WriteAllBytes(Path.Combine(_folder.Path, First), bytes);
+    }
+}
