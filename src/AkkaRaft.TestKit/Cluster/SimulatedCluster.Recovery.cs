@@ -103,7 +103,8 @@ public sealed partial class SimulatedCluster
     }
 
     static bool IsEmpty(NodeView node) =>
-        node.Disk is { Floor: null, Last.Index.Value: 0 } && (node.State is null || node.State.Log.Last == EntryId.Zero);
+        node.Disk is { Floor: null, Last.Index.Value: 0 }
+        && (node.State is null || node.State.Log.Last == EntryId.Zero);
 
     /// <summary>Empties a node that a recovery left behind, and starts it for <see cref="AddMember"/>.</summary>
     /// <param name="node">Its number.</param>

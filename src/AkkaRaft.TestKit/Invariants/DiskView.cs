@@ -127,6 +127,8 @@ internal sealed class DiskView
     void Count(long number)
     {
         LogVersion++;
+        // A log that was lost entirely begins again with the first event.
+        if (number == 1) DeletedTo = 0;
         NewestEvent = number > 0 ? number : NewestEvent + 1;
     }
 

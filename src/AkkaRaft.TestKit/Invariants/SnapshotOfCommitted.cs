@@ -49,11 +49,13 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
         if (state.Snapshot is { } snapshot && !ReferenceEquals(snapshot, past.Snapshot))
         {
             Judge(node, "goes by", snapshot.Mark, cluster);
-            Holds(past.Snapshot is null || snapshot.Last.Index > past.Snapshot.Last.Index, cluster,
+            Holds(past.Snapshot is null || snapshot.Last.Index > past.Snapshot.Last.Index
+                || (past.IsCorrupt && snapshot.Last == past.Snapshot.Last), cluster,
                 $"{node} goes by a snapshot of {snapshot.Last}, and went by one of {past.Snapshot?.Last} before");
         }
 
         (past.Snapshot, past.Commit) = (state.Snapshot, state.CommitIndex);
+        past.IsCorrupt = state.ReplaceSnapshotAt is not null;
     }
 
     public override void OnStored(NodeView node, ClusterView cluster)
@@ -115,6 +117,8 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
 
         /// <summary>The machine's index after all its requests.</summary>
         public LogIndex Given { get; set; }
+
+        public bool IsCorrupt { get; set; }
 
         public long Directory { get; set; }
 

@@ -3,7 +3,7 @@ namespace AkkaRaft.Journals;
 /// <summary>What an operator can do about a node that cannot repair itself.</summary>
 internal static class WaysOut
 {
-    const string PutBack = "Put back a copy of the whole data-dir that was made after the node last ran. ";
+    const string PutBack = "Put back a copy of the whole data-dir that was made after any of its nodes last ran. ";
 
     const string Replace =
         "Or, if the group has a leader, remove the node from it, empty its folder, and add it again. ";

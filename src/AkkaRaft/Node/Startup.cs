@@ -146,7 +146,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
                 ? throw RefuseLoss(missing)
                 : Once(ref _recording, new StartupStep.RecordLoss(missing));
         if (_identity is null)
-            return (_log.Fault ?? _unreadable?.Fault) is { } fault ? Unrepaired(fault, null) : FirstStart();
+            return (_log.Fault ?? _unreadable?.Fault) is { } fault ? Unrepaired(fault, null, false) : FirstStart();
         if (_logStorage != _identity.Storage && (_logStorage is not null || _term.Basis is null) && _log.Fault is null)
             throw Refuse($"the log belongs to storage {_logStorage?.ToString() ?? "(none: the log is gone)"}, the "
                 + $"node to storage {_identity.Storage}",
@@ -179,7 +179,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
 
         // Without a new log, only a copy of the vote is written again.
         var canRepair = plan.Log is null || (term.Basis is not null && (hasPeers || !plan.NeedsPeers));
-        if (plan.Fault is { } fault && Decide(fault, canRepair) != Recovery.Repair) return Unrepaired(fault, term);
+        if (plan.Fault is { } fault && Decide(fault, canRepair) != Recovery.Repair)
+            return Unrepaired(fault, term, keepsEntries: plan.Log is { Last.Index.Value: > 0 });
         _repair = (plan, plan.Steps.GetEnumerator());
         return NextOfRepair();
     }
@@ -191,7 +192,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     Recovery Decide(NodeFault fault, bool canRepair) => RecoveryPolicy.For(fault, new Circumstances(IsRunning: false,
         canRepair, IsOffline ? ReadErrorException.MaxAttempts : Failures, IsOffline ? 0 : int.MaxValue));
 
-    StartupStep Unrepaired(NodeFault fault, TermJournalRecovered? term)
+    StartupStep Unrepaired(NodeFault fault, TermJournalRecovered? term, bool keepsEntries)
     {
         if (Decide(fault, canRepair: false) == Recovery.StartOver) return new StartupStep.Retry(fault);
         var why = fault.Kind == FaultKind.Permanent ? ""
@@ -201,7 +202,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             : RaftNodeFailure.RefusedToStart;
         throw new RaftNodeException(reason, $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} cannot be used: "
             + $"{fault}.{why} Nothing was changed. "
-            + (term?.Basis is null || reason == RaftNodeFailure.SnapshotUnreadable
+            + (term?.Basis is null || !keepsEntries
                 ? SnapshotErrors.WaysOut + " Without a peer, restore a backup."
                 : WaysOut.OfCorruption), fault.Cause);
     }

@@ -13,6 +13,8 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
 {
     public const int Id = 7461;
 
+    public const string LogRestartedManifest = "LN";
+
     public override int Identifier => Id;
 
     public override string Manifest(object o) => o switch
@@ -22,7 +24,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         LogStarted => "LS",
         EntriesAppended => "EA",
         LogCompacted => "LC",
-        LogRestarted => "LN",
+        LogRestarted => LogRestartedManifest,
         SnapshotDirectory => "SD",
         StoredRow => "SC",
         _ => throw NoEventFor(o),
@@ -147,7 +149,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         "TC" => Read(Parsers.TermChanged.ParseFrom(bytes)),
         "LS" => Read(Parsers.LogStarted.ParseFrom(bytes)),
         "LC" => Read(Parsers.LogCompacted.ParseFrom(bytes)),
-        "LN" => Read(Parsers.LogRestarted.ParseFrom(bytes)),
+        LogRestartedManifest => Read(Parsers.LogRestarted.ParseFrom(bytes)),
         "SD" => SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes)),
         "SC" => SnapshotFormat.ReadChunk(bytes),
         "EA" => ReadEntriesAppended(bytes),

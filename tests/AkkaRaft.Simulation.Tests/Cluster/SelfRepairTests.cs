@@ -177,6 +177,45 @@ public sealed class SelfRepairTests : IDisposable
     }
 
     [Fact]
+    public void A_single_node_starts_after_a_crash_at_any_step_that_follows_its_rewrite()
+    {
+        for (var messages = 1; messages < 60; messages += 2)
+        {
+            Start(nodes: 1, seed: (ulong)messages, scrub: 1.Seconds());
+            CorruptLast("line3", node: 1);
+            _cluster.RunUntil(new Condition("it repairs", _ => _cluster.AllNodes[0].View.State?.Repair is not null));
+
+            _cluster.CrashAfter(1, messages);
+            _cluster.RunFor(300.Milliseconds());
+            _cluster.Crash(1);
+            _cluster.Restart(1);
+
+            ExpectAllLines();
+        }
+    }
+
+    [Fact]
+    public void A_read_error_that_passes_discards_nothing()
+    {
+        Start();
+        _cluster.Crash(Hurt);
+        var log = _cluster.AllNodes[Hurt - 1].Disk.Data.Log;
+        var files = log.List().Select(name => (File: log.Find(name)!, Bytes: log.Find(name)!.Bytes.ToArray())).ToList();
+        foreach (var (file, bytes) in files)
+        {
+            for (var block = 0; block < bytes.Length / SegmentLayout.Block; block++)
+                file.Corrupt(block, Corruption.ReadError, _cluster.Random);
+        }
+
+        _cluster.Restart(Hurt);
+        _cluster.RunFor(700.Milliseconds());
+        files.ForEach(one => one.File.Write(one.Bytes, 0));
+
+        ExpectAllLines();
+        _cluster.Counters.Repairs.ShouldBe(0);
+    }
+
+    [Fact]
     public void A_snapshot_that_fails_to_be_stored_while_it_comes_again_is_restored_all_the_same()
     {
         Start(lines: 25);

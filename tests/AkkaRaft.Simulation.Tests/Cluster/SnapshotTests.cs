@@ -27,6 +27,85 @@ public sealed class SnapshotTests
         var pending = Enumerable.Range(0, 5).Select(i => cluster.Propose(new AddLine($"pending{i}"))).ToList();
         cluster.RunFor(3.Milliseconds());   // they are in the leader's log, or on their way to it
         cluster.PartitionNodes([old], others);
+        cluster.RunUntil(new Condition("another node leads", c => c.Leader is { } now && now != old));
+        Write(cluster, 60);
+        pending.ShouldAllBe(write => write.Result != null, "whoever waits is answered when the leader steps down, not when the snapshot comes");
+        var installed = cluster.Counters.SnapshotsInstalled;
+
+        cluster.Heal();
+        cluster.RunUntil(Conditions.Converged);
+
+        cluster.Counters.SnapshotsInstalled.ShouldBeGreaterThan(installed);
+        var read = cluster.Query(new ReadLines());
+        cluster.RunUntil(read.Ended);
+        var lines = ((string)read.Result!.Output!).Split(' ');
+        foreach (var write in pending)
+        {
+            if (write.Result!.Outcome == OperationOutcome.NotDone) lines.ShouldNotContain(((AddLine)write.Result.Input).Text);
+            if (write.Result.Outcome == OperationOutcome.Done) lines.Count(line => line == ((AddLine)write.Result.Input).Text).ShouldBe(1);
+        }
+    }
+
+    /// <summary>It starts with its old state.</summary>
+    [Fact, Trait("RaftBug", "B60")]
+    public void A_node_that_dies_in_the_middle_of_an_install_gets_the_snapshot_again()
+    {
+        var begunAgain = 0;
+        for (var messages = 1; messages <= 241; messages += 6)
+        {
+            using var cluster = Elected(seed: 1);
+            var away = Follower(cluster);
+            cluster.Crash(away);
+            WriteUntilCompacted(cluster);
+            cluster.CrashInInstall(away, messages);
+            cluster.Restart(away);
+            cluster.RunUntil(new Condition($"node {away} has died again", c => c.Counters.Crashes == 2));
+            if (cluster.Counters.SnapshotsInstalled == 0) begunAgain++;
+
+            cluster.Restart(away);
+            cluster.RunUntil(Conditions.Converged);
+
+            // With all of it on disk, it starts from there.
+            (cluster.Counters.SnapshotsInstalled + cluster.Counters.SnapshotStarts).ShouldBeGreaterThan(0);
+        }
+
+        begunAgain.ShouldBeInRange(5, 40, "it died before the end of some installs, and behind that of others");
+    }
+
+    /// <summary>It must not begin with an empty state.</summary>
+    [Fact, Trait("RaftBug", "B60")]
+    public void A_node_whose_snapshot_cannot_be_read_does_not_start_and_the_others_go_on()
+    {
+        // Before format 5 it cannot repair itself.
+        using var cluster = Elected(seed: 1, Formats.OwnLog);
+        Write(cluster, 60);
+        cluster.RunUntil(Conditions.Converged);
+        var damaged = Follower(cluster);
+        cluster.Crash(damaged);
+        cluster.DamageSnapshot(damaged);
+
+        cluster.Restart(damaged);
+        Write(cluster, 20);
+        cluster.RunFor(10.Seconds());
+
+        cluster.StatusOf(damaged).ShouldBeNull("it is stopped");
+        var read = cluster.Query(new ReadLines());
+        cluster.RunUntil(read.Ended);
+        ((string)read.Result!.Output!).Split(' ').Length.ShouldBe(80);
+    }
+
+    [Theory, InlineData(Formats.OwnLog), InlineData(Formats.Newest), Trait("RaftBug", "B60")]
+    public void A_leader_that_cannot_read_the_snapshot_that_a_follower_needs_takes_a_new_one(int format)
+    {
+        using var cluster = Elected(seed: 1, format);
+        var away = Follower(cluster);
+        cluster.Crash(away);
+        WriteUntilCompacted(cluster);
+        cluster.RunFor(1.Seconds());   // what became due meanwhile is taken too: no newer snapshot will stand beside the damaged one
+        var leader = cluster.Leader!.Value;
+        cluster.DamageSnapshot(leader);
+
+        cluster.Restart(away);
         cluster.RunUntil(Conditions.Converged);
 
         cluster.Leader.ShouldBe(leader);

@@ -95,6 +95,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
             while (!node.Heard.Exists(told => told is BackupChunkRead or SnapshotUnreadable)) Step(int.MaxValue);
             node.Heard.OfType<BackupChunkRead>().ShouldHaveSingleItem($"seed {_seed}").Bytes!.Value.ToArray()
                 .ShouldBe(_contents[last]);
+            node.Tell(ReleaseOldData.Instance);
             while (Step(int.MaxValue))
             {
             }

@@ -47,18 +47,45 @@ public sealed class LogTailTests : IDisposable
             }
 
             // A difference of one bit is a flipped bit.
-            if (tail.Zip(written).Sum(pair => int.PopCount(pair.First ^ pair.Second)) > 1)
+            if (tail.Select((octet, at) => int.PopCount(octet ^ written[at])).Sum() > 1)
                 Judge(tail).ShouldBe(TailState.Torn, $"{lost:b}");
         }
+    }
+
+    /// <summary>A record that ends with zeros is still intact when the sector with these is lost.</summary>
+    [Fact]
+    public void The_loss_of_the_last_sector_makes_it_torn_wherever_the_records_end()
+    {
+        for (var size = 0; size < Sector; size++)
+        {
+            var (batch, stream) = (new LogBatch(), new EventStream(1, "log"));
+            batch.AddEvent(stream, 1, 1, "", "", Encoding.ASCII.GetBytes(new string('t', Sector + size)));
+            batch.AddStream(stream, 1, 0);
+            batch.AddStream(stream, 1, 1);
+            var (tail, length) = Finished(batch);
+
+            tail.AsSpan((length - 1) / Sector * Sector).Clear();
+
+            Judge(tail).ShouldBe(TailState.Torn, $"{size}");
+        }
+    }
+
+    [Fact]
+    public void Noise_in_the_last_block_does_not_make_zeros_before_it_a_torn_write()
+    {
+        var (tail, _) = BatchOf(new string('\0', SegmentLayout.Block + Sector));
+
+        tail.AsSpan(SegmentLayout.Block).Fill(0xaa);
+
+        Judge(tail).ShouldBe(TailState.Corrupt);
     }
 
     [Fact]
     public void A_flipped_bit_in_a_closing_batch_loses_nothing()
     {
         var batch = new LogBatch();
-        batch.AddClosingNotes();
         batch.AddStream(new EventStream(1, "log"), 7, 0);
-        var (tail, length) = Finished(batch);
+        var (tail, length) = Finished(batch, isClosing: true);
 
         for (var bit = 0; bit < 8 * length; bit++)
         {
@@ -130,10 +157,10 @@ public sealed class LogTailTests : IDisposable
         return Finished(batch);
     }
 
-    static (byte[] Tail, int Length) Finished(LogBatch batch)
+    static (byte[] Tail, int Length) Finished(LogBatch batch, bool isClosing = false)
     {
         var tail = new byte[2 * SegmentLayout.Block];
-        batch.Finish(1, 7).CopyTo(tail);
+        batch.Finish(1, 7, isClosing).CopyTo(tail);
         return (tail, batch.Length);
     }
 

@@ -59,7 +59,8 @@ internal sealed class AddressFile
         try
         {
             if (!File.Exists(path)) return [];
-            return [.. CheckedFile.ReadLines(File.ReadAllBytes(path)).Lines.Where(line => line[0] != '#').Select(Parse)];
+            var (lines, _) = CheckedFile.ReadLines(File.ReadAllBytes(path));
+            return [.. lines.Where(line => line[0] != '#').Select(Parse)];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or FormatException
             or InvalidDataException)

@@ -13,7 +13,6 @@ internal sealed class EventStream
 
     // The last entry of the Raft log after this event.
     (long Sequence, EntryId Entry)? _last;
-    long _missingTo;
 
     public EventStream(ulong group, string name)
     {
@@ -45,6 +44,9 @@ internal sealed class EventStream
 
     /// <summary>What is missing, and where the log is damaged; null if the stream is whole.</summary>
     public string? Damage { get; private set; }
+
+    /// <summary>The last event that was missing when the log was read.</summary>
+    public long MissingTo { get; private set; }
 
     public ReadOnlySpan<EventPlace> Events => _places.AsSpan(_first, _count);
 
@@ -85,7 +87,7 @@ internal sealed class EventStream
     {
         Highest = Math.Max(Highest, highest);
         DeletedTo = Math.Max(DeletedTo, deletedTo);
-        if (DeletedTo >= _missingTo) Damage = null;
+        if (DeletedTo >= MissingTo) Damage = null;
         if (!_isSorted) return;
         while (_count > 0 && _places[_first].Sequence <= DeletedTo) RemoveFirst();
     }
@@ -134,8 +136,8 @@ internal sealed class EventStream
         }
 
         Requested = Highest;
-        _missingTo = Highest;
-        for (var at = _count - 1; at >= 0 && Events[at].Sequence == _missingTo; at--) _missingTo--;
+        MissingTo = Highest;
+        for (var at = _count - 1; at >= 0 && Events[at].Sequence == MissingTo; at--) MissingTo--;
     }
 
     /// <summary>The first event from this number on.</summary>

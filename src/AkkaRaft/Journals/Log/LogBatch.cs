@@ -15,18 +15,19 @@ internal sealed class LogBatch
     /// <summary>Sequence, serializer, length of the manifest, length of the writer.</summary>
     public const int EventHeadBytes = 15;
 
-    /// <summary>What <see cref="AddClosingNotes"/> and <see cref="Finish"/> may add.</summary>
-    public const int NotesBytes = 3 * (RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes);
+    /// <summary>A <see cref="BatchNote"/> follows the head, and <see cref="Finish"/> may add one at the end.</summary>
+    public const int NoteBytes = RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes;
 
+    const int EmptyBytes = HeadBytes + NoteBytes;
     const int RecordBytes = LogRecord.HeadBytes + 1;
     const int FirstBytes = 16 * 1024;
     const int MostKept = 4 * 1024 * 1024;
 
     byte[] _bytes = new byte[FirstBytes];
 
-    public int Length { get; private set; } = HeadBytes;
+    public int Length { get; private set; } = EmptyBytes;
 
-    public bool IsEmpty => Length == HeadBytes;
+    public bool IsEmpty => Length == EmptyBytes;
 
     /// <summary>Returns the record's place in the batch.</summary>
     public int AddEvent(EventStream stream, long sequence, int serializer, string manifest, string writer,
@@ -61,17 +62,6 @@ internal sealed class LogBatch
         End(at);
     }
 
-    /// <summary>Says that the batch has no event and no deletion; twice, so that no flipped bit can hide it.</summary>
-    public void AddClosingNotes()
-    {
-        for (var copy = 0; copy < 2; copy++)
-        {
-            new BatchNote(IsClosing: true, 0)
-                .WriteTo(Begin(LogRecordKind.Stream, BatchNote.Key, BatchNote.RestBytes, out var at));
-            End(at);
-        }
-    }
-
     public void AddGroup(ulong group, string owner)
     {
         var rest = Begin(LogRecordKind.Group, EventStream.KeyOf(group, ""), Encoding.UTF8.GetByteCount(owner),
@@ -93,10 +83,20 @@ internal sealed class LogBatch
         return at;
     }
 
-    /// <summary>What is to be written.</summary>
-    public ReadOnlySpan<byte> Finish(long number, ulong log)
+    /// <summary>What is to be written. A closing batch has no event and no deletion.</summary>
+    public ReadOnlySpan<byte> Finish(long number, ulong log, bool isClosing)
     {
-        if (Blankness > 0) NoteBlankness();
+        var note = new BatchNote(isClosing, Blankness);
+        if (note != default)
+        {
+            // A second copy, so that no flipped bit hides it. It also fills the last sector, whatever number it holds:
+            // the loss of a last sector with a single bit in it would look like corruption.
+            Take(NoteBytes);
+            Put(note, Length - NoteBytes);
+            Put(note = note with { Blankness = Blankness }, Length - NoteBytes);
+        }
+
+        Put(note, HeadBytes);
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(4), Length);
         BinaryPrimitives.WriteInt64LittleEndian(_bytes.AsSpan(8), number);
         BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(16), log);
@@ -106,7 +106,7 @@ internal sealed class LogBatch
 
     public void Clear()
     {
-        Length = HeadBytes;
+        Length = EmptyBytes;
         // A single large event must not keep its memory.
         if (_bytes.Length > MostKept) _bytes = new byte[FirstBytes];
     }
@@ -125,14 +125,13 @@ internal sealed class LogBatch
     // The first sector has the head, and is never blank.
     int Blankness => BatchNote.BlanknessOf(_bytes.AsSpan(0, Length)[Math.Min(Length, BatchNote.SectorBytes)..]);
 
-    void NoteBlankness()
+    void Put(BatchNote note, int at)
     {
-        var rest = Begin(LogRecordKind.Stream, BatchNote.Key, BatchNote.RestBytes, out var at);
-        // The note itself fills the last sector, whatever number it holds.
-        default(BatchNote).WriteTo(rest);
-        End(at);
-        new BatchNote(IsClosing: false, Blankness).WriteTo(rest);
-        End(at);
+        var record = _bytes.AsSpan(at, NoteBytes);
+        record[LogRecord.HeadBytes] = (byte)LogRecordKind.Stream;
+        BatchNote.Key.CopyTo(record[RecordBytes..]);
+        note.WriteTo(record[(RecordBytes + BatchNote.Key.Length)..]);
+        LogRecord.Seal(record);
     }
 
     Span<byte> Begin(LogRecordKind kind, ReadOnlySpan<byte> key, int restBytes, out int at)

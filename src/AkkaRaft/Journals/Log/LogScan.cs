@@ -57,6 +57,10 @@ internal sealed class LogScan
     /// <summary>Whether any batch was stored.</summary>
     public bool HasBatches => _lastStored > 0;
 
+    /// <summary>Whether events are missing, or may be.</summary>
+    public bool HasLoss => LostEnd is not null || (!HasBatches && ReadError is not null)
+        || Contents.Streams.Any(stream => stream.Damage is not null);
+
     /// <summary>Those of the last batch. They may be in the operating system's memory only.</summary>
     public IReadOnlyList<(EventStream Stream, EventPlace Place)> LastEvents => _lastEvents;
 
@@ -175,7 +179,8 @@ internal sealed class LogScan
         if (Mark == 0) Mark = mark;
         if (Mark != mark || (head ?? mark) != mark)
             throw new RaftInvariantException($"{Path.Combine(_folder.Path, name)} is of another log than the files "
-                + "before it. Nothing was changed. Put back the whole folder as it was.");
+                + "before it. Nothing was changed. Put back the whole folder as it was. If its nodes have repaired "
+                + "themselves while the earlier files were unreadable or gone, move those out of the folder.");
         return true;
     }
 
@@ -325,7 +330,7 @@ internal sealed class LogScan
         foreach (var stream in Contents.Streams)
             stream.Settle(Damages, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group),
                 LastFile + 1);
-        if (Contents.Streams.Any(stream => stream.Damage is not null)) return;
+        if (HasLoss) return;
         // Nothing was lost: what cannot be read was never stored, or stands elsewhere, too.
         _segments.ForEach(segment => segment.IsKept = false);
         _unused.AddRange(_headless);

@@ -165,5 +165,7 @@ internal sealed class LogStorage : INodeStorage
 
     static LogStore StoreOf(ActorSystem system, IDataFolder data) => LogStores.Of(system).Get(data.Log.Path,
         _ => new LogStore(data.Log, data.LogOptions, RaftSetup.Of(system).Entropy)
-            { IsAbandoned = (owner, number) => IsAbandoned(data, owner, number) });
+        {
+            IsAbandoned = (owner, number) => IsAbandoned(data, owner, number), Time = RaftSetup.Of(system).TimeProvider,
+        });
 }

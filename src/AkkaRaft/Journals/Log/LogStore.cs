@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Journals;
 
@@ -13,6 +14,9 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// <summary>A disk that stands must not hold up the end of a node.</summary>
     static readonly TimeSpan LongestClose = TimeSpan.FromSeconds(1);
 
+    /// <summary>A read error may pass, and a repair discards what it hides: it must last so long.</summary>
+    static readonly TimeSpan ReadErrorPatience = TimeSpan.FromSeconds(1);
+
     // By the beginning of their persistence ids.
     readonly Dictionary<string, LogGroup> _groups = new(StringComparer.Ordinal);
 
@@ -20,7 +24,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     IDisposable? _lock;
     bool _isOpening;
-    int _readErrors;
+    TimeSpan? _readErrorSince;
 
     /// <summary>Whoever uses <see cref="Log"/> or the groups holds it.</summary>
     public Lock Gate { get; } = new();
@@ -30,6 +34,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     /// <summary>Says of a group in the log, by owner and number, whether its data is needed no more.</summary>
     public Func<string, ulong, bool> IsAbandoned { get; init; } = (_, _) => false;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>For messages.</summary>
     public string Path => folder.Path;
@@ -166,11 +172,11 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     {
         var found = LogScan.Read(folder, Forget);
         var refusal = Refusal(found);
-        // A read error may pass, and a repair discards what it hides.
-        _readErrors = found.ReadError is null ? 0 : _readErrors + 1;
-        var isLoss = refusal is not null || found.Contents.Streams.Any(stream => stream.Damage is not null);
-        if (found.ReadError is { } error && isLoss
-            && (refusal is not null || _readErrors < ReadErrorException.MaxAttempts)) refusal = error;
+        var now = Time.GetElapsedTime(0);
+        _readErrorSince = found.ReadError is null ? null : _readErrorSince ?? now;
+        var mayPass = now - _readErrorSince < ReadErrorPatience
+            && (found.HasLoss || _groups.Values.Any(group => WhyLost(group, found.Contents) is not null));
+        if (found.ReadError is { } error && (refusal is not null || mayPass)) refusal = error;
         if (refusal is null) return found;
         found.Close();
         throw refusal;
@@ -186,10 +192,12 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
             return damages.Contains(null) ? null : new JournalRefusedException(damages[0]!, WaysOut.OfCorruption);
         }
 
-        return _groups.Values.Any(group => group.ReadVote() is { State.Basis.IsOnlyVoter: false })
-            ? null
-            : new JournalRefusedException($"The newest part of the log in {Path} is missing or damaged: {lost}",
-                WaysOut.OfLostEnd);
+        // Going on makes the loss permanent for all groups of the log, so offline work never does.
+        var repairing = _groups.Values.Where(group => group.ReadVote() is { State.Basis.IsOnlyVoter: false }).ToList();
+        return repairing.Exists(group => !group.IsOffline) ? null : new JournalRefusedException(
+            $"The newest part of the log in {Path} is missing or damaged: {lost}", repairing.Count == 0
+                ? WaysOut.OfLostEnd
+                : "Start the node: it repairs itself from its peers, and recover can read its data afterwards.");
     }
 
     string? WhyCannotStart(LogGroup group, LogContents contents)
@@ -197,12 +205,19 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         var (term, log) = (DamageOf("term"), WhyLost(group, contents) ?? DamageOf("log"));
         if ((term ?? log) is not { } damage || group.IsOffline) return null;
         if (group.ReadVote() is not { State: var state }) return damage;
-        // With a floor, a repair has begun: the log may have been written again behind the damage.
-        return state is { Basis.IsOnlyVoter: true, Floor: null } ? log : null;
+        return state is { Basis.IsOnlyVoter: true } && !IsRewritten(StreamOf("log")) ? log : null;
 
-        string? DamageOf(string name) =>
-            contents.Streams.FirstOrDefault(stream => stream.Group == group.Number && stream.Name == name)?.Damage;
+        string? DamageOf(string name) => StreamOf(name)?.Damage;
+
+        EventStream? StreamOf(string name) =>
+            contents.Streams.FirstOrDefault(stream => stream.Group == group.Number && stream.Name == name);
     }
+
+    // A repair has written the log again behind the damage, and the old events are not deleted yet.
+    static bool IsRewritten(EventStream? log) => log?.Damage is not null
+        && log.Events[log.IndexFrom(log.MissingTo + 1)..].ToArray().Any(place =>
+            place.TryRead(new byte[place.Length], out var record)
+            && EventRecord.Read(record).Manifest == RaftJournalSerializer.LogRestartedManifest);
 
     // Another number of a group that runs here is of an earlier node, whose folder was emptied. But that is believed
     // only if the log knows the new number or need not: else the number in the folder may be the wrong one.

@@ -29,7 +29,7 @@ internal static class LogTail
             return TailState.Corrupt;
 
         var batch = tail[..bytes];
-        var (blankness, isClosing, hasHole) = (0, false, false);
+        var (blankness, isClosing, hasHole, looked) = (0, false, false, 0);
         for (var at = LogBatch.HeadBytes; at < bytes;)
         {
             if (LogRecord.TryRead(batch[at..], out var record))
@@ -41,7 +41,9 @@ internal static class LogTail
             }
 
             // Zeros inside an intact record were written so, also if the note that counts them is corrupt.
-            hasHole |= at % BatchNote.SectorBytes == 0 && BlanknessOfFirst(batch[at..]) == BatchNote.Blank;
+            var sector = at / BatchNote.SectorBytes * BatchNote.SectorBytes;
+            if (sector > looked) hasHole |= BlanknessOfFirst(batch[sector..]) == BatchNote.Blank;
+            looked = sector;
             at++;
         }
 

@@ -73,7 +73,7 @@ internal sealed class SegmentLog : IDisposable
 
     LogSegment Current => _segments[^1];
 
-    int ClosingBytes => LogBatch.HeadBytes + LogBatch.NotesBytes + _recent.Sum(LogBatch.MostBytesOf);
+    int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MostBytesOf);
 
     // For the next batch, and for the closing batch behind it, which also names the streams of that one.
     bool HasRoom => ClosingBytes is var closing && Current.Bytes - Current.End
@@ -200,7 +200,6 @@ internal sealed class SegmentLog : IDisposable
         if (Unclosed is null || _isWriting || Failure is not null) return;
         Unclosed = null;
         if (Current.Bytes - Current.End < SegmentLayout.Blocks(ClosingBytes)) return;
-        _writing.Batch.AddClosingNotes();
         foreach (var stream in _recent) _writing.Batch.AddStream(stream, stream.Highest, stream.DeletedTo);
         WriteBatch(Ended, isClosing: true);
     }
@@ -264,7 +263,7 @@ internal sealed class SegmentLog : IDisposable
     /// <summary>Bytes of a segment that begins with a batch of this length.</summary>
     int RoomFor(int batch)
     {
-        var told = LogBatch.HeadBytes + LogBatch.NotesBytes + Contents.BytesToTell;
+        var told = LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + Contents.BytesToTell;
         return SegmentLayout.Block + SegmentLayout.Blocks(batch + told) + SegmentLayout.Blocks(told);
     }
 
@@ -310,7 +309,7 @@ internal sealed class SegmentLog : IDisposable
         SyncResult? result;
         try
         {
-            Current.File.Write(_writing.Batch.Finish(++_number, _mark), Current.End);
+            Current.File.Write(_writing.Batch.Finish(++_number, _mark, isClosing), Current.End);
             result = Current.File.Sync(late => _later(() => ended(late.Failure)));
         }
         catch (Exception failure) when (IsOfDisk(failure))

@@ -4,9 +4,9 @@ internal static class SnapshotErrors
 {
     /// <summary>For an unreadable snapshot: the node has no other copy of its content.</summary>
     public const string WaysOut =
-        "There are two ways out: put back a copy of this node's whole data-dir that was made after it last ran; or "
-        + "remove the node from the group, empty its group's folder and add it again: then it gets everything from a "
-        + "peer.";
+        "There are two ways out: put back a copy of the whole data-dir that was made after any of its nodes last "
+        + "ran; or remove the node from the group, empty its group's folder and add it again: then it gets everything "
+        + "from a peer.";
 
     /// <summary>For a snapshot that the state machine refuses: the machine may have changed.</summary>
     public static string WaysOutOf(Exception cause) => cause is not PayloadUnreadableException ? WaysOut :

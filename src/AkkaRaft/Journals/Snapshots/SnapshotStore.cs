@@ -124,6 +124,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
                 Drop();
                 break;
             case ReleaseOldData:
+                if (_directory.HasGarbage) Save(_ => { });
                 _slots.DeleteStrays(_directory.IsStray);
                 break;
             case LoanOver over:
@@ -151,7 +152,8 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
         }
 
         Context.Parent.Tell(new SnapshotsRecovered(_directory.Newest?.Snapshot), Self);
-        if (_directory.HasGarbage) Save(_ => { });
+        // An older file stays until the node has read the newest one: a start that is refused deletes no snapshot.
+        if (_directory.HasGarbage && (_options.Folder is null || found!.Slots.Count < 2)) Save(_ => { });
     }
 
     void Drop()

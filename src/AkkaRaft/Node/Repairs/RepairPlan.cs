@@ -26,6 +26,8 @@ internal sealed class RepairPlan
     /// <summary>Whether the node needs a leader to get back to where it was.</summary>
     public bool NeedsPeers => Log is { } log && !Floor!.Value.IsReachedBy(log.Last);
 
+    bool RewritesLog { get; init; }
+
     bool DropsSnapshots { get; init; }
 
     /// <summary>Each is answered by <see cref="Rewritten"/>, and the next one waits for that.</summary>
@@ -34,7 +36,7 @@ internal sealed class RepairPlan
         get
         {
             yield return (JournalKind.Term, new RewriteTerm(Floor));
-            if (Log is { } log) yield return (JournalKind.Log, new RewriteLog(_storage, log.Base, log.Entries));
+            if (RewritesLog) yield return (JournalKind.Log, new RewriteLog(_storage, Log!.Base, Log.Entries));
             if (DropsSnapshots) yield return (JournalKind.Snapshots, Journals.DropSnapshots.Instance);
         }
     }
@@ -56,6 +58,7 @@ internal sealed class RepairPlan
         if ((logFault ?? snapshotFault) is not { } fault)
             return term.HasOneCopy ? new RepairPlan(storage) { Fault = term.Fault, Floor = term.Floor } : null;
 
+        if (logFault is null) remembered = null;
         // The node acknowledges a snapshot before its log restarts behind it, so only the directory tells of that.
         var isDirectoryLost = isUncovered || unreadable is { Snapshot: null };
         var last = remembered?.Last ?? (isDirectoryLost || term.IsLogOutdated ? null
@@ -64,11 +67,13 @@ internal sealed class RepairPlan
         var floor = last is { } known ? new VoteFloor(known) : VoteFloor.Open(term.Term);
         var kept = unreadable is null ? snapshot : null;
         var (@base, entries, _) = remembered ?? new RecoveredLog(log.Base, log.Entries, false);
+        var rest = RecoveredLog.Of(kept, @base, entries) ?? new RecoveredLog(kept?.Last ?? EntryId.Zero, [], false);
         return new RepairPlan(storage)
         {
             Fault = fault,
             Floor = floor.AtLeast(term.Floor).AtLeast(snapshot is null ? null : new VoteFloor(snapshot.Last)),
-            Log = RecoveredLog.Of(kept, @base, entries) ?? new RecoveredLog(kept?.Last ?? EntryId.Zero, [], false),
+            Log = rest,
+            RewritesLog = logFault is not null || rest.Base != log.Base,
             Snapshot = kept,
             DropsSnapshots = unreadable is not null,
         };
