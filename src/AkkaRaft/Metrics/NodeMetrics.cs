@@ -30,7 +30,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     /// <summary>Counts too, with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
-    public RepairRecord Repairs { get; init; } = new();
+    public NodeRepairs Repairs { get; init; } = new();
 
     public IEnumerable<Measurement<long>> Corruptions => [new(Repairs.Faults, _node)];
 

@@ -73,7 +73,7 @@ internal sealed partial class RaftNode
     }
 
     Recovery Decide(NodeFault fault, bool hasState, int failures) => RecoveryPolicy.For(fault,
-        new Circumstances(_core is not null, _core is not null && _repairs.Basis is not null, failures,
+        new Circumstances(_core is not null, _core is not null && _repairs.CanRepair, failures,
             _settings.JournalMaxRestarts) { HasState = hasState });
 
     /// <summary>A running node's data cannot be read. Returns null if the node goes on.</summary>
@@ -85,24 +85,9 @@ internal sealed partial class RaftNode
         if (fault.Component != JournalKind.Snapshots && _core!.State.Repair is not null) return null;
         var recovery = fault.Kind == FaultKind.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
         if (recovery is Recovery.StartOver or Recovery.Stop) return OnJournalFailed(fault);
-        if (fault.Kind != FaultKind.Transient) _repairs.Found(fault);
-        _log.Warning("node {0}: {1}. {2}", _settings.NodeId, fault, recovery == Recovery.NewSnapshot
-            ? "The node goes on, and takes a new snapshot from memory. Have the disk checked."
-            : "The node goes on with what it has in memory, but may be unable to start again. Take a backup, and have "
-            + "the disk checked.");
+        _repairs.Found(fault, recovery);
         if (recovery == Recovery.NewSnapshot) Step(new SnapshotCorrupt(replaceable!));
         return null;
-    }
-
-    void TellOfRepair(RepairPlan plan)
-    {
-        if (plan.Fault is not { } fault) return;
-        _repairs.Found(fault);
-        _log.Warning("node {0}: its data is corrupt: {1}. {2} Have the disk checked.", _settings.NodeId, fault,
-            plan.NeedsPeers
-                ? $"It may have acknowledged {plan.Floor}, continues after entry {plan.Log!.Last}, and gets the rest "
-                + "from a leader. Until then it does not campaign, and votes only for nodes that have all of it."
-                : "Nothing is lost: the node writes it again.");
     }
 
     State<RaftRole, NodeData> ReopenRewritten()
@@ -111,43 +96,6 @@ internal sealed partial class RaftNode
             return StartOver(new NodeFault(JournalKind.Log, FaultKind.Transient, "what it repairs is corrupt again"));
         LeaveProtocol("it has rewritten corrupt data", RaftRole.Recovering);
         return Stay().Using(NodeData.Idle);
-    }
-
-    void JoinRepairs(StartupStep.Ready ready)
-    {
-        _repairs.Joined(ready.Basis);
-        _children.StartScrub();
-        // The part of the log that told the history may be lost.
-        if (ready.Recovered.Floor is not null) Keep(ready.Basis!.Value.History);
-        else ReleaseData();
-    }
-
-    void EndRepair()
-    {
-        _log.Info("node {0}: its repair is complete, at entry {1}", _settings.NodeId, _core!.State.Log.Last);
-        ReleaseData();
-    }
-
-    void ReleaseData()
-    {
-        if (_options.BeginScrub is null) return;
-        _children.LogJournal.Tell(ReleaseOldData.Instance);
-        _children.SnapshotStore.Tell(ReleaseOldData.Instance);
-    }
-
-    /// <summary>
-    /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
-    /// its data or leads it. During a repair its log is too old to tell the basis.
-    /// </summary>
-    void KeepBasis()
-    {
-        var state = _core!.State;
-        if (_options.BeginScrub is null || state.Repair is not null
-            || state.MomentOf(LogIndex.Min(state.CommitIndex, state.Log.Durable)).Format < Formats.SelfRepair) return;
-        var basis = new RepairBasis(_admission!.OwnHistory ?? 0, state.IsOnlyVoter);
-        if (basis == _repairs.Basis) return;
-        _repairs.Basis = basis;
-        _children.TermJournal.Tell(new StoreBasis(basis));
     }
 
     string Limit => _settings.JournalMaxRestarts == int.MaxValue

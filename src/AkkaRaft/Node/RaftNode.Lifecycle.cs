@@ -86,7 +86,7 @@ internal sealed partial class RaftNode
                     _children.TermJournal.Tell(new StoreIdentity(store.Identity));
                     return Stay();
                 case StartupStep.Rewrite rewrite:
-                    if (rewrite.Request is RewriteTerm) TellOfRepair(rewrite.Plan);
+                    if (rewrite.Request is RewriteTerm) _repairs.Begin(rewrite.Plan);
                     _children.Of(rewrite.Where).Tell(rewrite.Request);
                     return Stay();
                 case StartupStep.Reopen:
@@ -150,7 +150,9 @@ internal sealed partial class RaftNode
             Reconnect = _options.Reconnect,
             ReconnectAfter = _options.ReconnectAfter,
         };
-        JoinRepairs(ready);
+        _repairs.Joined(ready);
+        // The part of the log that told the history may be lost.
+        if (ready.Recovered.Floor is not null) Keep(ready.Basis!.Value.History);
         FollowConfiguration();
         _told = _followed;
         _options.Observer?.Joined(_core);

@@ -27,7 +27,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     readonly Effects _effects = new();
     readonly AddressHints _hints;
     readonly JournalTrouble _trouble;
-    readonly RepairRecord _repairs = new();
+    readonly NodeRepairs _repairs;
     readonly NodeMetrics _metrics;
     readonly TracedCommands _traced;
     readonly ulong _incarnation;
@@ -47,6 +47,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         _incarnation = options.Entropy();
         _hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
         _children = new NodeChildren(Context, options);
+        _repairs = new NodeRepairs(options, _children, _log);
         _trouble = new JournalTrouble(_settings);
         _metrics = new NodeMetrics(_settings) { Activity = options.Activity, Repairs = _repairs };
         _traced = new TracedCommands(_settings, () => Now);
@@ -116,7 +117,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 _backups!.OnTick(Now.Monotonic, Self);
                 WatchClients();
                 TellFormat();
-                KeepBasis();
+                _repairs.KeepBasis(_core.State, _admission!.OwnHistory ?? 0);
                 Agree();
                 TellWhenJournalsWork();
                 break;
@@ -273,8 +274,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 _children.TermJournal.Tell(new Write(persist));
                 break;
             case PersistFloor floor:
-                _children.TermJournal.Tell(new Write(floor));
-                if (floor.Floor is null) EndRepair();
+                _repairs.Store(floor, _core!.State.Log.Last);
                 break;
             case AppendToLog append:
                 _latency.Began(append.WriteId, Now.Monotonic);

@@ -84,7 +84,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
 
     public JournalClaim Claim { get; init; } = new();
 
-    /// <summary>See <see cref="RepairRecord.Remembered"/>.</summary>
+    /// <summary>See <see cref="NodeRepairs.Remembered"/>.</summary>
     public RecoveredLog? Remembered { get; init; }
 
     /// <summary>Consecutive failures before this start.</summary>

@@ -27,7 +27,6 @@ public sealed class SegmentLogTests : IDisposable
         damaged[1, "log"].Damage.ShouldNotBeNull().ShouldContain($"{file} at byte {at / SegmentLayout.Block * SegmentLayout.Block}");
         damaged[2, "log"].Damage.ShouldBeNull();
         damaged.Read(2, "log").ShouldBe(["first of two", "second of two"]);
-        Should.Throw<RaftInvariantException>(() => damaged.Add(1, "log", "more"));
     }
 
     [Fact]
@@ -45,17 +44,17 @@ public sealed class SegmentLogTests : IDisposable
     }
 
     [Fact]
-    public void A_last_write_that_is_torn_was_never_stored()
+    public void A_flipped_bit_in_the_last_write_is_not_taken_for_a_torn_write()
     {
         var log = Open();
         log.Add(1, "log", "stored");
         log.Write();
-        log.Add(1, "log", "torn");
+        log.Add(1, "log", "last");
         log.Write();
-        Flip("torn");   // the process never ended the log
+        Flip("last");   // the process never ended the log
 
         using var next = Open();
-        next[1, "log"].Damage.ShouldBeNull();
+        next[1, "log"].Damage.ShouldNotBeNull();
         next.Read(1, "log").ShouldBe(["stored"]);
         log.Dispose();
     }

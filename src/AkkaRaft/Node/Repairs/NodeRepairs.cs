@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Journals;
+
+namespace AkkaRaft.Node;
+
+/// <summary>A node's part in its repairs, outside the protocol. It outlives the starts of the journals.</summary>
+internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children, ILoggingAdapter log)
+{
+    /// <summary>A start may find the vote, the log and the snapshot corrupt one after the other.</summary>
+    const int MaxInARow = 4;
+
+    readonly NodeId _node = options.Settings.NodeId;
+
+    RepairBasis? _basis;
+    int _inARow;
+
+    /// <summary>Corrupt data that this process has found.</summary>
+    public long Faults { get; private set; }
+
+    /// <summary>The last of them; null also if an earlier process began the repair in progress.</summary>
+    public NodeFault? LastFault { get; private set; }
+
+    /// <summary>The log as it was in memory when the node left the protocol over a fault.</summary>
+    public RecoveredLog? Remembered { get; private set; }
+
+    /// <summary>Whether the running node has stored its vote twice.</summary>
+    public bool CanRepair => _basis is not null;
+
+    // Only a node in a data folder has files of its own.
+    bool HasFiles => options.BeginScrub is not null;
+
+    /// <summary>A running node goes on in spite of a fault.</summary>
+    public void Found(NodeFault fault, Recovery recovery)
+    {
+        if (fault.Kind != FaultKind.Transient) Count(fault);
+        log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery == Recovery.NewSnapshot
+            ? "The node goes on, and takes a new snapshot from memory."
+            : "The node goes on with what it has in memory, but may be unable to start again. Take a backup.");
+    }
+
+    public void Begin(RepairPlan plan)
+    {
+        if (plan.Fault is not { } fault) return;
+        Count(fault);
+        log.Warning("node {0}: its data is corrupt: {1}. {2} Have the disk checked.", _node, fault, plan.NeedsPeers
+            ? $"It may have acknowledged {plan.Floor}, continues after entry {plan.Log!.Last}, and gets the rest from "
+            + "a leader. Until then it does not campaign, and votes only for nodes that have all of it."
+            : "Nothing is lost: the node writes it again.");
+    }
+
+    /// <summary>All of it: the writes in flight would have completed.</summary>
+    public void Remember(RaftLog held) => Remembered = new RecoveredLog(held.Base,
+        held.Slice(held.Base.Index.Next, held.Last.Index, int.MaxValue, long.MaxValue), MustRestart: false);
+
+    /// <summary>False if the storage does not seem to keep what is written.</summary>
+    public bool Rewrote() => ++_inARow <= MaxInARow;
+
+    public void Joined(StartupStep.Ready ready)
+    {
+        (_basis, Remembered, _inARow) = (ready.Basis, null, 0);
+        children.StartScrub();
+        if (ready.Recovered.Floor is null) ReleaseOld();
+    }
+
+    public void Store(PersistFloor floor, EntryId last)
+    {
+        children.TermJournal.Tell(new Write(floor));
+        if (floor.Floor is not null) return;
+        log.Info("node {0}: its repair is complete, at entry {1}", _node, last);
+        ReleaseOld();
+    }
+
+    /// <summary>
+    /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
+    /// its data or leads it. During a repair its log is too old to tell the basis.
+    /// </summary>
+    public void KeepBasis(NodeState state, ulong history)
+    {
+        if (!HasFiles || state.Repair is not null
+            || state.MomentOf(LogIndex.Min(state.CommitIndex, state.Log.Durable)).Format < Formats.SelfRepair) return;
+        var basis = new RepairBasis(history, state.IsOnlyVoter);
+        if (basis == _basis) return;
+        _basis = basis;
+        children.TermJournal.Tell(new StoreBasis(basis));
+    }
+
+    void Count(NodeFault fault) => (Faults, LastFault) = (Faults + 1, fault);
+
+    void ReleaseOld()
+    {
+        if (!HasFiles) return;
+        children.LogJournal.Tell(ReleaseOldData.Instance);
+        children.SnapshotStore.Tell(ReleaseOldData.Instance);
+    }
+}
