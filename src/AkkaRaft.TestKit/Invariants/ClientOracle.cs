@@ -99,7 +99,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         var holders = new HashSet<NodeId>();
         foreach (var node in cluster.Nodes)
         {
-            if (node.Disk.Holds(entry.Entry.Id)) holders.Add(node.Id);
+            // The answer may be late, and a disk have lost the entry meanwhile.
+            if (node.Disk.Holds(entry.Entry.Id) || node.Disk.HasFloorAbove(entry.Entry.Id)) holders.Add(node.Id);
         }
 
         if (entry.Lacking(holders) is { } lacking)

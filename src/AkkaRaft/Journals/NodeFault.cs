@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Journals;
 
-internal enum FaultKind
+internal enum FaultType
 {
     /// <summary>It may pass: a full disk, a database that restarts.</summary>
     Transient,
@@ -18,18 +18,18 @@ internal enum FaultKind
 }
 
 /// <summary>A fault of a node's storage. <c>RecoveryPolicy</c> decides what follows.</summary>
-internal sealed record NodeFault(JournalKind Component, FaultKind Kind, string What, Exception? Cause = null)
+internal sealed record NodeFault(JournalKind Component, FaultType Kind, string What, Exception? Cause = null)
     : INoSerializationVerificationNeeded
 {
     public static NodeFault Of(JournalKind component, string what, Exception? cause) => new(component, cause switch
     {
-        ReadErrorException => FaultKind.ReadError,
-        InvalidDataException => FaultKind.Corrupt,
-        _ => StorageFailure.WayOut(cause) is null ? FaultKind.Transient : FaultKind.Permanent,
+        ReadErrorException => FaultType.ReadError,
+        InvalidDataException => FaultType.Corrupt,
+        _ => StorageFailure.WayOut(cause) is null ? FaultType.Transient : FaultType.Permanent,
     }, what, cause);
 
     public static NodeFault Of(JournalKind component, MissingEvents missing) =>
-        new(component, missing.Cause is null ? FaultKind.Corrupt : FaultKind.ReadError, missing.What, missing.Cause);
+        new(component, missing.Cause is null ? FaultType.Corrupt : FaultType.ReadError, missing.What, missing.Cause);
 
     public override string ToString() =>
         Cause is null || What.Contains(Cause.Message, StringComparison.Ordinal)

@@ -105,7 +105,7 @@ internal sealed class TermJournal : NodeJournal
                 throw (Exception?)missing.Cause ?? fault?.Cause as ReadErrorException
                     ?? (Exception)new JournalRefusedException($"term and vote are lost: {missing.What}",
                         WaysOut.OfLostEnd);
-            fault = new NodeFault(JournalKind.Term, FaultKind.Corrupt, missing.What, missing.Cause);
+            fault = new NodeFault(JournalKind.Term, FaultType.Corrupt, missing.What, missing.Cause);
         }
 
         var isSame = copy is null ? _basis is null : _identity is not null && copy.State == Changed;
@@ -116,7 +116,7 @@ internal sealed class TermJournal : NodeJournal
         {
             Lost = _lost, Basis = _basis, Floor = _floor, HasOneCopy = !isSame || _missing is not null,
             Fault = !isOutdated ? fault
-                : new NodeFault(JournalKind.Log, FaultKind.Corrupt, $"the log is older than {_file!.Path}"),
+                : new NodeFault(JournalKind.Log, FaultType.Corrupt, $"the log is older than {_file!.Path}"),
             IsLogOutdated = isOutdated,
         };
     }
@@ -237,12 +237,12 @@ internal sealed class TermJournal : NodeJournal
         {
             var copy = _file?.Read();
             return (copy, copy is null && _basis is not null
-                ? new NodeFault(JournalKind.Term, FaultKind.Corrupt, $"{_file!.Path} is gone")
+                ? new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is gone")
                 : null);
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or ReadErrorException)
         {
-            return (null, new NodeFault(JournalKind.Term, FaultKind.Corrupt, $"{_file!.Path} is corrupt", unreadable));
+            return (null, new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is corrupt", unreadable));
         }
     }
 

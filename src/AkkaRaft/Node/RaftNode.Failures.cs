@@ -36,7 +36,7 @@ internal sealed partial class RaftNode
     {
         _failed = null;
         var (_, kind, what, cause) = fault;
-        if (kind is FaultKind.Corrupt or FaultKind.ReadError && _core is { State.Log: var log }) _repairs.Remember(log);
+        if (kind is FaultType.Corrupt or FaultType.ReadError && _core is { State.Log: var log }) _repairs.Remember(log);
         var now = Now.Monotonic;
         var told = JournalTrouble.Describe(what, cause);
         var failingFor = _trouble.Failed(told, now, _core is null ? null : _readySince);
@@ -83,7 +83,7 @@ internal sealed partial class RaftNode
     {
         // During a repair the corrupt events are kept on purpose.
         if (fault.Component != JournalKind.Snapshots && _core!.State.Repair is not null) return null;
-        var recovery = fault.Kind == FaultKind.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
+        var recovery = fault.Kind == FaultType.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
         if (recovery is Recovery.StartOver or Recovery.Stop) return OnJournalFailed(fault);
         _repairs.Found(fault, recovery);
         if (recovery == Recovery.NewSnapshot) Step(new SnapshotCorrupt(replaceable!));
@@ -93,7 +93,7 @@ internal sealed partial class RaftNode
     State<RaftRole, NodeData> ReopenRewritten()
     {
         if (!_repairs.Rewrote())
-            return StartOver(new NodeFault(JournalKind.Log, FaultKind.Transient, "what it repairs is corrupt again"));
+            return StartOver(new NodeFault(JournalKind.Log, FaultType.Transient, "what it repairs is corrupt again"));
         LeaveProtocol("it has rewritten corrupt data", RaftRole.Recovering);
         return Stay().Using(NodeData.Idle);
     }

@@ -136,7 +136,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
             case Greeting greeting:
                 if (!Accepts(greeting.Header, greeting.IsReply)) break;
                 if (WhatIsMissing(greeting) is { } missing)
-                    return StartOver(new NodeFault(JournalKind.Log, FaultKind.Transient, missing));
+                    return StartOver(new NodeFault(JournalKind.Log, FaultType.Transient, missing));
                 Step(new PeerSpoke(greeting.Header.From));
                 _agreement!.Hear(greeting.Header, greeting.Abilities);
                 _peers!.OnGreeting(greeting, _memory.BeforeStartOf(greeting.Header), Self);

@@ -195,7 +195,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     StartupStep Unrepaired(NodeFault fault, TermJournalRecovered? term, bool keepsEntries)
     {
         if (Decide(fault, canRepair: false) == Recovery.StartOver) return new StartupStep.Retry(fault);
-        var why = fault.Kind == FaultKind.Permanent ? ""
+        var why = fault.Kind == FaultType.Permanent ? ""
             : term?.Basis is null ? " It cannot repair itself: that needs a data folder, and format 5."
             : " It cannot repair itself: no other node votes.";
         var reason = fault.Component == JournalKind.Snapshots ? RaftNodeFailure.SnapshotUnreadable

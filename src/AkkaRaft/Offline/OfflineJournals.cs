@@ -74,7 +74,7 @@ internal sealed class OfflineJournals : UntypedActor
                 Fail(new RaftStorageException($"{failed.What} ({_stores.Place}): {failed.Cause.Message}",
                     failed.Cause));
                 break;
-            case SnapshotUnreadable { Fault.Kind: FaultKind.Corrupt, Snapshot: null } directory:
+            case SnapshotUnreadable { Fault.Kind: FaultType.Corrupt, Snapshot: null } directory:
                 (_snapshots, _unreadable) = (new SnapshotsRecovered(null), directory);
                 TellContents();
                 break;

@@ -91,7 +91,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         return (new TermJournalRecovered(copy?.Identity ?? identity, newest?.Term ?? Term.Zero, newest?.VotedFor)
         {
             Basis = newest?.Basis, Floor = newest?.Floor, IsLogOutdated = isOutdated,
-            Fault = isOutdated ? new(JournalKind.Log, FaultKind.Corrupt, $"the log is older than {path}") : null,
+            Fault = isOutdated ? new(JournalKind.Log, FaultType.Corrupt, $"the log is older than {path}") : null,
         }, copy is not null);
     }
 

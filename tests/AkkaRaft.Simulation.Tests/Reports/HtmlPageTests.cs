@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using AkkaRaft.TestKit.Reports;
-using FaultKind = AkkaRaft.TestKit.Reports.FaultKind;
 
 namespace AkkaRaft.Simulation.Tests.Reports;
 

@@ -1,7 +1,6 @@
 using AkkaRaft.TestKit.Planning;
 using AkkaRaft.TestKit.Reports;
 using AkkaRaft.TestKit.Scenarios;
-using FaultKind = AkkaRaft.TestKit.Reports.FaultKind;
 
 namespace AkkaRaft.Simulation.Tests.Reports;
 

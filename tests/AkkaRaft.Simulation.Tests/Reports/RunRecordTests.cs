@@ -1,5 +1,4 @@
 using AkkaRaft.TestKit.Reports;
-using FaultKind = AkkaRaft.TestKit.Reports.FaultKind;
 
 namespace AkkaRaft.Simulation.Tests.Reports;
 

@@ -130,6 +130,19 @@ public sealed class LogDamageTests : IDisposable
         using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull();
     }
 
+    [Fact]
+    public void Foreign_files_with_similar_names_are_ignored()
+    {
+        using (var log = Open()) log.Write(1, "log", "one");
+        string[] foreign = [Path.Combine(_folder.Path, "2024.log"), Path.Combine(_folder.Path, "9-9.newest")];
+        Array.ForEach(foreign, file => File.WriteAllText(file, "foreign"));
+
+        using var next = Open();
+
+        (next[1, "log"].Highest, next[1, "log"].Damage).ShouldBe((1, null));
+        foreign.ShouldAllBe(file => File.Exists(file));
+    }
+
     /// <summary>Its folder may come back, and must not find an earlier vote.</summary>
     [Fact]
     public void A_group_that_was_forgotten_does_not_come_back_from_a_file_that_another_one_needs()

@@ -83,7 +83,7 @@ public sealed class NodeMetricsTests
         var state = new CoreCluster(3)[1].State;
         Shown().ShouldBe((0, 0));
 
-        metrics.Repairs.Found(new NodeFault(JournalKind.Log, FaultKind.Corrupt, "a flipped bit"));
+        metrics.Repairs.Found(new NodeFault(JournalKind.Log, FaultType.Corrupt, "a flipped bit"));
         state.Repair = new RepairState(VoteFloor.Open(new Term(1)), 1);
         Shown().ShouldBe((1, 1));
         (state.Repair, state.ReplaceSnapshotAt) = (null, TimeSpan.Zero);

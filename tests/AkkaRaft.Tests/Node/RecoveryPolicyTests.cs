@@ -20,7 +20,7 @@ public sealed class RecoveryPolicyTests
     public void One_table_decides(string situation, int failures, string expected)
     {
         var words = situation.Split(' ');
-        var fault = new NodeFault(Enum.Parse<JournalKind>(words[1]), Enum.Parse<FaultKind>(words[0]), "");
+        var fault = new NodeFault(Enum.Parse<JournalKind>(words[1]), Enum.Parse<FaultType>(words[0]), "");
         var now = new Circumstances(words.Contains("running"), words.Contains("repairs"), failures, MaxFailures: 5)
             { HasState = words.Contains("state") };
 

@@ -20,7 +20,7 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
             foreach (var place in places)
             {
                 if (!place.TryRead(new byte[place.Length], out _))
-                    return new NodeFault(kind, FaultKind.Corrupt,
+                    return new NodeFault(kind, FaultType.Corrupt,
                         $"event {place.Sequence} of {name} is corrupt: {Path.Combine(store.Path, $"{place}")}");
             }
 

@@ -48,7 +48,7 @@ internal static class SegmentLayout
     public static int? NumberOf(string file) =>
         file.EndsWith(Extension, StringComparison.Ordinal)
         && int.TryParse(file.AsSpan(0, file.Length - Extension.Length), NumberStyles.None, CultureInfo.InvariantCulture,
-            out var number) && number > 0 ? number : null;
+            out var number) && number > 0 && NameOf(number) == file ? number : null;
 
     /// <summary>Rounded up to whole blocks.</summary>
     public static int Blocks(int bytes) => checked(bytes + Block - 1) / Block * Block;

@@ -32,5 +32,6 @@ internal readonly record struct SegmentWitness(int Segment, int Bytes)
         file.EndsWith(Extension, StringComparison.Ordinal)
         && file[..^Extension.Length].Split('-') is [var first, var second]
         && int.TryParse(first, CultureInfo.InvariantCulture, out var segment)
-        && int.TryParse(second, CultureInfo.InvariantCulture, out var bytes) ? new(segment, bytes) : null;
+        && int.TryParse(second, CultureInfo.InvariantCulture, out var bytes)
+        && new SegmentWitness(segment, bytes) is var witness && witness.Name == file ? witness : null;
 }

@@ -69,7 +69,7 @@ internal sealed record SnapshotUnreadable(string What, Exception? Cause, StoredS
     /// <summary>A directory whose checksum matches is of a newer release.</summary>
     public NodeFault Fault => Snapshot is null || Cause is ReadErrorException
         ? NodeFault.Of(JournalKind.Snapshots, What, Cause)
-        : new NodeFault(JournalKind.Snapshots, FaultKind.Corrupt, What, Cause);
+        : new NodeFault(JournalKind.Snapshots, FaultType.Corrupt, What, Cause);
 }
 
 /// <summary>

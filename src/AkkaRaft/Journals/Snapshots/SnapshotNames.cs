@@ -19,7 +19,7 @@ internal static class SnapshotNames
         {
             if (name.StartsWith(Slot, StringComparison.Ordinal)
                 && int.TryParse(name.AsSpan(Slot.Length), NumberStyles.None, CultureInfo.InvariantCulture,
-                    out var number)) yield return number;
+                    out var number) && OfSlot(number) == name) yield return number;
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     /// <summary>A running node goes on in spite of a fault.</summary>
     public void Found(NodeFault fault, Recovery recovery)
     {
-        if (fault.Kind != FaultKind.Transient) Count(fault);
+        if (fault.Kind != FaultType.Transient) Count(fault);
         log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery == Recovery.NewSnapshot
             ? "The node goes on, and takes a new snapshot from memory."
             : "The node goes on with what it has in memory, but may be unable to start again. Take a backup.");

@@ -39,16 +39,16 @@ internal static class RecoveryPolicy
         var retry = now.Failures < now.MaxFailures ? Recovery.StartOver : Recovery.Stop;
         return fault switch
         {
-            { Kind: FaultKind.Permanent } => Recovery.Stop,
-            { Kind: FaultKind.Transient } => retry,
+            { Kind: FaultType.Permanent } => Recovery.Stop,
+            { Kind: FaultType.Transient } => retry,
             { Component: JournalKind.Snapshots } when now.HasState => Recovery.NewSnapshot,
             // Only a start finds out all that is lost.
             { Component: JournalKind.Snapshots } when now.IsRunning => retry,
             _ when now.IsRunning => now.CanRepair ? retry : Recovery.Warn,
             // A repair discards data. An error that all nodes have for a moment must not make them all do so.
-            { Kind: FaultKind.ReadError } when now.Failures + 1 < ReadErrorException.MaxAttempts => retry,
+            { Kind: FaultType.ReadError } when now.Failures + 1 < ReadErrorException.MaxAttempts => retry,
             _ when now.CanRepair => Recovery.Repair,
-            { Kind: FaultKind.ReadError } => retry,
+            { Kind: FaultType.ReadError } => retry,
             _ => Recovery.Stop,
         };
     }

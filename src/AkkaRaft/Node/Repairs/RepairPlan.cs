@@ -84,5 +84,5 @@ internal sealed class RepairPlan
         + $"{(snapshot is null ? "there is no snapshot" : $"the newest snapshot ends at entry {snapshot.Last}")}: "
         + "the entries in between were acknowledged, and are missing here");
 
-    static NodeFault Corrupt(JournalKind component, string what) => new(component, FaultKind.Corrupt, what);
+    static NodeFault Corrupt(JournalKind component, string what) => new(component, FaultType.Corrupt, what);
 }

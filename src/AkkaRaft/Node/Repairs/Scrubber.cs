@@ -62,7 +62,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or RaftStorageException)
         {
-            return new NodeFault(JournalKind.Log, FaultKind.Transient, "its data could not be verified", failure);
+            return new NodeFault(JournalKind.Log, FaultType.Transient, "its data could not be verified", failure);
         }
         finally
         {
