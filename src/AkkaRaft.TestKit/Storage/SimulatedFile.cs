@@ -89,6 +89,14 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         if (_unreadableBlocks.Count > 0) _unreadableBlocks.RemoveWhere(block => Touches(block, offset, count));
     }
 
+    /// <summary>At the beginning of the file, and at once.</summary>
+    public void WriteDurably(ReadOnlySpan<byte> bytes)
+    {
+        Write(bytes, 0);
+        BeginSync();
+        EndSync(isDurable: true);
+    }
+
     static bool Touches(int block, long offset, int count) =>
         offset < (block + 1L) * SegmentLayout.Block && offset + count > (long)block * SegmentLayout.Block;
 

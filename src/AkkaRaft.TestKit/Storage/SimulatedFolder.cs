@@ -101,12 +101,17 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         });
     }
 
+    public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) => Run(() =>
+    {
+        var fails = Fails();
+        if (Find(name) is { } file && (!fails || random.Chance(0.5))) file.WriteDurably(sector.Span);
+        done(fails || Find(name) is null ? new IOException("The simulated disk failed to overwrite a file.") : null);
+    });
+
     public void ReplaceNow(string name, ReadOnlySpan<byte> content)
     {
         var file = new SimulatedFile(this, content.Length);
-        file.Write(content, 0);
-        file.BeginSync();
-        file.EndSync(isDurable: true);
+        file.WriteDurably(content);
         _files[name] = file;
         NamesAreDurable(name);
         Changed(name);

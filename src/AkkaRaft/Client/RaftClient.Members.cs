@@ -259,9 +259,12 @@ public sealed partial class RaftClient
         }
     }
 
+    static readonly TimeSpan LongestPatience = TimeSpan.FromMinutes(1);
+
     async Task<RaftStatus> GetLeaderStatus(TimeSpan until, CancellationToken cancellationToken)
     {
-        while (true)
+        // Ever longer: the leader may only be slow, and a late answer is dropped.
+        for (var patience = Settings.RetryInterval; ; patience += patience < LongestPatience ? patience : TimeSpan.Zero)
         {
             var leader = await FindLeader(Left(until), cancellationToken);
             try
@@ -269,7 +272,7 @@ public sealed partial class RaftClient
                 var status = await Begin(
                     (limit, deadline) =>
                         new StatusOperation(leader.Node, limit, deadline, NodeAddress.Parse(leader.Address)),
-                    Left(UntilOfStep(until, Settings.RetryInterval)), cancellationToken);
+                    Left(UntilOfStep(until, patience)), cancellationToken);
                 if (status is { Role: RaftRole.Leader, Configuration: not null }) return status;
             }
             catch (NodeUnreachableException) when (_intake.Now < until)

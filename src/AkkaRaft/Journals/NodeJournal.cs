@@ -75,11 +75,17 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
     protected abstract void DropQueue();
 
-    /// <summary>Writes one event, acknowledges it when it is durable, and goes on with the queue.</summary>
-    protected void Write(JournalEvent stored, object? acknowledgement, Action? then = null)
+    /// <summary>
+    /// Writes one event, acknowledges it when it is durable, and goes on with the queue. What is written
+    /// <paramref name="beside"/> it, at the same time, must be durable too.
+    /// </summary>
+    protected void Write(JournalEvent stored, object? acknowledgement, Action? then = null, OtherWrite? beside = null)
     {
         Invariant.Holds(!IsWriting);
         _claim.Try(_kind, LastSequenceNr + 1);
+        var pending = beside is null ? 1 : 2;
+        // In a later turn: the event leaves when this one ends, and the other write may block.
+        if (beside is not null) Self.Tell(new ConfirmHeldBack(() => Begin(beside, Confirm)));
         IsWriting = true;
         PersistAsync(stored, _ =>
         {
@@ -93,6 +99,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
         void Confirm()
         {
+            if (--pending > 0) return;
             IsWriting = false;
             _claim.Confirm(_kind, LastSequenceNr, stored);
             then?.Invoke();
@@ -103,27 +110,17 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
     }
 
-    /// <summary>Writes to another place than the journal, in its turn; a failure is one of the journal.</summary>
-    protected void WriteElsewhere(string place, Action<Action<Exception?>> write)
+    /// <summary>Writes to another place only, and goes on with the queue.</summary>
+    protected void Write(OtherWrite other)
     {
         Invariant.Holds(!IsWriting);
         IsWriting = true;
-        var self = Self;
-        DiskWait.Begin();
-        try
+        Begin(other, () =>
         {
-            write(failure => self.Tell(new ConfirmHeldBack(() =>
-            {
-                IsWriting = false;
-                if (failure is not null) Fail($"Writing {place} failed", failure);
-                else if (IsFinishing) End();
-                else WriteNext();
-            })));
-        }
-        finally
-        {
-            DiskWait.End();
-        }
+            IsWriting = false;
+            if (IsFinishing) End();
+            else WriteNext();
+        });
     }
 
     /// <summary>For tests: delays an ack.</summary>
@@ -211,6 +208,21 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             + "remove the node and add it again empty.");
 
     string Name => _kind == JournalKind.Term ? "term journal" : "log journal";
+
+    void Begin(OtherWrite other, Action then)
+    {
+        var self = Self;
+        DiskWait.Begin();
+        try
+        {
+            other.Run(failure => self.Tell(
+                new ConfirmHeldBack(failure is null ? then : () => Fail($"Writing {other.Place} failed", failure))));
+        }
+        finally
+        {
+            DiskWait.End();
+        }
+    }
 
     void ReplayInOrder(JournalEvent stored)
     {
@@ -335,4 +347,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         _ended = true;
         Context.Stop(Self);
     }
+
+    /// <summary>A write to another place than the journal; its failure is one of the journal.</summary>
+    protected sealed record OtherWrite(string Place, Action<Action<Exception?>> Run);
 }

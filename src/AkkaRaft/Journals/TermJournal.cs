@@ -5,7 +5,7 @@ namespace AkkaRaft.Journals;
 
 /// <summary>
 /// Keeps identity, term and vote (Raft figure 2). Each change is one event, so no crash comes between the old vote and
-/// the new one (B05). From format 5 on, each change goes to the <see cref="VoteFile"/> first, and is acknowledged when
+/// the new one (B05). From format 5 on, each change also goes to the <see cref="VoteFile"/>, and is acknowledged when
 /// both have it: so either copy alone has all that the node ever said.
 /// </summary>
 internal sealed class TermJournal : NodeJournal
@@ -27,9 +27,10 @@ internal sealed class TermJournal : NodeJournal
     VoteFloor? _floor;
     long _revision;
 
-    // Of the last event, and what the file has.
+    // Of the last event, and what this run has written to the file: what it only read may never have been synced.
     long _journalRevision;
     TermChanged? _copied;
+    bool _hasFile;
 
     // During the replay: the first gap, and whether no state has followed the last one.
     MissingEvents? _missing;
@@ -109,7 +110,7 @@ internal sealed class TermJournal : NodeJournal
         }
 
         var isSame = copy is null ? _basis is null : _identity is not null && copy.State == Changed;
-        // The file is written first, so it is at most one change ahead of an intact journal.
+        // Each write waits for the one before, so the file is at most one change ahead of an intact journal.
         var isOutdated = _missing is null && copy?.State.Revision > _journalRevision + 1;
         if (copy is not null) Merge(copy);
         return new TermJournalRecovered(_identity, _term, _vote)
@@ -170,10 +171,10 @@ internal sealed class TermJournal : NodeJournal
     protected override void WriteNext()
     {
         if (_deleting) return;
-        if (_basis is not null && _copied != Changed)
+        // A vote goes to both at once. A floor goes to the file first: any new event hides that the log's end was lost.
+        if ((_mustRewrite || _newestTerm is null) && NextCopy() is { } copy)
         {
-            _copied = Changed;
-            WriteElsewhere(_file!.Path, done => _file.Store(_identity!, _copied, done));
+            Write(copy);
         }
         else if (_identityToStore is { } identity)
         {
@@ -225,7 +226,16 @@ internal sealed class TermJournal : NodeJournal
     void WriteState(object? acknowledgement)
     {
         (_journalRevision, _stateToStore) = (_revision, false);
-        Write(Changed, acknowledgement, DeleteWhatIsBefore);
+        Write(Changed, acknowledgement, DeleteWhatIsBefore, NextCopy());
+    }
+
+    /// <summary>Null if the file has the state, or none is kept.</summary>
+    OtherWrite? NextCopy()
+    {
+        if (_basis is null || _copied == Changed) return null;
+        var (state, isIntact) = (Changed, _hasFile && !_mustRewrite);
+        (_copied, _hasFile) = (state, true);
+        return new OtherWrite(_file!.Path, done => _file.Store(_identity!, state, isIntact, done));
     }
 
     (VoteCopy? Copy, NodeFault? Fault) ReadCopy()
@@ -251,7 +261,7 @@ internal sealed class TermJournal : NodeJournal
         if (!IsOurs(copy.Identity) || (_identity is { } known && !AreSame(known, copy.Identity)))
             throw Unreadable($"{_file!.Path} is of another storage than the journal");
         _identity = copy.Identity;
-        _copied = copy.State;
+        _hasFile = true;
         if (copy.State.Revision >= _revision) Take(copy.State);
     }
 

@@ -30,9 +30,9 @@ internal sealed class NodeMetrics(RaftSettings settings)
     /// <summary>Counts too, with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
-    public NodeRepairs Repairs { get; init; } = new();
+    public Func<long> CorruptionsFound { get; init; } = () => 0;
 
-    public IEnumerable<Measurement<long>> Corruptions => [new(Repairs.Faults, _node)];
+    public IEnumerable<Measurement<long>> Corruptions => [new(CorruptionsFound(), _node)];
 
     public IEnumerable<Measurement<int>> IsRepairing => _seen is { } seen ? [new(seen.IsRepairing ? 1 : 0, _node)] : [];
 

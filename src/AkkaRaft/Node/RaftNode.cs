@@ -49,7 +49,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         _children = new NodeChildren(Context, options);
         _repairs = new NodeRepairs(options, _children, _log);
         _trouble = new JournalTrouble(_settings);
-        _metrics = new NodeMetrics(_settings) { Activity = options.Activity, Repairs = _repairs };
+        _metrics = new NodeMetrics(_settings) { Activity = options.Activity, CorruptionsFound = () => _repairs.Faults };
         _traced = new TracedCommands(_settings, () => Now);
         _latency = new JournalLatency { Metrics = _metrics };
         _connections = new ClientConnections(_settings.MaxInflightAnswerBytes, _settings.AppendMaxBytes,

@@ -85,7 +85,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
             _corruption.Add($"{path} is corrupt");
         }
 
-        // As in TermJournal: the file is written first, so it is at most one change ahead of an intact journal.
+        // As in TermJournal: the file is at most one change ahead of an intact journal.
         var isOutdated = !events.OfType<MissingEvents>().Any() && copy?.State.Revision > (state?.Revision ?? 0) + 1;
         var newest = copy?.State ?? state;
         return (new TermJournalRecovered(copy?.Identity ?? identity, newest?.Term ?? Term.Zero, newest?.VotedFor)

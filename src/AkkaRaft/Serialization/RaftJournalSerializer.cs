@@ -55,13 +55,12 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         }
     }
 
-    public static IMessage Write(VoteCopy copy) => new Proto.VoteCopy
-    {
-        Version = Formats.SelfRepair,
-        Group = copy.Group,
-        Identity = (Proto.IdentityRecorded)Write(new IdentityRecorded(copy.Identity)),
-        State = (Proto.TermChanged)Write(copy.State),
-    };
+    /// <summary>In two parts, which are read as one message: what changes, and what does not.</summary>
+    public static (byte[] State, byte[] Identity) Write(VoteCopy copy) => (
+        new Proto.VoteCopy { Version = Formats.SelfRepair, State = (Proto.TermChanged)Write(copy.State) }.ToByteArray(),
+        new Proto.VoteCopy
+            { Group = copy.Group, Identity = (Proto.IdentityRecorded)Write(new IdentityRecorded(copy.Identity)) }
+            .ToByteArray());
 
     /// <exception cref="SerializationException">A newer release wrote it.</exception>
     public static VoteCopy ReadVoteCopy(byte[] bytes)

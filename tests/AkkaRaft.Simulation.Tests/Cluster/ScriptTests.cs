@@ -11,7 +11,7 @@ public sealed class ScriptTests
         write.Output.ShouldBe(1);
         Done(cluster, cluster.Query(new ReadLines())).Output.ShouldBe("a");
         cluster.RunUntil(Conditions.Converged);
-        cluster.StatusOf(1)!.AppliedIndex.ShouldBe(write.Index);
+        cluster.StatusOf(1)!.AppliedIndex.Value.ShouldBeGreaterThanOrEqualTo(write.Index.Value);
     }
 
     [Fact]

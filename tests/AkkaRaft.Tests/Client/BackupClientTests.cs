@@ -146,12 +146,28 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         ResultOf(members).Members.Count.ShouldBe(3);
     }
 
+    [Fact]
+    public void A_leader_that_answers_more_slowly_than_the_retry_interval_is_heard_all_the_same()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var members = client.GetConfiguration(TimeSpan.FromHours(1));
+        Next<WhoLeadsRequest>(1);
+        Hint(1, 1, term: 7);
+        Next<StatusRequest>(1);
+        Pass(client.Settings.RetryInterval);
+
+        TellWhoIsThere(after: 1.5 * client.Settings.RetryInterval);
+
+        ResultOf(members).Members.Count.ShouldBe(3);
+    }
+
     /// <summary>Node 1 leads, 2 and 3 follow, and 3 lags.</summary>
-    void TellWhoIsThere()
+    void TellWhoIsThere(TimeSpan after = default)
     {
         Next<WhoLeadsRequest>(1);
         Hint(1, 1, term: 7);
         Next<StatusRequest>(1);
+        if (after > TimeSpan.Zero) Pass(after);
         var members = new Configuration([.. Enumerable.Range(1, 3).Select(n => new Member(Id(n), AddressOf(n)))]);
         Tell(new StatusReply(new RaftStatus(Id(1), RaftRole.Leader, new Term(7), Id(1), Snapshot.Last, Snapshot.Last.Index, Snapshot.Last.Index, Snapshot.Last.Index)
         {

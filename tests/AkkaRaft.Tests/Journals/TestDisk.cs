@@ -48,6 +48,9 @@ internal sealed class TestDisk(string path) : IDiskFolder
         else done(Failed());
     }
 
+    public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) =>
+        _folder.Overwrite(name, sector, done);
+
     public void ReplaceNow(string name, ReadOnlySpan<byte> content) => _folder.ReplaceNow(name, content);
 
     long LengthOf(string name) => new FileInfo(System.IO.Path.Combine(path, name)).Length;

@@ -78,12 +78,13 @@ public sealed class NodeMetricsTests
     public void A_repair_shows_while_it_lasts_and_stays_counted()
     {
         using var collector = new Collector("repairs");
-        var metrics = new NodeMetrics(Settings("repairs"));
+        var found = 0;
+        var metrics = new NodeMetrics(Settings("repairs")) { CorruptionsFound = () => found };
         RaftMeter.Add(metrics);
         var state = new CoreCluster(3)[1].State;
         Shown().ShouldBe((0, 0));
 
-        metrics.Repairs.Found(new NodeFault(JournalKind.Log, FaultType.Corrupt, "a flipped bit"));
+        found++;
         state.Repair = new RepairState(VoteFloor.Open(new Term(1)), 1);
         Shown().ShouldBe((1, 1));
         (state.Repair, state.ReplaceSnapshotAt) = (null, TimeSpan.Zero);

@@ -55,7 +55,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     protected override void PreStart()
     {
         foreach (var type in WatchedEvents) Context.System.EventStream.Subscribe(Self, type);
-        // A shared client stops right after the application's actors, while remoting can still close its session.
+        // A shared client stops right after the application's actors, and tries to close its session.
         var application = ((ExtendedActorSystem)Context.System).Guardian;
         if (!Context.Parent.Equals(application)) Context.Watch(application);
     }

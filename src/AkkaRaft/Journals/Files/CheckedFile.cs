@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Google.Protobuf;
 
 namespace AkkaRaft.Journals;
 
@@ -27,29 +26,23 @@ internal static class CheckedFile
         }
     }
 
-    /// <summary>The CRC-32 of the message, little-endian, and the message.</summary>
-    public static byte[] Seal(IMessage message)
+    /// <summary>The CRC-32 of the content, little-endian, and the content.</summary>
+    public static byte[] Seal(ReadOnlySpan<byte> content)
     {
-        var bytes = new byte[sizeof(uint) + message.CalculateSize()];
-        message.WriteTo(bytes.AsSpan(sizeof(uint)));
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32.HashToUInt32(bytes.AsSpan(sizeof(uint))));
+        var bytes = new byte[sizeof(uint) + content.Length];
+        content.CopyTo(bytes.AsSpan(sizeof(uint)));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32.HashToUInt32(content));
         return bytes;
     }
 
-    /// <summary>The message that <see cref="Seal(IMessage)"/> was given; null if there is no such file.</summary>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    /// <summary>The content that was sealed; <paramref name="path"/> is for the error.</summary>
     /// <exception cref="InvalidDataException">It is corrupt.</exception>
-    public static byte[]? ReadMessage(IDiskFolder folder, string name)
-    {
-        if (ReadAll(folder, name) is not { } bytes) return null;
-        // No message is empty, and four zeros are the checksum of nothing.
-        if (bytes.Length <= sizeof(uint)
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Crc32.HashToUInt32(bytes.AsSpan(sizeof(uint))))
-            throw new InvalidDataException(
-                $"the {bytes.Length} bytes of {Path.Combine(folder.Path, name)} are not those that were written");
-        return bytes[sizeof(uint)..];
-    }
+    public static ReadOnlySpan<byte> Unseal(ReadOnlySpan<byte> bytes, string path) =>
+        // No content is empty, and four zeros are the checksum of nothing.
+        bytes.Length > sizeof(uint)
+        && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32.HashToUInt32(bytes[sizeof(uint)..])
+            ? bytes[sizeof(uint)..]
+            : throw new InvalidDataException($"the {bytes.Length} bytes of {path} are not those that were written");
 
     /// <summary>The lines, and one more with their checksum.</summary>
     public static byte[] Seal(IEnumerable<string> lines)

@@ -43,24 +43,32 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
     public IDiskFile Open(string name) => new DiskFile(PathOf(name), FileMode.Open);
 
-    public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done)
-    {
-        try
-        {
-            ReplaceNow(name, content.Span);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            done(failure);
-            return;
-        }
+    public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done) =>
+        done(FailureOf(() => ReplaceNow(name, content.Span)));
 
-        done(null);
-    }
+    public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) => done(FailureOf(() =>
+    {
+        using var file = new DiskFile(PathOf(name), FileMode.Open);
+        file.Write(sector.Span, 0);
+        file.SyncData();
+    }));
 
     public void ReplaceNow(string name, ReadOnlySpan<byte> content) => DurableFile.Replace(PathOf(name), content);
 
     public void Delete(string name) => File.Delete(PathOf(name));
+
+    static Exception? FailureOf(Action write)
+    {
+        try
+        {
+            write();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure;
+        }
+    }
 
     DiskFile Fill(DiskFile file, string name, long length, ReadOnlyMemory<byte> head)
     {
@@ -125,7 +133,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
             DiskWait.Begin();
             try
             {
-                DurableFile.SyncData(_handle, path);
+                SyncData();
                 return new SyncResult(null);
             }
             catch (IOException failure)
@@ -137,6 +145,8 @@ internal sealed class DiskFolder(string path) : IDiskFolder
                 DiskWait.End();
             }
         }
+
+        public void SyncData() => DurableFile.SyncData(_handle, path);
 
         public void SyncWhole() => DurableFile.Sync(_handle, path);
 

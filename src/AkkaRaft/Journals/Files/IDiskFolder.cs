@@ -29,6 +29,12 @@ internal interface IDiskFolder
     /// </summary>
     void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done);
 
+    /// <summary>
+    /// Overwrites a file's first sector durably, with one sync and no new blocks. A disk writes a sector entirely or
+    /// not at all.
+    /// </summary>
+    void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done);
+
     /// <summary>As <see cref="Replace"/>, but the caller waits for the disk.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>

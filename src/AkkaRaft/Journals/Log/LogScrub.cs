@@ -42,8 +42,8 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
 
     void VerifyFiles()
     {
-        // Reading verifies it. If it is gone, the next vote or start writes it again.
-        VoteFile.Read(files);
+        // Twice: a read may meet a write. If it is gone, the next vote or start finds that out.
+        if (VoteFile.TryRead(files) is null) VoteFile.Read(files);
         if (LogMark.Read(files) is { Fault: not null } rebuilt) rebuilt.Store(files);
     }
 

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization;
 
@@ -11,9 +12,15 @@ internal sealed record VoteCopy(ulong Group, NodeIdentity Identity, TermChanged 
 /// vote, and a log that has lost its end may show an old term; with either copy the node still knows what it promised.
 /// It exists from format 5 on: release 0.2 would change the journal alone.
 /// </summary>
+/// <remarks>
+/// What changes is in the first sector, which is overwritten in place: an election waits for one sync, beside the
+/// journal's, and needs no free blocks.
+/// </remarks>
 internal sealed class VoteFile(IDiskFolder folder, ulong group)
 {
     public const string FileName = "vote";
+
+    const int SectorBytes = BatchNote.SectorBytes;
 
     public string Path => System.IO.Path.Combine(folder.Path, FileName);
 
@@ -22,8 +29,15 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="InvalidDataException">It is corrupt.</exception>
     /// <exception cref="SerializationException">A newer release wrote it.</exception>
-    public static VoteCopy? Read(IDiskFolder folder) =>
-        CheckedFile.ReadMessage(folder, FileName) is { } bytes ? RaftJournalSerializer.ReadVoteCopy(bytes) : null;
+    public static VoteCopy? Read(IDiskFolder folder)
+    {
+        if (CheckedFile.ReadAll(folder, FileName) is not { } bytes) return null;
+        var (path, split) = (System.IO.Path.Combine(folder.Path, FileName), Math.Min(bytes.Length, SectorBytes));
+        var identity = CheckedFile.Unseal(bytes.AsSpan(split), path);
+        var sector = CheckedFile.Unseal(bytes.AsSpan(0, split), path);
+        var state = sector.Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16LittleEndian(sector));
+        return RaftJournalSerializer.ReadVoteCopy([.. state, .. identity]);
+    }
 
     /// <summary>Null also if it cannot be used.</summary>
     public static VoteCopy? TryRead(IDiskFolder folder)
@@ -46,7 +60,18 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
         : throw new JournalRefusedException($"{Path} and {LogMark.FileName} beside it are of different nodes' data",
             WaysOut.OfLostEnd);
 
-    /// <summary><paramref name="done"/> may be called at once, or from any thread.</summary>
-    public void Store(NodeIdentity identity, TermChanged state, Action<Exception?> done) => folder.Replace(FileName,
-        CheckedFile.Seal(RaftJournalSerializer.Write(new VoteCopy(group, identity, state))), done);
+    /// <summary>
+    /// Unless <paramref name="isIntact"/>, the whole file is made anew. <paramref name="done"/> may be called at once,
+    /// or from any thread.
+    /// </summary>
+    public void Store(NodeIdentity identity, TermChanged state, bool isIntact, Action<Exception?> done)
+    {
+        var parts = RaftJournalSerializer.Write(new VoteCopy(group, identity, state));
+        var content = new byte[SectorBytes - sizeof(uint)];
+        BinaryPrimitives.WriteUInt16LittleEndian(content, (ushort)parts.State.Length);
+        parts.State.CopyTo(content, sizeof(ushort));
+        var sector = CheckedFile.Seal(content);
+        if (isIntact) folder.Overwrite(FileName, sector, done);
+        else folder.Replace(FileName, (byte[])[.. sector, .. CheckedFile.Seal(parts.Identity)], done);
+    }
 }

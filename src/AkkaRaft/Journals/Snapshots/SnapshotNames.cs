@@ -1,4 +1,5 @@
 using AkkaRaft.Serialization;
+using Google.Protobuf;
 
 namespace AkkaRaft.Journals;
 
@@ -27,10 +28,11 @@ internal static class SnapshotNames
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="InvalidDataException">It is damaged, or of a newer release.</exception>
     public static SnapshotDirectory? ReadDirectory(IDiskFolder folder) =>
-        CheckedFile.ReadMessage(folder, Directory) is { } bytes
-            ? SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes))
+        CheckedFile.ReadAll(folder, Directory) is { } bytes
+            ? SnapshotFormat.Read(
+                Parsers.SnapshotDirectory.ParseFrom(CheckedFile.Unseal(bytes, Path.Combine(folder.Path, Directory))))
             : null;
 
     public static void WriteDirectory(IDiskFolder folder, SnapshotDirectory directory, Action<Exception?> done) =>
-        folder.Replace(Directory, CheckedFile.Seal(SnapshotFormat.Write(directory)), done);
+        folder.Replace(Directory, CheckedFile.Seal(SnapshotFormat.Write(directory).ToByteArray()), done);
 }

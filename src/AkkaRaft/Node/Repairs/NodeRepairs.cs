@@ -60,6 +60,8 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     {
         (_basis, Remembered, _inARow) = (ready.Basis, null, 0);
         children.StartScrub();
+        // The journal then syncs the vote file.
+        if (_basis is { } basis) children.TermJournal.Tell(new StoreBasis(basis));
         if (ready.Recovered.Floor is null) ReleaseOld();
     }
 

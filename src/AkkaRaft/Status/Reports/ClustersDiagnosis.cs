@@ -6,7 +6,8 @@ internal static class ClustersDiagnosis
     public const string InsteadOfBootstrap =
         "If the node is an initial member of that cluster, it only has to wait for the leader, provided that "
         + "akka.raft.members is the list that the cluster was bootstrapped with. Else empty its folder, start it with "
-        + "akka.raft.join = on, and add it as a member. For a separate cluster, choose another cluster id.";
+        + "akka.raft.join = on, and add it as a member. For a separate cluster, choose another cluster id. "
+        + "If that cluster was a mistake and is gone, restart this node.";
 
     public const string ToMerge =
         "Decide which cluster to keep, and stop the nodes of the other; take a backup first if it has writes that you "
