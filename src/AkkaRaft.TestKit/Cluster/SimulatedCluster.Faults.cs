@@ -395,6 +395,7 @@ public sealed partial class SimulatedCluster
             node.MessagesToCrash = null;
             node.MessagesToCrashInInstall = null;
             node.FailsInstall = false;
+            if (HasDataFolders) node.Disk.Data.Snapshots(GroupId).BeforeFailingReplace = null;
             Resume(node.Number);
             Restart(node.Number);
         }

@@ -47,12 +47,21 @@ public sealed partial class SimulatedCluster
 
     internal void OnInstallToFail(SimulatedNode node)
     {
-        node.FailsInstall = false;
         var folder = node.Disk.Data.Snapshots(GroupId);
         var silence = 3 * _settings.ElectionTimeoutMax;
-        node.Disk.Delay(folder, silence + _settings.ElectionTimeoutMax);
-        folder.FailsNextReplace = true;
-        StallLinks(node.Number, silence, LinkDirection.To);
+        // After the sync of the last chunk the store replaces its directory, and no longer abandons the transfer.
+        folder.Synced = _ =>
+        {
+            if (node.FailsInstall) folder.BeforeFailingReplace = Hang;
+            node.FailsInstall = false;
+            folder.Synced = _ => { };
+        };
+
+        void Hang()
+        {
+            node.Disk.Delay(folder, 2 * silence);
+            StallLinks(node.Number, silence, LinkDirection.To);
+        }
     }
 
     bool TryDamage(SimulatedNode node, SnapshotSlot slot, int chunk)

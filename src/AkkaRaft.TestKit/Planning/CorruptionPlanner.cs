@@ -25,11 +25,20 @@ internal sealed class CorruptionPlanner(SimulationRandom random, int nodes, Time
                 < 3 => [Corrupt(at, node, random.Pick(Files))],
                 < 6 => WhileDown(at, node, random.Pick(Files)),
                 < 8 => WithoutGoodCopies(at, node),
-                _ => [.. WhileDown(at, node, NodeFile.Snapshot),
-                    Of(at, $"FailInstall({node})", cluster => cluster.FailInstall(node), node)],
+                _ => WithFailedInstall(at, node),
             };
         }
+
+        // Only after the last operation does the leader send the same snapshot twice.
+        if (random.Chance(0.2))
+            yield return [.. WithFailedInstall(duration, usual), Restart(duration + 5.Seconds(), usual)];
     }
+
+    IReadOnlyList<PlannedAction> WithFailedInstall(TimeSpan at, int node) =>
+    [
+        .. WhileDown(at, node, NodeFile.Snapshot),
+        Of(at, $"FailInstall({node})", cluster => cluster.FailInstall(node), node),
+    ];
 
     IReadOnlyList<PlannedAction> WhileDown(TimeSpan at, int node, NodeFile file) =>
         [Crash(at, node), Corrupt(at, node, file), Restart(at + Some(1, 1500), node)];

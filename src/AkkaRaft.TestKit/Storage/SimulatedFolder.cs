@@ -24,13 +24,13 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     public double FailProbability { get; set; }
 
     /// <summary>Gets each file whose last write is durable: after a sync, or because a power cut has kept it.</summary>
-    public Action<SimulatedFile> Synced { get; init; } = _ => { };
+    public Action<SimulatedFile> Synced { get; set; } = _ => { };
 
     /// <summary>Gets the name of each file that is replaced, durably, or deleted.</summary>
     public Action<string> Changed { get; init; } = _ => { };
 
-    /// <summary>The next <see cref="Replace"/> fails, and changes nothing.</summary>
-    public bool FailsNextReplace { get; set; }
+    /// <summary>If set, it runs when the next <see cref="Replace"/> begins, which then fails.</summary>
+    public Action? BeforeFailingReplace { get; set; }
 
     /// <summary>Counts syncs as writes, and what fails.</summary>
     public DiskCounters Counters { get; init; } = new();
@@ -89,11 +89,12 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     {
         var bytes = content.ToArray();
         _making[name] = () => { };
+        var isRefused = BeforeFailingReplace is not null;
+        BeforeFailingReplace?.Invoke();
+        BeforeFailingReplace = null;
         Run(() =>
         {
-            var isRefused = FailsNextReplace;
             var fails = isRefused || Fails();
-            FailsNextReplace = false;
             if (isRefused) Counters.Failed++;
             // The sync of the folder may fail after the rename.
             if (!fails || (!isRefused && random.Chance(0.5))) ReplaceNow(name, bytes);
