@@ -5,6 +5,19 @@ public sealed class ProgressProperties
 {
     static readonly Gen<(int Kind, int A, int B)> Operation = Gen.Select(Gen.Int[0, 6], Gen.Int[0, 1000], Gen.Int[0, 1000]);
 
+    [Fact]
+    public void A_peer_that_reports_a_loss_counts_for_nothing_and_is_sent_what_it_had_acknowledged()
+    {
+        var peer = new Progress(Entries.Node(2), new LogIndex(1), TimeSpan.Zero, new CoreOptions());
+        peer.Accepted(new LogIndex(50), new LogIndex(50));
+
+        peer.StartOver(new RepairAnswer(7, new EntryId(new LogIndex(50), new Term(1))), 2, 1);
+
+        peer.Match.ShouldBe(LogIndex.Zero);
+        peer.Rejected(new LogIndex(50), hint: new LogIndex(20)).ShouldBeTrue();
+        peer.Next.ShouldBe(new LogIndex(21));
+    }
+
     [Fact, Trait("RaftBug", "B35"), Trait("RaftBug", "B47")]
     public void Match_never_falls_next_stays_above_it_and_the_window_is_bounded() =>
         Operation.Array[1, 80].Sample(operations =>
