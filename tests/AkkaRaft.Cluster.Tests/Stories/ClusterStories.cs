@@ -50,9 +50,16 @@ public sealed class ClusterStories
         foreach (var place in story.Places.Values) place.Cluster.Down(Address.Parse($"akka.tcp://story@{old}"));
         await story.Start(mover);
 
-        await Eventually.Holds("the leader sends to the new address", async () =>
-            await story[leader].Group!.GetStatus(Clustered.Patience) is { Role: RaftRole.Leader } status
-            && status.Peers.Single(peer => peer.Node == new NodeId($"{mover}")) is { State: RaftPeerState.Replicate, Lag: 0 } peer && peer.Address == story[mover].Address, Clustered.Patience);
+        var moved = story[mover].Address;
+        await Eventually.Holds($"the leader sends to the new address, {moved}", async () =>
+        {
+            // On a busy machine the leader can lose its term while it has a single follower.
+            var now = await story.Leader();
+            if (now == mover) await story[mover].Group!.TransferLeadership(timeout: Clustered.Patience);
+            var status = await story[now].Group!.GetStatus(Clustered.Patience);
+            return (status.Role, Peer: status.Peers.SingleOrDefault(peer => peer.Node == new NodeId($"{mover}")));
+        }, seen => seen is { Role: RaftRole.Leader, Peer: { State: RaftPeerState.Replicate, Lag: 0 } peer }
+            && peer.Address == moved, Clustered.Patience);
 
         (await story[mover].Group!.Propose<long>(new Increase(7), Clustered.Patience)).ShouldBe(7);
         (await story.Configuration(leader)).ShouldBe(before, "only people, or the autopilot, move a member");
