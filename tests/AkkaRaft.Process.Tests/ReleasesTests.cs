@@ -76,7 +76,9 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
-    /// <summary>A node of release 0.1 has a status, and is not asked for events: it could only log the question.</summary>
+    /// <summary>
+    /// A node of release 0.1 has a status, and is not asked for events: it could only log the question.
+    /// </summary>
     static async Task ThePageShowsBothReleases(HashmapCluster cluster, Release release)
     {
         await using var client = ClusterClient.Connect(cluster);

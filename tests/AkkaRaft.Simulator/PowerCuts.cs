@@ -134,7 +134,8 @@ public sealed class PowerCuts
             var sequence = stream.Requested + 1;
             // Zeros are what a torn write leaves, too.
             var filler = _random.Chance(0.5) ? '.' : '\0';
-            var text = Encoding.ASCII.GetBytes($"{++_texts}:".PadRight(_random.Chance(0.1) ? _random.Between(100, 12_000) : _random.Between(5, 300), filler));
+            var text = Encoding.ASCII.GetBytes($"{++_texts}:"
+                .PadRight(_random.Chance(0.1) ? _random.Between(100, 12_000) : _random.Between(5, 300), filler));
             log.Add(stream, sequence, 1, "m", "w", text);
             book.Writing(sequence, text);
             log.WhenStored(failure => book.Wrote(failure is null ? sequence : 0));

@@ -36,7 +36,8 @@ var sweep = new Option<bool>("--corruption-sweep")
 
 var root = new RootCommand("Runs simulated AkkaRaft clusters under faults, seed after seed, with all invariants checked after every step.")
 {
-    machine, faults, nodes, seconds, seed, first, seeds, hours, minutes, threads, failures, html, trace, powerCuts, sweep,
+    machine, faults, nodes, seconds, seed, first, seeds, hours, minutes, threads, failures, html, trace,
+    powerCuts, sweep,
 };
 AtLeast(seconds, 1);
 AtLeast(seeds, 1);

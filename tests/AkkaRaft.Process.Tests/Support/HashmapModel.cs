@@ -14,7 +14,8 @@ internal sealed class HashmapModel : SequentialModel<string?>
     {
         // Each session counts its clients from 0.
         var operations = sessions
-            .SelectMany((session, number) => session.Select(operation => (Operation: operation, Client: 10_000 * number + operation.Client + 1)))
+            .SelectMany((session, number) => session.Select(operation =>
+                (Operation: operation, Client: 10_000 * number + operation.Client + 1)))
             .OrderBy(seen => seen.Operation.Answer.Start)
             .Select((seen, i) => Seen(seen.Operation, i + 1, seen.Client));
         return Linearizability.Of(new History(operations), s_instance);

@@ -119,7 +119,8 @@ public sealed class SnapshotTests
             Nodes = 3,
             StateMachine = () => new Journaled(),
             Fingerprint = machine => ((Journaled)machine).State,
-            Settings = settings => settings.WithSnapshotEntries(10).WithSnapshotTrailingEntries(2).WithSnapshotChunkBytes(20).WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50)
+            Settings = settings => settings.WithSnapshotEntries(10).WithSnapshotTrailingEntries(2)
+                .WithSnapshotChunkBytes(20).WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50)
                 .WithMaxFormat(format),
         });
         cluster.Start();

@@ -18,7 +18,8 @@ public sealed class SqliteMoveTests
 
         // The group switches while it runs; its data may move when it starts again.
         var switching = cluster.Start(1, Small);
-        await Eventually.Holds("the newest format", async () => (await switching.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
+        await Eventually.Holds("the newest format",
+            async () => (await switching.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
         (await switching.Propose<long>(new Increase(1), Patience)).ShouldBe(31);
         await cluster.Stop(1);
         IsInTheLog(cluster).ShouldBeFalse();
@@ -148,7 +149,8 @@ public sealed class SqliteMoveTests
     {
         var cluster = new LocalCluster(1);
         var group = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite));
-        await Eventually.Holds("the newest format", async () => (await group.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
+        await Eventually.Holds("the newest format",
+            async () => (await group.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
         for (var i = 1; i <= writes; i++) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(i);
         await cluster.Stop(1);
         return cluster;
@@ -165,5 +167,6 @@ public sealed class SqliteMoveTests
 
     static RaftSettings Small(RaftSettings settings) => settings.WithSnapshotEntries(8).WithSnapshotTrailingEntries(2);
 
-    static bool IsInTheLog(LocalCluster cluster) => LogMark.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkState.There;
+    static bool IsInTheLog(LocalCluster cluster) =>
+        LogMark.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkState.There;
 }

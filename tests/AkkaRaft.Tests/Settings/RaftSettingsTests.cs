@@ -67,7 +67,8 @@ public sealed class RaftSettingsTests
     /// <summary>So the core's tests hold for the node that users run.</summary>
     [Fact]
     public void Defaults_equal_those_of_the_core() =>
-        From(Complete).ToCoreOptions().ShouldBe(new CoreOptions { MaxFormat = Formats.Newest }, "a core by itself switches to nothing");
+        From(Complete).ToCoreOptions()
+            .ShouldBe(new CoreOptions { MaxFormat = Formats.Newest }, "a core by itself switches to nothing");
 
     [Fact]
     public void Values_of_HOCON_arrive_typed_and_with_their_units()

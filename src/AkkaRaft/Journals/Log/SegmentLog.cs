@@ -22,7 +22,7 @@ internal sealed record SegmentLogOptions
 /// </remarks>
 internal sealed class SegmentLog : IDisposable
 {
-    /// <summary>Has the bytes of the last torn batch that was dropped, for whoever doubts that it was torn.</summary>
+    /// <summary>Holds the last batch that was dropped as a torn write, for diagnosis.</summary>
     const string DroppedName = "dropped";
 
     readonly IDiskFolder _folder;
@@ -204,7 +204,7 @@ internal sealed class SegmentLog : IDisposable
         WriteBatch(Ended, isClosing: true);
     }
 
-    /// <summary>Closes the files; if nothing is under way, after a closing batch.</summary>
+    /// <summary>Closes the files; if no write is in flight, after a closing batch.</summary>
     public void Dispose()
     {
         if (_isDisposed) return;
