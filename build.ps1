@@ -39,8 +39,8 @@ usage: ./build.ps1 VERB [ARGUMENTS]
   soak process [--hours H | --rounds N]
                          repeat the process tests instead; logs of failed rounds stay in artifacts/soak
   soak process --operations N [--seed S]
-                         instead of that: kill, pause and overload the nodes of one cluster under N operations of local and
-                         remote clients, and check the history
+                         instead of that: kill, pause and overload the nodes of one cluster under N operations of
+                         local and remote clients, and check the history
   simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run; --help lists the options
   mutants [OPTIONS]      break the source, rule by rule, and see which test notices (tests/mutants/README.md); --help lists the options
   pack                   make the NuGet packages in artifacts/packages

@@ -342,7 +342,7 @@ public sealed partial class SimulatedCluster
 
     /// <summary>
     /// Corrupts a node's data for good; the node is to repair itself when it finds that. No effect where it could not
-    /// (docs/recovery.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
+    /// (docs/repair.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
     /// with zeros, a truncation or a deletion that looks like a crash during a write. Those three need a node that is
     /// down.
     /// </summary>

@@ -19,7 +19,7 @@ internal sealed partial class RaftNode
 
     void SendReplies(LeaderHint leader)
     {
-        if (_requests is null || !_requests.SendReplies(leader, Self, Now.Monotonic) || _hearsOfConnections) return;
+        if (_requests is null || !_requests.Replies.Send(leader, Self, Now.Monotonic) || _hearsOfConnections) return;
 
         // Few nodes ever have so many answers under way that a lost connection matters.
         _hearsOfConnections = true;
@@ -31,7 +31,7 @@ internal sealed partial class RaftNode
     /// <summary>Another process may have gone on as this node: then answers may be stale.</summary>
     void SendLastReplies()
     {
-        if (!_options.Claim.IsCurrent) _requests?.TakeBackAnswers();
+        if (!_options.Claim.IsCurrent) _requests?.Replies.TakeBackAnswers();
         SendReplies(Nobody);
     }
 

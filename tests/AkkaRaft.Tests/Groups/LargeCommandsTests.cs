@@ -14,8 +14,7 @@ public sealed class LargeCommandsTests
         foreach (var node in new[] { 1, 2 }) cluster.Start<Shelf>(node);
         var pages = new byte[AlmostAllThatFits];
         new Random(1).NextBytes(pages);
-        await Eventually.Holds("the newest format",
-            async () => (await cluster.Groups[1].GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
+        await cluster.UsesNewestFormat(1);
 
         for (var i = 0; i < 3; i++) (await cluster.Groups[1].Propose<int>(new PutBook(pages), Patience)).ShouldBe(i + 1);
 

@@ -78,6 +78,9 @@ public sealed class LocalCluster : IAsyncDisposable
         return Groups[node] = Raft.Get(system).Start(Props.Create<TMachine>(), change?.Invoke(settings) ?? settings);
     }
 
+    public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
+        async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
+
     public void DeleteFolderOf(int node) => Directory.Delete(Path.Combine(_folder.FullName, $"{node}"), recursive: true);
 
     public ActorSystem SystemOf(int node) => _systems[node];

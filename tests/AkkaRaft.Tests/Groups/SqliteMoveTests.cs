@@ -18,8 +18,7 @@ public sealed class SqliteMoveTests
 
         // The group switches while it runs; its data may move when it starts again.
         var switching = cluster.Start(1, Small);
-        await Eventually.Holds("the newest format",
-            async () => (await switching.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
+        await cluster.UsesNewestFormat(1);
         (await switching.Propose<long>(new Increase(1), Patience)).ShouldBe(31);
         await cluster.Stop(1);
         IsInTheLog(cluster).ShouldBeFalse();
@@ -149,8 +148,7 @@ public sealed class SqliteMoveTests
     {
         var cluster = new LocalCluster(1);
         var group = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite));
-        await Eventually.Holds("the newest format",
-            async () => (await group.GetStatus(Patience)).Upgrade?.Format == Formats.Newest, Patience);
+        await cluster.UsesNewestFormat(1);
         for (var i = 1; i <= writes; i++) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(i);
         await cluster.Stop(1);
         return cluster;

@@ -19,16 +19,12 @@ internal sealed class ClientRequests
     readonly ReadBatch _reads = new();
     readonly Dictionary<long, Waiting> _waiting = [];
     readonly Dictionary<EntryId, Waiting> _appended = [];
-    readonly Dictionary<IActorRef, List<ClientReply>> _replies = [];
     readonly ClientConnections _connections;
 
     readonly AnswerRate _drain = new();
 
     long _lastRequest;
     long _gatheredBytes;
-
-    // The client that got the last reply mostly gets the next one, and the hash of its path is dear.
-    (IActorRef Client, List<ClientReply> Replies) _answered;
 
     public ClientRequests(NodeId me, RaftSettings settings, IPayloadCodec codec, MachineTypes admitted,
         ClientConnections connections)
@@ -38,7 +34,10 @@ internal sealed class ClientRequests
         _codec = codec;
         _admitted = admitted;
         _connections = connections;
+        Replies = new ReplyBatches(me, settings, connections);
     }
+
+    public ReplyBatches Replies { get; }
 
     /// <summary>For a command that this node does not know; null if no member knows it.</summary>
     public Func<Payload, string?> WhyNotYet { get; init; } = static _ => null;
@@ -254,9 +253,9 @@ internal sealed class ClientRequests
         {
             var waiting = _waiting[queries[i].ReadId];
             _waiting.Remove(waiting.Number);
-            if (why is not null)
-                Tell(waiting.Client, new ClientReply(waiting.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null,
-                    i == 0 ? why : null));
+            if (why is null) continue;
+            Replies.AddIfRoom(waiting.Client,
+                new ClientReply(waiting.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, i == 0 ? why : null));
         }
     }
 
@@ -279,7 +278,8 @@ internal sealed class ClientRequests
             else if (result.Error is { } error)
                 Reply(waiting, ClientOutcome.ResultUnavailable, error, result.AppliedAt ?? result.Entry.Index);
             else if (result.Opened is { } opened)
-                Tell(waiting.Client, SessionReplies.Opened(waiting.RequestId, opened.Session, opened.Limits));
+                Replies.AddIfRoom(waiting.Client,
+                    SessionReplies.Opened(waiting.RequestId, opened.Session, opened.Limits));
             else if (result.Value is { } value && !_connections.HasRoomFor(_connections.Of(waiting.Client), value.Size))
                 Reply(waiting, ClientOutcome.ResultUnavailable, NotTaken, result.Entry.Index);
             else ReplyOk(waiting, result.AppliedAt ?? result.Entry.Index, result.Value);
@@ -310,52 +310,6 @@ internal sealed class ClientRequests
         _proposals.Clear();
         _reads.Clear();
         _gatheredBytes = 0;
-    }
-
-    /// <summary>Withdraws answers that were not sent: they may be stale.</summary>
-    public void TakeBackAnswers()
-    {
-        var why = $"Node {_me} carried out the request, but then could not verify that no other process runs as this "
-            + "node. Ask again.";
-        foreach (var replies in _replies.Values)
-        {
-            for (var i = 0; i < replies.Count; i++)
-            {
-                if (replies[i] is { Outcome: ClientOutcome.Ok } answer)
-                    replies[i] = new ClientReply(answer.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, why);
-            }
-        }
-    }
-
-    /// <returns>Whether a client was asked what it has taken.</returns>
-    public bool SendReplies(LeaderHint leader, IActorRef self, TimeSpan now)
-    {
-        if (_replies.Count == 0) return false;
-        var asked = false;
-        foreach (var (client, replies) in _replies)
-        {
-            var connection = _connections.Of(client);
-            var from = 0;
-            while (from < replies.Count)
-            {
-                var bytes = 0;
-                var to = from;
-                while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= _settings.AppendMaxBytes))
-                    bytes += SizeOf(replies[to++]);
-                client.Tell(new ClientReplyBatch(_me, leader, replies.GetRange(from, to - from)), self);
-                if (_connections.Sent(connection, client, bytes, now) is { } question)
-                {
-                    client.Tell(question, self);
-                    asked = true;
-                }
-
-                from = to;
-            }
-        }
-
-        _replies.Clear();
-        _answered = default;
-        return asked;
     }
 
     public static string DoesNotLead(NodeId me) => $"Node {me} does not lead. The request was not appended.";
@@ -438,7 +392,7 @@ internal sealed class ClientRequests
         else
         {
             if (waiting.Trace is { } trace) Traced.Answered(trace, ClientOutcome.Ok);
-            Add(waiting.Client, new ClientReply(waiting.RequestId, ClientOutcome.Ok, index, value, null));
+            Replies.Add(waiting.Client, new ClientReply(waiting.RequestId, ClientOutcome.Ok, index, value, null));
         }
     }
 
@@ -446,7 +400,7 @@ internal sealed class ClientRequests
         TimeSpan? retryAfter = null, bool isQuery = false)
     {
         if (!isQuery) Metrics.Refused(outcome);
-        Tell(client, new ClientReply(requestId, outcome, LogIndex.Zero, null, QuotedError.Short(error))
+        Replies.AddIfRoom(client, new ClientReply(requestId, outcome, LogIndex.Zero, null, QuotedError.Short(error))
             { RetryAfter = retryAfter });
     }
 
@@ -460,27 +414,9 @@ internal sealed class ClientRequests
     void Reply(Waiting waiting, ClientOutcome outcome, string error, LogIndex index = default)
     {
         if (waiting.Trace is { } trace) Traced.Answered(trace, outcome);
-        Tell(waiting.Client, new ClientReply(waiting.RequestId, outcome, index, null, QuotedError.Short(error)));
+        Replies.AddIfRoom(waiting.Client,
+            new ClientReply(waiting.RequestId, outcome, index, null, QuotedError.Short(error)));
     }
-
-    void Tell(IActorRef client, ClientReply reply)
-    {
-        if (_connections.HasRoomForWords(_connections.Of(client))) Add(client, reply);
-    }
-
-    void Add(IActorRef client, ClientReply reply)
-    {
-        if (!ReferenceEquals(client, _answered.Client))
-        {
-            if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
-            _answered = (client, replies);
-        }
-
-        _answered.Replies.Add(reply);
-    }
-
-    static int SizeOf(ClientReply reply) =>
-        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
 
     // Each copy of a request has its own decoded object: the machine may be running the first when a retry arrives.
     sealed record Waiting(long Number, IActorRef Client, long RequestId, DecodedPayload Decoded)

@@ -1,0 +1,79 @@
+using Akka.Actor;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Node;
+
+/// <summary>The replies that a node has not sent yet, batched by client.</summary>
+internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConnections connections)
+{
+    readonly Dictionary<IActorRef, List<ClientReply>> _replies = [];
+
+    // The client that got the last reply mostly gets the next one, and the hash of its path is expensive.
+    (IActorRef Client, List<ClientReply> Replies) _answered;
+
+    public void Add(IActorRef client, ClientReply reply)
+    {
+        if (!ReferenceEquals(client, _answered.Client))
+        {
+            if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
+            _answered = (client, replies);
+        }
+
+        _answered.Replies.Add(reply);
+    }
+
+    /// <summary>Drops the reply if the client has too many that it has not taken.</summary>
+    public void AddIfRoom(IActorRef client, ClientReply reply)
+    {
+        if (connections.HasRoomForWords(connections.Of(client))) Add(client, reply);
+    }
+
+    /// <summary>Withdraws answers that were not sent: they may be stale.</summary>
+    public void TakeBackAnswers()
+    {
+        var why = $"Node {me} carried out the request, but then could not verify that no other process runs as this "
+            + "node. Ask again.";
+        foreach (var replies in _replies.Values)
+        {
+            for (var i = 0; i < replies.Count; i++)
+            {
+                if (replies[i] is { Outcome: ClientOutcome.Ok } answer)
+                    replies[i] = new ClientReply(answer.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, why);
+            }
+        }
+    }
+
+    /// <returns>Whether a client was asked what it has taken.</returns>
+    public bool Send(LeaderHint leader, IActorRef self, TimeSpan now)
+    {
+        if (_replies.Count == 0) return false;
+        var asked = false;
+        foreach (var (client, replies) in _replies)
+        {
+            var connection = connections.Of(client);
+            var from = 0;
+            while (from < replies.Count)
+            {
+                var bytes = 0;
+                var to = from;
+                while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
+                    bytes += SizeOf(replies[to++]);
+                client.Tell(new ClientReplyBatch(me, leader, replies.GetRange(from, to - from)), self);
+                if (connections.Sent(connection, client, bytes, now) is { } question)
+                {
+                    client.Tell(question, self);
+                    asked = true;
+                }
+
+                from = to;
+            }
+        }
+
+        _replies.Clear();
+        _answered = default;
+        return asked;
+    }
+
+    static int SizeOf(ClientReply reply) =>
+        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
+}
