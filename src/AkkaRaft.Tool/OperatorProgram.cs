@@ -17,7 +17,7 @@ public record OperatorProgram(string Name, int BasePort)
     /// <summary>Finds a node's data folder; null for <c>--data</c>, or <c>./NAME-data/ID</c>.</summary>
     public Func<ParseResult, NodeId, string>? DataOf { get; init; }
 
-    internal string Joining => ServesAnyGroup ? "akka.raft.join = on" : "--join";
+    internal string Joining => ServesAnyGroup ? "akka.raft.join = on and members = []" : "--join";
 }
 
 /// <summary>The default nodes.</summary>

@@ -183,6 +183,7 @@ public sealed class Raft : IExtension
                 Activity = activity,
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,
+                FoundAtOpen = stores.FoundAtOpen,
                 // In a database another process may go on as this node at any time, and must be looked for anyway.
                 Pulses = stores.Claim.IsWatched || _setup.Reads < Formats.OwnLog ? null : _pulses.Value,
                 Reads = _setup.Reads,

@@ -13,6 +13,9 @@ internal enum FaultType
     /// <summary>Stored bytes are wrong or gone.</summary>
     Corrupt,
 
+    /// <summary>They were, and the storage itself writes them again from another copy.</summary>
+    Rewritten,
+
     /// <summary>Only an operator can end it: a missing right, data of a newer release, a second process.</summary>
     Permanent,
 }

@@ -82,7 +82,8 @@ internal sealed partial class RaftNode
     State<RaftRole, NodeData>? OnCorruption(NodeFault fault, StoredSnapshot? replaceable)
     {
         // During a repair the corrupt events are kept on purpose.
-        if (fault.Component != JournalKind.Snapshots && _core!.State.Repair is not null) return null;
+        if (fault is { Component: not JournalKind.Snapshots, Kind: not FaultType.Rewritten }
+            && _core!.State.Repair is not null) return null;
         var recovery = fault.Kind == FaultType.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
         if (recovery is Recovery.StartOver or Recovery.Stop) return OnJournalFailed(fault);
         _repairs.Found(fault, recovery);

@@ -49,6 +49,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Null unless the journals are in the write-ahead log.</summary>
     public Func<LogScrub>? BeginScrub { get; init; }
 
+    /// <summary>What was corrupt, and is written again, when the node's folder was opened.</summary>
+    public NodeFault? FoundAtOpen { get; init; }
+
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Null for a node that never rests.</summary>

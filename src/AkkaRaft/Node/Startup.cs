@@ -202,9 +202,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             : RaftNodeFailure.RefusedToStart;
         throw new RaftNodeException(reason, $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} cannot be used: "
             + $"{fault}.{why} Nothing was changed. "
-            + (term?.Basis is null || !keepsEntries
-                ? SnapshotErrors.WaysOut + " Without a peer, restore a backup."
-                : WaysOut.OfCorruption), fault.Cause);
+            + (term?.Basis is null || !keepsEntries ? WaysOut.OfLostEnd : WaysOut.OfCorruption), fault.Cause);
     }
 
     /// <summary>Repairs what a crash left between snapshot and log; null when done.</summary>

@@ -7,6 +7,8 @@ namespace AkkaRaft.Offline;
 /// <summary>Takes the node's place above its stores, and ends at the first failure.</summary>
 internal sealed class OfflineJournals : UntypedActor
 {
+    const int VerifiedAtOnce = 1024 * 1024;
+
     readonly NodeStores _stores;
     readonly TaskCompletionSource<OfflineContents> _read;
     readonly Dictionary<IActorRef, JournalKind> _children = [];
@@ -16,6 +18,7 @@ internal sealed class OfflineJournals : UntypedActor
     LogJournalRecovered? _log;
     SnapshotsRecovered? _snapshots;
     SnapshotUnreadable? _unreadable;
+    bool _isVerifying;
     StoreOffline? _current;
     TaskCompletionSource? _closed;
     Exception? _failure;
@@ -59,7 +62,15 @@ internal sealed class OfflineJournals : UntypedActor
                 TellContents();
                 break;
             case SnapshotsRecovered snapshots:
-                _snapshots = snapshots;
+                (_snapshots, _isVerifying) = (snapshots, snapshots.Newest is not null);
+                if (_isVerifying) Sender.Tell(new VerifySnapshot(0, VerifiedAtOnce));
+                TellContents();
+                break;
+            case SnapshotVerified { Next: { } offset }:
+                Sender.Tell(new VerifySnapshot(offset, VerifiedAtOnce));
+                break;
+            case SnapshotVerified:
+                _isVerifying = false;
                 TellContents();
                 break;
             case StoreOffline request:
@@ -77,6 +88,9 @@ internal sealed class OfflineJournals : UntypedActor
             case SnapshotUnreadable { Fault.Kind: FaultType.Corrupt, Snapshot: null } directory:
                 (_snapshots, _unreadable) = (new SnapshotsRecovered(null), directory);
                 TellContents();
+                break;
+            case SnapshotUnreadable { Fault.Kind: FaultType.Corrupt } newest when _isVerifying:
+                _unreadable = newest;
                 break;
             case SnapshotUnreadable unreadable:
                 Fail(new RaftStorageException($"{unreadable.What} {SnapshotErrors.WaysOut}", unreadable.Cause));
@@ -99,7 +113,7 @@ internal sealed class OfflineJournals : UntypedActor
 
     void TellContents()
     {
-        if (_term is not null && _log is not null && _snapshots is not null)
+        if (_term is not null && _log is not null && _snapshots is not null && !_isVerifying)
             _read.TrySetResult(new OfflineContents(_term, _log, _snapshots, _unreadable));
     }
 

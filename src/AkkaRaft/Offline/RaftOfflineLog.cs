@@ -33,10 +33,11 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
         var place = LogStorage.FolderIn(dataDir);
-        if (!Directory.Exists(place))
+        var exists = Directory.Exists(place);
+        if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new LogContents(), dataDir).Any()))
             throw new RaftStorageException($"There is no log in {Path.GetFullPath(dataDir)}. Name the folder that "
                 + "akka.raft.data-dir names. A node that has its data in SQLite files or in a database has no log.");
-        using var held = FolderLock.Take(place);
+        using var held = exists ? FolderLock.Take(place) : null;
         try
         {
             var data = new DataFolder(dataDir);

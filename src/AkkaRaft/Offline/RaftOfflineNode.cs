@@ -66,7 +66,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the data of a stopped node and changes nothing.</summary>
+    /// <summary>Opens the data of a stopped node, verifies its snapshot, and changes nothing.</summary>
     /// <param name="system">Runs the journals.</param>
     /// <param name="settings">The node's settings; <see cref="RaftSettings.Members"/> and
     /// <see cref="RaftSettings.Join"/> are ignored.</param>
@@ -108,7 +108,8 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     /// <returns>What is stored afterwards.</returns>
     /// <exception cref="ArgumentException">This node is not in the list, or a listed node is no member. Nothing was
     /// changed.</exception>
-    /// <exception cref="RaftStorageException">The journals failed. Open the data again to see its state.</exception>
+    /// <exception cref="RaftStorageException">Corruption has left nothing to keep. Or the journals failed: open the
+    /// data again to see its state.</exception>
     public async Task<RaftOfflineReport> Recover(params IReadOnlyCollection<NodeId> survivors)
     {
         ArgumentNullException.ThrowIfNull(survivors);
@@ -141,6 +142,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     /// <summary>The configuration that <see cref="Recover"/> would write.</summary>
     /// <param name="survivors">The remaining members, this node included.</param>
     /// <exception cref="ArgumentException">This node is not in the list, or a listed node is no member.</exception>
+    /// <exception cref="RaftStorageException">Corruption has left nothing to keep.</exception>
     public RaftConfiguration Plan(params IReadOnlyCollection<NodeId> survivors)
     {
         ArgumentNullException.ThrowIfNull(survivors);
@@ -159,7 +161,8 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         // A loss must not stop an inspection.
         startup.On(contents.Term with { Lost = null });
         startup.On(contents.Log);
-        startup.On((object?)contents.Unreadable ?? contents.Snapshots);
+        startup.On(contents.Snapshots);
+        if (contents.Unreadable is { } unreadable) startup.On(unreadable);
         var step = startup.On(new MachineStarted([], [], []) { TakesSnapshots = stores.HasSnapshots });
         EntryId? restart = null;
         while (true)
@@ -194,6 +197,10 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
 
     ConfigurationEntry EntryOf(IReadOnlyCollection<NodeId> survivors)
     {
+        if (_state.Log.Last == EntryId.Zero && !_state.ReachesFloor(EntryId.Zero))
+            throw new RaftStorageException($"Node \"{_identity.Node}\" cannot be recovered: corruption has left "
+                + $"nothing of its state{(_repair?.Fault is { } fault ? $" ({fault})" : "")}. No data was changed. "
+                + "Start it if another node has the data; otherwise recover another node, or restore a backup.");
         var mark = Math.Max(1, _setup.Entropy());
         return ManualRecovery.Plan(_state, survivors, mark == _state.Configuration.RecoveryMark ? mark + 1 : mark,
             _setup.TimeProvider.GetUtcNow());

@@ -44,7 +44,9 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         if (plan is not null && term.Basis is null) return RaftCheckOutcome.NeedsReplacement;
         if (plan is not { NeedsPeers: true } && !(hasPeers && term.Floor is not null))
             return RaftCheckOutcome.RepairsLocally;
-        return hasPeers ? RaftCheckOutcome.RepairsFromPeers : RaftCheckOutcome.NeedsRecovery;
+        return hasPeers ? RaftCheckOutcome.RepairsFromPeers
+            : plan?.Log?.Last == EntryId.Zero ? RaftCheckOutcome.NeedsReplacement
+            : RaftCheckOutcome.NeedsRecovery;
     }
 
     /// <summary>Null if the node cannot find its data in the write-ahead log.</summary>

@@ -176,6 +176,32 @@ public sealed class SelfRepairTests : IDisposable
         VoteFile.TryRead(data.Group(_cluster.GroupId)).ShouldNotBeNull();
     }
 
+    [Theory, InlineData(NodeFile.Log), InlineData(NodeFile.Snapshot), InlineData(NodeFile.Vote)]
+    [InlineData(NodeFile.LogGroup)]
+    public void The_scrub_writes_files_again_that_were_deleted_under_a_running_node(NodeFile file)
+    {
+        Start(nodes: 1, lines: 23, scrub: 1.Seconds());
+        _cluster.RunFor(3.Seconds());
+        var (node, group) = (_cluster.AllNodes[0], _cluster.GroupId);
+        var (folder, prefix) = file switch
+        {
+            NodeFile.Log => (node.Disk.Data.Log, "0"),
+            NodeFile.Snapshot => (node.Disk.Data.Snapshots(group), "snapshot-"),
+            _ => (node.Disk.Data.Group(group), file == NodeFile.Vote ? VoteFile.FileName : LogMark.FileName),
+        };
+        foreach (var name in Files()) node.Corruption.Do(folder, name, 0, Corruption.Deletion);
+        Write(2);
+
+        _cluster.RunFor(3.Seconds());
+
+        Files().ShouldNotBeEmpty();
+        _cluster.Crash(1);
+        _cluster.Restart(1);
+        ExpectAllLines();
+
+        List<string> Files() => [.. folder.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
+    }
+
     [Fact]
     public void A_single_node_starts_after_a_crash_at_any_step_that_follows_its_rewrite()
     {

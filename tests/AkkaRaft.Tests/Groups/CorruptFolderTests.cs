@@ -36,6 +36,58 @@ public sealed class CorruptFolderTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 3);
 
         File.Exists(Path.Combine(cluster.FolderOf(1), name)).ShouldBeTrue();
+        (await cluster.Groups[1].GetStatus(Patience)).Repair.Faults.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task A_flipped_bit_in_the_file_for_earlier_releases_stops_no_node()
+    {
+        await using var cluster = await Written();
+        Flip(NodeStorage.FileIn(cluster.FolderOf(1)), _ => 10);
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 3);
+    }
+
+    [Theory, InlineData("+log/*.log"), InlineData("default/log.group")]
+    public async Task A_running_node_reports_deleted_files_and_loses_nothing(string files)
+    {
+        await using var cluster = await Written();
+        var group = cluster.Start(1, settings => settings.WithScrubInterval(TimeSpan.FromSeconds(1)));
+        await group.Propose<long>(new Increase(1), Patience);
+        foreach (var file in Directory.GetFiles(Path.Combine(cluster.FolderOf(1), ".."), files)) File.Delete(file);
+
+        await Eventually.Holds("it has noticed", async () => (await group.GetStatus(Patience)).Repair.Faults > 0,
+            Patience);
+        // The first write begins a new segment, and the old events move with the following ones.
+        for (var i = 0; i < 4; i++) await group.Propose<long>(new Increase(1), Patience);
+        await cluster.Stop(1);
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 8);
+    }
+
+    [Theory, InlineData(1), InlineData(3)]
+    public async Task Recover_refuses_a_node_whose_state_is_lost_with_its_snapshot(int nodes)
+    {
+        await using var cluster = await Written(nodes: nodes);
+        for (var node = 1; node <= nodes; node++)
+            cluster.Start(node, settings => settings.WithSnapshotEntries(5).WithSnapshotTrailingEntries(0));
+        for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<long>(new Increase(0), Patience);
+        await Eventually.Holds("its log is compacted", async () => await cluster.Groups[1].GetStatus(Patience)
+            is { BaseIndex.Value: > 0, Snapshot.Taking: null }, Patience);
+        for (var node = nodes; node >= 1; node--) await cluster.Stop(node);
+        foreach (var file in Directory.GetFiles(Path.Combine(cluster.FolderOf(1), "snapshots"), "snapshot-*"))
+            Flip(file, bytes => bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
+
+        var refused = await Should.ThrowAsync<RaftStorageException>(() => cluster.Offline(1, async (system, settings) =>
+        {
+            await using var node = await RaftOfflineNode.Open(system, settings);
+            node.Report.Corruption.ShouldNotBeNull().ShouldContain("snapshot");
+            return await node.Recover(new NodeId("1"));
+        }));
+
+        refused.Message.ShouldContain("restore a backup");
+        RaftOfflineLog.Read(Path.GetDirectoryName(cluster.FolderOf(1))!).Nodes.ShouldHaveSingleItem().Outcome
+            .ShouldBe(nodes == 1 ? RaftCheckOutcome.NeedsReplacement : RaftCheckOutcome.RepairsFromPeers);
     }
 
     [Fact]
@@ -72,6 +124,8 @@ public sealed class CorruptFolderTests
         await using var cluster = await Written(nodes: 3);
         if (isLogGone) Directory.Delete(LogOf(cluster, 1), recursive: true);
         else FlipMarker(cluster, 1);
+        RaftOfflineLog.Read(Path.GetDirectoryName(cluster.FolderOf(1))!).Nodes.ShouldHaveSingleItem().Outcome
+            .ShouldBe(RaftCheckOutcome.RepairsFromPeers);
 
         for (var node = 1; node <= 3; node++) cluster.Start(node);
         await Eventually.Holds("the repair is complete", async () =>
@@ -127,8 +181,13 @@ public sealed class CorruptFolderTests
     {
         var file = Directory.GetFiles(LogOf(cluster, node), "*.log")
             .Single(one => File.ReadAllBytes(one).AsSpan().IndexOf("7777777"u8) >= 0);
+        Flip(file, bytes => bytes.AsSpan().IndexOf("7777777"u8));
+    }
+
+    static void Flip(string file, Func<byte[], int> place)
+    {
         var bytes = File.ReadAllBytes(file);
-        bytes[bytes.AsSpan().IndexOf("7777777"u8)] ^= 1;
+        bytes[place(bytes)] ^= 1;
         File.WriteAllBytes(file, bytes);
     }
 }

@@ -59,7 +59,7 @@ public sealed class GroupSnapshotTests
 
         var cause = (await broken.WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull();
         cause.Message.ShouldContain("snapshots.db");
-        cause.Message.ShouldContain("two ways out");
+        cause.Message.ShouldContain("restore a backup");
     }
 
     static async Task CaughtUp(RaftGroup late, RaftGroup other)

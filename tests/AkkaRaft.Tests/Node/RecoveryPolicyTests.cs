@@ -12,6 +12,7 @@ public sealed class RecoveryPolicyTests
     [InlineData("Corrupt Snapshots running", 0, "StartOver")]
     [InlineData("Corrupt Log running repairs", 0, "StartOver")]
     [InlineData("Corrupt Log running", 0, "Warn")]
+    [InlineData("Rewritten Log running", 0, "Report")]
     [InlineData("Corrupt Log repairs", 0, "Repair")]
     [InlineData("Corrupt Log", 0, "Stop")]
     [InlineData("ReadError Snapshots repairs", 1, "StartOver")]

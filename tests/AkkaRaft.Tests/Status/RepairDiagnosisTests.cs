@@ -49,8 +49,9 @@ public sealed class RepairDiagnosisTests
         var finding = findings.ShouldHaveSingleItem();
         finding.Cause.ShouldBe(RaftCause.NoCompleteLog);
         finding.What.ShouldContain("nothing is lost");
-        finding.ToDo.ShouldBe("Bring back node 1, which may have those entries. If that is impossible, run akkaraft "
-            + "recover on node 2: it accepts their loss.");
+        finding.ToDo.ShouldBe("Bring back node 1, which may have those entries. If that is impossible, restore a "
+            + "backup, or run akkaraft recover on the node with the latest log (of those that answer, node 2): that "
+            + "accepts the loss of all that this log lacks.");
     }
 
     [Fact]

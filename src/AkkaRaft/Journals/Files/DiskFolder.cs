@@ -12,7 +12,17 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
     public string Path => path;
 
-    public IReadOnlyList<string> List() => [.. Directory.EnumerateFiles(path).Select(file => FileName(file))];
+    public IReadOnlyList<string> List()
+    {
+        try
+        {
+            return [.. Directory.EnumerateFiles(path).Select(FileName)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
 
     public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
     {

@@ -19,8 +19,10 @@ internal static class MovedFile
     });
 
     /// <summary>Whether the file is as <see cref="Store"/> wrote it; cheaper than asking SQLite.</summary>
-    public static bool IsAt(string path) =>
-        new FileInfo(path).Length == Content.Value.Length && File.ReadAllBytes(path).SequenceEqual(Content.Value);
+    public static bool IsAt(string path) => HasItsSize(path) && File.ReadAllBytes(path).SequenceEqual(Content.Value);
+
+    /// <summary>A journal has larger pages than this whole file, so a file of this size holds no data.</summary>
+    public static bool HasItsSize(string path) => new FileInfo(path).Length == Content.Value.Length;
 
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>

@@ -39,6 +39,8 @@ internal sealed class NodeStores : IDisposable
     /// <summary>Null unless the journals are in the write-ahead log.</summary>
     public Func<LogScrub>? BeginScrub => _folder is LogStorage log ? log.BeginScrub : null;
 
+    public NodeFault? FoundAtOpen => (_folder as LogStorage)?.FoundAtOpen;
+
     /// <summary>For messages.</summary>
     public string Place { get; }
 

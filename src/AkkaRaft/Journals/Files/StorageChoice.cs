@@ -75,7 +75,7 @@ internal static class StorageChoice
             mark = LogMark.Begin(folder.Files, owner, entropy);
         }
 
-        if (isNew) MovedFile.Store(file);
+        if (isNew || (MovedFile.HasItsSize(file) && !MovedFile.IsAt(file))) MovedFile.Store(file);
         else if (!MovedFile.IsAt(file) && !new SqliteJournalFile(file).IsGivenUp()) throw InTwoPlaces(settings, file);
         return mark;
     }

@@ -129,7 +129,7 @@ internal sealed class EventStream
         if (next <= Highest) Damage = $"event {next} of {Name} is missing or damaged: {damages()}";
         if (!isKnown)
         {
-            Damage ??= $"events of {Name} behind {Highest} may be missing: {damages()}";
+            Damage ??= $"events of {Name} after event {Highest} may be missing: {damages()}";
             // The following numbers count as lost, so each later start knows it too. No earlier run can have used a
             // number beyond them: if the lost events become readable again, they come before all new ones.
             Highest = Math.Max(Highest + (1L << 32), (long)nextFile << 33);

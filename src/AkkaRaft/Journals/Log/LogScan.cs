@@ -321,7 +321,7 @@ internal sealed class LogScan
         if (_lastStored > newest.Segment || (_lastStored == newest.Segment && found?.Bytes >= newest.Bytes)) return;
         // The witness is made when the first batch is synced, so that batch was not torn.
         if (found is not null) Doubt(found, found.Bytes < newest.Bytes ? found.Bytes : found.End);
-        else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or empty");
+        else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or unreadable");
         LostEnd = _damages[^1];
     }
 

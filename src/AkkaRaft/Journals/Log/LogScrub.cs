@@ -1,18 +1,20 @@
 namespace AkkaRaft.Journals;
 
 /// <summary>One pass over a running node's events in the write-ahead log, and over its small files.</summary>
-internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files)
+internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files, VoteFile vote)
 {
     readonly Queue<(JournalKind Kind, string Name)> _left = new([(JournalKind.Term, "term"), (JournalKind.Log, "log")]);
 
     long _next;
     long? _end;
+    bool _hasListed;
 
     public bool IsDone => _left.Count == 0;
 
-    /// <summary>Verifies about so many bytes. Returns the first fault, which ends the pass.</summary>
+    /// <summary>Verifies about so many bytes. Returns the first fault that it finds.</summary>
     public NodeFault? Step(int bytes)
     {
+        if (!_hasListed && FindDeleted() is { } deleted) return deleted;
         var (kind, name) = _left.Peek();
         var places = Hold(name, bytes);
         try
@@ -27,8 +29,7 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
             if (places.Count > 0) return null;
             _left.Dequeue();
             (_next, _end) = (0, null);
-            if (kind == JournalKind.Term) VerifyFiles();
-            return null;
+            return kind == JournalKind.Term ? VerifyFiles() : null;
         }
         catch (Exception failure) when (failure is ReadErrorException or InvalidDataException)
         {
@@ -40,11 +41,27 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
         }
     }
 
-    void VerifyFiles()
+    NodeFault? FindDeleted()
     {
-        // Twice: a read may meet a write. If it is gone, the next vote or start finds that out.
-        if (VoteFile.TryRead(files) is null) VoteFile.Read(files);
-        if (LogMark.Read(files) is { Fault: not null } rebuilt) rebuilt.Store(files);
+        _hasListed = true;
+        lock (store.Gate)
+        {
+            return store.Log is { Failure: null } log && log.RescueDeleted() is [_, ..] names
+                ? new NodeFault(JournalKind.Log, FaultType.Rewritten,
+                    $"{string.Join(", ", names)} in {store.Path} was deleted while the node ran")
+                : null;
+        }
+    }
+
+    NodeFault? VerifyFiles()
+    {
+        var mustExist = vote.WasStored;
+        // Twice: a read may meet a write.
+        if ((VoteFile.TryRead(files) ?? VoteFile.Read(files)) is null && mustExist)
+            return new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{vote.Path} is gone");
+        if (LogMark.Read(files) is not { Fault: { } fault } rebuilt) return null;
+        rebuilt.Store(files);
+        return new NodeFault(JournalKind.Log, FaultType.Rewritten, fault);
     }
 
     // The files are read outside the lock: no write waits for the scrub.

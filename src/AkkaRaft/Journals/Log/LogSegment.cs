@@ -20,6 +20,9 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
     /// <summary>It is damaged, and an operator may want to see how: it is never deleted.</summary>
     public bool IsKept { get; set; }
 
+    /// <summary>Somebody else has deleted the file. It can be read until it is closed.</summary>
+    public bool IsDeleted { get; set; }
+
     public string Name => SegmentLayout.NameOf(number);
 
     /// <summary>Keeps the file open for a reader, also when the log has deleted it. False if it is closed.</summary>

@@ -42,6 +42,9 @@ internal sealed class LogStorage : INodeStorage
 
     public VoteFile Vote { get; }
 
+    /// <summary>Null if <see cref="LogMark"/> was intact.</summary>
+    public NodeFault? FoundAtOpen => _mark.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
+
     public static string PluginIdOf(string logFolder) =>
         $"akka.persistence.journal.raft-log~{NodeStorage.FolderMark(logFolder)}";
 
@@ -134,7 +137,7 @@ internal sealed class LogStorage : INodeStorage
     }
 
     /// <summary>Verifies the node's files in the data folder, but for its snapshots.</summary>
-    public LogScrub BeginScrub() => new(_store, _group, _files);
+    public LogScrub BeginScrub() => new(_store, _group, _files, Vote);
 
     /// <summary>Gives up the log, and leaves the group's folder to whoever has it.</summary>
     public void Leave() => _store.Leave(_group);

@@ -42,6 +42,9 @@ internal sealed class SegmentLog : IDisposable
     bool _isMaking;
     bool _isDisposed;
 
+    // A batch is due though nothing was added: it begins a new segment, or makes the mover look.
+    bool _mustWrite;
+
     SegmentLog(IDiskFolder folder, LogScan found, ulong mark, SegmentLogOptions options, Action<Action> later)
     {
         _folder = folder;
@@ -65,8 +68,8 @@ internal sealed class SegmentLog : IDisposable
     public Exception? Failure { get; private set; }
 
     /// <summary>Whether <see cref="Write"/> has something to do.</summary>
-    public bool HasWork => !_isWriting && !_isDisposed && Failure is null && (_gathered.HasAny || _mover.HasWork)
-        && (!_isMaking || HasRoom);
+    public bool HasWork => !_isWriting && !_isDisposed && Failure is null
+        && (_gathered.HasAny || _mover.HasWork || _mustWrite) && (!_isMaking || HasRoom);
 
     /// <summary>The number of the last batch, unless that is a closing batch (<see cref="Close"/>).</summary>
     public long? Unclosed { get; private set; }
@@ -76,7 +79,7 @@ internal sealed class SegmentLog : IDisposable
     int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MostBytesOf);
 
     // For the next batch, and for the closing batch behind it, which also names the streams of that one.
-    bool HasRoom => ClosingBytes is var closing && Current.Bytes - Current.End
+    bool HasRoom => !Current.IsDeleted && ClosingBytes is var closing && Current.Bytes - Current.End
         >= SegmentLayout.Blocks(_gathered.Batch.Length + closing) + SegmentLayout.Blocks(2 * closing);
 
     /// <summary>
@@ -174,7 +177,7 @@ internal sealed class SegmentLog : IDisposable
     {
         if (!HasWork) return;
         _mover.Move(_gathered);
-        if (_gathered.Batch.IsEmpty)
+        if (_gathered.Batch.IsEmpty && !_mustWrite)
         {
             _gathered.End(null);
             return;
@@ -182,7 +185,7 @@ internal sealed class SegmentLog : IDisposable
 
         if (HasRoom) _recent.ForEach(stream => _gathered.Batch.AddStream(stream, stream.Highest, stream.DeletedTo));
         else if (!Turn()) return;
-        (_writing, _gathered) = (_gathered, _writing);
+        (_writing, _gathered, _mustWrite) = (_gathered, _writing, false);
         WriteBatch(Ended);
     }
 
@@ -193,6 +196,29 @@ internal sealed class SegmentLog : IDisposable
     public void Close()
     {
         if (!_isDisposed && !_gathered.HasAny) WriteClosingBatch();
+    }
+
+    /// <summary>
+    /// Returns the segments that somebody else has deleted since the last call. Writes to such a file still succeed,
+    /// and are lost with the process. So nothing more goes there, and its events move to a new segment.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public IReadOnlyList<string> RescueDeleted()
+    {
+        var there = _folder.List().ToHashSet(StringComparer.Ordinal);
+        if (_next is { } unused && !there.Contains(unused.Name))
+        {
+            unused.Release();
+            _next = null;
+        }
+
+        var deleted = _segments.FindAll(segment => !segment.IsDeleted && !there.Contains(segment.Name));
+        foreach (var segment in deleted) (segment.IsDeleted, segment.IsKept) = (true, false);
+        // Again at each call: an earlier attempt may have found the disk full.
+        if (_segments.Exists(segment => segment is { IsDeleted: true, IsKept: false }))
+            _later(() => _mustWrite = true);
+        return deleted.ConvertAll(segment => segment.Name);
     }
 
     void WriteClosingBatch()
@@ -278,6 +304,7 @@ internal sealed class SegmentLog : IDisposable
     {
         if (failure is null || _isWriting || HasRoom) return;
         _mover.BeginAgain();
+        _mustWrite = false;
         _gathered.End(failure);
     });
 

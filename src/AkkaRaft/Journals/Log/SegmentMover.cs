@@ -2,7 +2,8 @@ namespace AkkaRaft.Journals;
 
 /// <summary>
 /// Frees files: when the log takes more than twice what is needed, the events of its emptiest segment are written anew
-/// at the end, a few with each batch. The file goes when they are durable there.
+/// at the end, a few with each batch. The file goes when they are durable there. The events of a file that somebody
+/// else has deleted move first.
 /// </summary>
 internal sealed class SegmentMover(List<LogSegment> segments, LogContents contents, SegmentLogOptions options)
 {
@@ -26,7 +27,14 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
             var segment = segments[i];
             bytes += segment.Bytes;
             live += segment.Live;
-            if (segment.IsKept || segment.Live == 0 || 2 * segment.Live >= segment.Bytes) continue;
+            if (segment.IsKept || segment.Live == 0) continue;
+            if (segment.IsDeleted)
+            {
+                (_from, _at) = (segment, SegmentLayout.Block);
+                return;
+            }
+
+            if (2 * segment.Live >= segment.Bytes) continue;
             if (emptiest is null || segment.Live < emptiest.Live) emptiest = segment;
         }
 

@@ -22,6 +22,11 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
 
     const int SectorBytes = BatchNote.SectorBytes;
 
+    volatile bool _wasStored;
+
+    /// <summary>Whether this process has written the file, so that it must exist.</summary>
+    public bool WasStored => _wasStored;
+
     public string Path => System.IO.Path.Combine(folder.Path, FileName);
 
     /// <summary>Null if there is none.</summary>
@@ -71,7 +76,13 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
         BinaryPrimitives.WriteUInt16LittleEndian(content, (ushort)parts.State.Length);
         parts.State.CopyTo(content, sizeof(ushort));
         var sector = CheckedFile.Seal(content);
-        if (isIntact) folder.Overwrite(FileName, sector, done);
-        else folder.Replace(FileName, (byte[])[.. sector, .. CheckedFile.Seal(parts.Identity)], done);
+        if (isIntact) folder.Overwrite(FileName, sector, Done);
+        else folder.Replace(FileName, (byte[])[.. sector, .. CheckedFile.Seal(parts.Identity)], Done);
+
+        void Done(Exception? failure)
+        {
+            if (failure is null) _wasStored = true;
+            done(failure);
+        }
     }
 }

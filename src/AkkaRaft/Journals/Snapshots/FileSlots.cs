@@ -46,6 +46,8 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
 
     public void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done)
     {
+        // A file that somebody else has deleted can still be read through an old handle.
+        if (offset == 0 && _open.Remove(slot.Number, out var old)) old.Dispose();
         if (Try(() => Open(slot).Read(offset, length), out var bytes) is { } failure) done(default, failure);
         else done(bytes, null);
     }
@@ -110,7 +112,7 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
             bytes = read();
             return null;
         }
-        catch (FileNotFoundException missing)
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
             return new InvalidDataException(missing.Message, missing);
         }

@@ -16,10 +16,10 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     int _inARow;
 
     /// <summary>Corrupt data that this process has found.</summary>
-    public long Faults { get; private set; }
+    public long Faults { get; private set; } = options.FoundAtOpen is null ? 0 : 1;
 
     /// <summary>The last of them; null also if an earlier process began the repair in progress.</summary>
-    public NodeFault? LastFault { get; private set; }
+    public NodeFault? LastFault { get; private set; } = options.FoundAtOpen;
 
     /// <summary>The log as it was in memory when the node left the protocol over a fault.</summary>
     public RecoveredLog? Remembered { get; private set; }
@@ -34,9 +34,12 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     public void Found(NodeFault fault, Recovery recovery)
     {
         if (fault.Kind != FaultType.Transient) Count(fault);
-        log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery == Recovery.NewSnapshot
-            ? "The node goes on, and takes a new snapshot from memory."
-            : "The node goes on with what it has in memory, but may be unable to start again. Take a backup.");
+        log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery switch
+        {
+            Recovery.NewSnapshot => "The node goes on, and takes a new snapshot from memory.",
+            Recovery.Report => "Nothing is lost: the node writes it again.",
+            _ => "The node goes on with what it has in memory, but may be unable to start again. Take a backup.",
+        });
     }
 
     public void Begin(RepairPlan plan)

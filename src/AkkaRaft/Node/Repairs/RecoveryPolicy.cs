@@ -17,6 +17,9 @@ internal enum Recovery
     /// <summary>It goes on with what it has in memory, and says so: it could not start again.</summary>
     Warn,
 
+    /// <summary>It only logs and counts the fault.</summary>
+    Report,
+
     Stop,
 }
 
@@ -41,6 +44,7 @@ internal static class RecoveryPolicy
         {
             { Kind: FaultType.Permanent } => Recovery.Stop,
             { Kind: FaultType.Transient } => retry,
+            { Kind: FaultType.Rewritten } => Recovery.Report,
             { Component: JournalKind.Snapshots } when now.HasState => Recovery.NewSnapshot,
             // Only a start finds out all that is lost.
             { Component: JournalKind.Snapshots } when now.IsRunning => retry,

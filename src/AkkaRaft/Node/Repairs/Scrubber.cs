@@ -49,7 +49,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
     {
         var fault = Step(log);
         if (fault is not null) Context.Parent.Tell(fault);
-        if (fault is null && !log.IsDone) Later(Pause, () => Verify(log));
+        if (fault is null or { Kind: FaultType.Rewritten } && !log.IsDone) Later(Pause, () => Verify(log));
         else Self.Tell(new SnapshotVerified(snapshots.IsNobody() ? null : 0));
     }
 

@@ -153,7 +153,7 @@ internal sealed record SocketSettings
             .Select(leaf => $"{Section}.{leaf.Key} = {leaf.Value}: " + (defaults.TryGetValue(leaf.Key, out var usual)
                 ? $"these sockets have nothing that it could change. Leave it at {usual}, or take Akka.Remote's own "
                     + $"transport: {TransportKey} = \"{AkkasOwn}\"."
-                : $"there is no such setting.{NearestKey.Hint(leaf.Key, defaults.Keys)}"));
+                : $"these sockets have no such setting.{NearestKey.Hint(leaf.Key, defaults.Keys)}"));
     }
 
     static IEnumerable<KeyValuePair<string, string>> Leaves(Config config) =>

@@ -11,7 +11,11 @@ internal static class RepairDiagnosis
         if (waiting.Count == 0 || voters.Exists(CanWin)) return null;
 
         var absent = group.Voters.Except(voters.Select(voter => voter.Node)).ToList();
-        var latest = voters.MaxBy(voter => (voter.LastEntry.Term, voter.LastEntry.Index))!.Node;
+        var latest = voters.MaxBy(voter => (voter.LastEntry.Term, voter.LastEntry.Index))!;
+        var otherwise = latest.LastEntry == EntryId.Zero
+            ? "restore a backup: the nodes that answer have nothing left."
+            : "restore a backup, or run akkaraft recover on the node with the latest log (of those that answer, node "
+            + $"{latest.Node}): that accepts the loss of all that this log lacks.";
         var what = waiting.Count == group.Voters.Count
             ? "All voters have corrupt data, and none has all that it may have acknowledged."
             : $"No node can be elected: {Diagnosis.Nodes(waiting.Select(voter => voter.Node))} may have acknowledged "
@@ -22,11 +26,10 @@ internal static class RepairDiagnosis
         return new RaftFinding(RaftCause.NoCompleteLog,
             $"{what} The nodes keep their files and wait, so nothing is lost by waiting.",
             mayEnd
-                ? $"Bring back {Diagnosis.Nodes(absent)}, which may have those entries. If that is impossible, run "
-                + $"akkaraft recover on node {latest}: it accepts their loss."
-                : "Waiting will not end this. Put back a copy of a corrupt node's data-dir that was made after its "
-                + "last write, or run akkaraft recover on the node with the latest log (of those that answer, node "
-                + $"{latest}): it accepts the loss of all that this log lacks.",
+                ? $"Bring back {Diagnosis.Nodes(absent)}, which may have those entries. If that is impossible, "
+                + otherwise
+                : "Waiting will not end this. Put back a copy of a corrupt node's data-dir that has its last write, or "
+                + otherwise,
             [.. voters.Select(voter => new RaftEvidence(voter.Node, $"its log ends at {voter.LastEntry}"
                 + (voter.Repair.IsRepairingLog ? $"; it {voter.Repair}" : "")))]);
 

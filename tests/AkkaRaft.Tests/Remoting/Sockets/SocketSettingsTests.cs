@@ -58,7 +58,7 @@ public sealed class SocketSettingsTests
     [InlineData("server-socket-worker-pool.pool-size-max = 9", "Leave it at 2")]
     [InlineData("write-buffer-high-water-mark = 1MiB", "Leave it at 0b")]
     [InlineData("use-dispatcher-for-io = mine", "Leave it at")]
-    [InlineData("log-transport = on", "there is no such setting")]
+    [InlineData("log-transport = on", "these sockets have no such setting")]
     [InlineData("hostnam = x", "Is hostname meant?")]
     [InlineData("byte-order = middle-endian", "it must be big-endian or little-endian")]
     [InlineData("maximum-frame-size = 1000b", "it must be at least 32000B")]
