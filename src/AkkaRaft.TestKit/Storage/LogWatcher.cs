@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 
@@ -11,6 +12,7 @@ namespace AkkaRaft.TestKit.Storage;
 internal sealed class LogWatcher(SimulatedDisk disk)
 {
     readonly Dictionary<string, (long Highest, long Deleted)> _told = new(StringComparer.Ordinal);
+    readonly Dictionary<(string Id, long Sequence), ulong> _hashes = [];
     readonly RaftJournalSerializer _serializer = new(null!);
 
     ulong _mark;
@@ -38,7 +40,11 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         return true;
     }
 
-    public void Forget() => _told.Clear();
+    public void Forget()
+    {
+        _told.Clear();
+        _hashes.Clear();
+    }
 
     static bool IsWhole(ReadOnlySpan<byte> batch)
     {
@@ -60,7 +66,15 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         if (record.Kind == LogRecordKind.Event)
         {
             var stored = EventRecord.Read(record);
-            if (stored.Sequence <= highest) return;
+            var hash = XxHash3.HashToUInt64(record.Whole);
+            if (stored.Sequence <= highest)
+            {
+                if (_hashes.GetValueOrDefault((id, stored.Sequence), hash) == hash) return;
+                // No moved event: a journal of which the log has lost every trace begins again with the first number.
+                deleted = 0;
+            }
+
+            _hashes[(id, stored.Sequence)] = hash;
             _told[id] = (stored.Sequence, deleted);
             disk.Counters.Events++;
             disk.Counters.Bytes += stored.Payload.Length;

@@ -262,7 +262,8 @@ internal sealed class TermJournal : NodeJournal
             throw Unreadable($"{_file!.Path} is of another storage than the journal");
         _identity = copy.Identity;
         _hasFile = true;
-        if (copy.State.Revision >= _revision) Take(copy.State);
+        // The file may be written several times before the journal takes that revision, so the journal wins a tie.
+        if (copy.State.Revision > _revision) Take(copy.State);
     }
 
     void Store(NodeIdentity identity)

@@ -209,10 +209,11 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     StartupStep? PutTogether(LogJournalRecovered log, StoredSnapshot? snapshot)
     {
         _recovered ??= RecoveredLog.Of(snapshot, log.Base, log.Entries)!;
-        if (_recovered.MustRestart && !_logIsRight)
-            return Once(ref _restarting, new StartupStep.RestartTheLog(_recovered.Base));
         if (snapshot is not null && !_machineIsRight)
             return Once(ref _restoring, new StartupStep.RestoreTheMachine(snapshot));
+        // Only now is the snapshot known to be intact. If it is not, a repair continues from the old log.
+        if (_recovered.MustRestart && !_logIsRight)
+            return Once(ref _restarting, new StartupStep.RestartTheLog(_recovered.Base));
         if (!_logIsChecked) CheckCommands(snapshot?.Last.Index ?? LogIndex.Zero);
         return null;
     }

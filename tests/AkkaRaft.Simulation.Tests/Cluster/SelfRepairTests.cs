@@ -220,6 +220,45 @@ public sealed class SelfRepairTests : IDisposable
         }
     }
 
+    /// <summary>As after a crash between the two writes of a term that came while only the file was written.</summary>
+    [Fact]
+    public void Of_two_copies_of_the_vote_with_one_revision_the_journal_counts()
+    {
+        Start();
+        _cluster.Crash(Hurt);
+        var folder = _cluster.AllNodes[Hurt - 1].Disk.Data.Group(_cluster.GroupId);
+        var (group, identity, state) = VoteFile.Read(folder)!;
+        new VoteFile(folder, group).Store(identity, state with { Term = Term.Zero, VotedFor = null }, true, _ => { });
+        _cluster.RunFor(1.Seconds());
+
+        _cluster.Restart(Hurt);
+
+        ExpectAllLines();
+    }
+
+    [Fact]
+    public void A_snapshot_that_was_installed_just_before_a_crash_and_is_corrupt_leaves_the_old_log()
+    {
+        Start(lines: 1, snapshotEntries: 40);
+        _cluster.Crash(Hurt);
+        Write(60);
+        _cluster.SetDiskFaults(Hurt, DiskFaults.None with { CrashKeepsWhole = 0, CrashKeepsPrefix = 0 });
+        _cluster.Restart(Hurt);
+        var disk = _cluster.AllNodes[Hurt - 1].View.Disk;
+        _cluster.RunUntil(new Condition("the snapshot is stored, and the log is the old one", _ => disk.IsLogVoid));
+        _cluster.Crash(Hurt);
+        var old = disk.LogLast;
+        (disk.IsLogVoid, disk.LogBase).ShouldBe((true, EntryId.Zero));
+        _cluster.Corrupt(Hurt, NodeFile.Snapshot).ShouldBeTrue();
+
+        _cluster.Restart(Hurt);
+        _cluster.RunUntil(new Condition("it runs", _ => _cluster.AllNodes[Hurt - 1].View.State is not null));
+
+        StateOf(Hurt).Log.Last.ShouldBe(old);
+        StateOf(Hurt).Repair!.Floor.IsOpen.ShouldBeFalse();
+        ExpectAllLines();
+    }
+
     [Fact]
     public void A_read_error_that_passes_discards_nothing()
     {
@@ -265,7 +304,8 @@ public sealed class SelfRepairTests : IDisposable
         results.Count(one => one.Outcome == SweepOutcome.Repaired).ShouldBeGreaterThan(20);
     }
 
-    void Start(int nodes = 3, int spares = 0, int lines = 5, ulong seed = 1, TimeSpan? scrub = null)
+    void Start(int nodes = 3, int spares = 0, int lines = 5, ulong seed = 1, TimeSpan? scrub = null,
+        int? snapshotEntries = null)
     {
         _cluster?.Dispose();
         _cluster = new SimulatedCluster(seed, new ClusterOptions
@@ -274,8 +314,8 @@ public sealed class SelfRepairTests : IDisposable
             Spares = spares,
             StateMachine = () => new Journaled(),
             Fingerprint = machine => ((Journaled)machine).State,
-            Settings = settings => settings.WithSnapshotEntries(lines > 5 ? 20 : 1000).WithSnapshotTrailingEntries(1)
-                .WithScrubInterval(scrub ?? settings.ScrubInterval),
+            Settings = settings => settings.WithSnapshotEntries(snapshotEntries ?? (lines > 5 ? 20 : 1000))
+                .WithSnapshotTrailingEntries(1).WithScrubInterval(scrub ?? settings.ScrubInterval),
         });
         _cluster.Start();
         _cluster.RunUntil(Conditions.LeaderElected);
