@@ -92,6 +92,8 @@ public sealed partial class SimulatedCluster
         _counters.Recoveries++;
         List<SimulatedNode> empty = [.. _nodes.Where(node => node != survivor && node.Joins && IsEmpty(node.View))];
         foreach (var other in _nodes.Except([survivor, .. empty])) other.IsLeftBehind = other.IsToReturn = true;
+        // A late message of the old leader would give an empty node the old history, and only an operator ends that.
+        foreach (var node in empty) Network.DropInFlightTo(node.Address.Host!);
         _lineage.End(survivor.History, survivor.View.Disk, Now);
         _history = survivor.History.Recovered(survivor.View, [.. empty.Select(node => node.View)]);
         foreach (var node in empty.Append(survivor)) (node.History, node.IsLeftBehind) = (_history, false);

@@ -13,6 +13,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
 {
     readonly Dictionary<string, SimulatedHost> _hosts = [];
     readonly Dictionary<(string, string), Link> _links = [];
+    readonly Dictionary<string, TimeSpan> _droppedBefore = [];
     readonly SimulationRandom _random = new(kernel.Seed, "network");
 
     long _parcels;
@@ -39,6 +40,9 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         .OrderBy(names => names.Item1, StringComparer.Ordinal).ThenBy(names => names.Item2, StringComparer.Ordinal);
 
     public void Attach(SimulatedHost host) => _hosts[host.Name] = host;
+
+    /// <summary>Loses all messages that are in flight to a host.</summary>
+    public void DropInFlightTo(string host) => _droppedBefore[host] = kernel.Now;
 
     /// <summary>Peers notice the broken connections later.</summary>
     public void Detach(SimulatedHost gone)
@@ -149,7 +153,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
     void Deliver(Parcel parcel, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath,
         bool wasInSocket = false)
     {
-        if (parcel.Link.IsCut)
+        if (parcel.Link.IsCut || parcel.SentAt < _droppedBefore.GetValueOrDefault(parcel.Link.To))
         {
             Counters.Cut++;
             Observer?.Ended(parcel, ParcelFate.Cut);

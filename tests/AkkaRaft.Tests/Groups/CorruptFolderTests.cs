@@ -40,6 +40,17 @@ public sealed class CorruptFolderTests
     }
 
     [Fact]
+    public async Task A_groups_number_that_has_lost_its_checksum_is_taken_from_the_vote_file()
+    {
+        await using var cluster = await Written();
+        var mark = Path.Combine(cluster.FolderOf(1), LogMark.FileName);
+        Flip(mark, bytes => bytes.AsSpan().IndexOf("crc32"u8));
+        Flip(mark, bytes => bytes.AsSpan().IndexOfAnyInRange((byte)'2', (byte)'9'));
+
+        (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 3);
+    }
+
+    [Fact]
     public async Task A_flipped_bit_in_the_file_for_earlier_releases_stops_no_node()
     {
         await using var cluster = await Written();

@@ -48,10 +48,9 @@ public sealed class SqliteMoveTests
             await cluster.Stop(1);
         }
 
-        var mark = Path.Combine(cluster.FolderOf(1), "log.group");
-        await File.WriteAllTextAsync(mark, isGivenUp
-            ? (await File.ReadAllTextAsync(mark)).Replace("There", "Moving", StringComparison.Ordinal)
-            : "owner=test/default/1\nnumber=0000000000000007\nstate=Moving\n");
+        var files = new DiskFolder(cluster.FolderOf(1));
+        var mark = isGivenUp ? LogMark.Read(files)! : new LogMark("test/default/1", 7, LogMarkState.New);
+        (mark with { State = LogMarkState.Moving }).Store(files);
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(isGivenUp ? 7 : 6);
         IsInTheLog(cluster).ShouldBeTrue();

@@ -148,6 +148,33 @@ public sealed class LogTailTests : IDisposable
         found.Contents.Stream(1, "log").Highest.ShouldBeGreaterThan(int.MaxValue);
     }
 
+    /// <summary>Only the next batch tells that the corrupt one had an event.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_flipped_bit_before_a_last_batch_that_does_not_count_is_noticed(bool isTorn)
+    {
+        using (var log = new DrivenLog(new DiskFolder(_folder.Path)))
+        {
+            log.Write(1, "log", "first");
+            log.Write(1, "log", "acknowledged");
+            if (isTorn) log.Write(1, "log", new string('t', 2 * Sector));
+        }
+
+        Change(bytes =>
+        {
+            var at = bytes.AsSpan().IndexOf("acknowledged"u8);
+            bytes[at] ^= 1;
+            var next = bytes.AsSpan(SegmentLayout.Blocks(at));
+            if (isTorn) next[Sector..].Clear();
+            else next[next.IndexOf("log"u8)] ^= 1;
+        });
+
+        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        found.Close();
+
+        found.LostEnd.ShouldEndWith($"{First} at byte 12288");
+        found.Contents.Stream(1, "log").Damage.ShouldNotBeNull();
+    }
+
     static TailState Judge(byte[] tail) => LogTail.Of(tail, LogBatch.ReadHead(tail)?.Length);
 
     static (byte[] Tail, int Length) BatchOf(string payload)

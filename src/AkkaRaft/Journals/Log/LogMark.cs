@@ -33,7 +33,10 @@ internal sealed record LogMark(string Owner, ulong Number, LogMarkState State)
         var path = Path.Combine(folder.Path, FileName);
         try
         {
-            return CheckedFile.ReadAll(folder, FileName) is { } bytes ? Parse(bytes) : FromVote($"{path} is gone");
+            if (CheckedFile.ReadAll(folder, FileName) is not { } bytes) return FromVote($"{path} is gone");
+            // The file gets its checksum before there is a vote file.
+            var mark = Parse(bytes);
+            return mark.IsChecked ? mark : FromVote($"{path} has lost its checksum") ?? mark;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or FormatException or KeyNotFoundException or ArgumentException or OverflowException

@@ -35,6 +35,9 @@ internal sealed class LogScan
     int _lastStored;
     bool _knowsAllStreams = true;
 
+    // Where events may be lost that no intact batch has named since. Only such a batch tells which ones they were.
+    string? _unaccounted;
+
     LogScan(IDiskFolder folder) => _folder = folder;
 
     /// <summary>Oldest first.</summary>
@@ -214,6 +217,7 @@ internal sealed class LogScan
             if (at == SegmentLayout.Block) BeginFile();
             _lastEvents.Clear();
             _tails.Clear();
+            _unaccounted = null;
             for (var next = at + LogBatch.HeadBytes; next < at + length;)
                 next += ReadRecord(segment, bytes[..(at + length)], next);
             (_lastStored, broken) = (segment.Number, null);
@@ -229,6 +233,7 @@ internal sealed class LogScan
     {
         var state = LogTail.Of(bytes[at..], length);
         var tail = bytes[at..Math.Min(bytes.Length, _unreadable[^1].To)];
+        LostEnd ??= _unaccounted;
         if (state == TailState.Torn)
         {
             (CutAt, Dropped) = (_damages[^1], tail.ToArray());
@@ -281,6 +286,9 @@ internal sealed class LogScan
             Doubt(segment, from);
             _tails.Clear();
             _lastStored = segment.Number;
+            var batch = bytes[from..Math.Min(to, bytes.Length)];
+            if (LogTail.Of(batch, LogBatch.ReadHead(batch)?.Length) != TailState.Salvageable)
+                _unaccounted ??= _damages[^1];
             for (var at = from; at < Math.Min(to, bytes.Length);)
                 at += LogRecord.TryRead(bytes[at..], out _) ? ReadRecord(segment, bytes, at) : 1;
         }
@@ -292,6 +300,7 @@ internal sealed class LogScan
     void Miss(LogSegment segment, long count)
     {
         if (!segment.IsKept) Doubt(segment, segment.End);
+        _unaccounted ??= _damages[^1];
         if (count > BatchesNamed) _knowsAllStreams = false;
     }
 
