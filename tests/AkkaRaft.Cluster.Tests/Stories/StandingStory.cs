@@ -23,9 +23,13 @@ public sealed class StandingStory : IAsyncLifetime
     [Fact]
     public async Task A_handler_and_a_disk_that_stand_cost_no_node_its_leader_nor_its_place_in_the_cluster()
     {
-        var leader = await _clustered.Leader();
         await _clustered.Holds("all are in the cluster",
             () => _clustered.Places.Values.All(place => place.Cluster.State.Members.Count == 3));
+        // A rival of the first election changes its role once more, when it hears of the leader.
+        await _clustered.Holds("one leads, and the others follow", () => _clustered.Places.Values
+            .Select(place => place.All<RoleChanged>().LastOrDefault()?.To ?? RaftRole.Follower)
+            .Where(role => role != RaftRole.Follower).SequenceEqual([RaftRole.Leader]));
+        var leader = await _clustered.Leader();
         var changes = Changes();
         var disk = Props.Create(() => new Disk()).WithDispatcher(RaftDispatcher.Id);
         var disks = _clustered.Places.Values.Select(place => place.System.ActorOf(disk));
