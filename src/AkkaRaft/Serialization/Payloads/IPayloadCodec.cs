@@ -14,6 +14,21 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">As above, or the readers would read it differently.</exception>
     Payload Encode(object value, Abilities readers) => Encode(value, Formats.Newest);
 
+    /// <summary>Serializes the state of a machine with fields, for a snapshot that the group's nodes may get.</summary>
+    /// <exception cref="PayloadUnwritableException">As above.</exception>
+    Payload EncodeState(object state, int format, Abilities? readers) =>
+        readers is null ? Encode(state, format) : Encode(state, readers);
+
+    /// <summary>
+    /// Bytes to compare replicas by, never to read: equal for equal values under the same contracts, whatever the
+    /// order of their hash collections, and whichever build wrote what they were decoded from.
+    /// </summary>
+    /// <exception cref="PayloadUnwritableException">As above.</exception>
+    ReadOnlyMemory<byte> Canonical(object value) => Encode(value, Formats.Newest).Bytes;
+
+    /// <summary>Whether nothing can change that is reachable from a value of this declared type.</summary>
+    bool IsImmutable(Type type) => false;
+
     /// <summary>Whether these nodes have this node's version of a type and of all types inside it.</summary>
     bool AreAlike(Type type, Abilities readers) => true;
 
