@@ -9,7 +9,8 @@ public sealed partial class SimulatedCluster
     /// <summary>Clients cannot name the types of results.</summary>
     internal void TellClientsOfTypes(RaftStateMachine machine)
     {
-        foreach (var host in _clientHosts) PayloadTypes.Get(host.System!).Codec.Admit(machine.ResultTypes);
+        foreach (var host in _clientHosts)
+            PayloadTypes.Get(host.System!).Codec.Admit(machine.Definition.ResultTypes);
     }
 
     /// <summary>A command that nodes rewrote in the group's format is the same command.</summary>

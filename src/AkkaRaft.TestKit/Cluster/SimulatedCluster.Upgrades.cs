@@ -59,12 +59,13 @@ public sealed partial class SimulatedCluster
     }
 
     internal bool IsUpgraded() => Leader is { } leading
-        && NodeAt(leading).Machine is { Sessions.Agreed: { } agreed } machine && AbilitiesOf(machine).IsWithin(agreed);
+        && NodeAt(leading).Machine is { Replicated.Agreed: { } agreed } machine
+        && AbilitiesOf(machine).IsWithin(agreed);
 
     static Abilities AbilitiesOf(RaftStateMachine machine) => new()
     {
-        Commands = Abilities.None.Commands.Union(machine.CommandTypes.Select(TypeNames.Of)),
-        Version = machine.NewestVersion,
+        Commands = Abilities.None.Commands.Union(machine.Definition.Commands.Types.Select(TypeNames.Of)),
+        Version = machine.Definition.Versions.Newest,
     };
 
     /// <summary>
@@ -76,7 +77,7 @@ public sealed partial class SimulatedCluster
         foreach (var entry in entries)
         {
             if (entry is AgreementEntry { Gained: var gained }) _taken = _taken.With(gained);
-            else if (entry is CommandEntry command && leader.Machine!.Sessions.Agreed is null)
+            else if (entry is CommandEntry command && leader.Machine!.Replicated.Agreed is null)
                 _taken = _taken with { Commands = _taken.Commands.Add(command.Command.Manifest) };
         }
     }

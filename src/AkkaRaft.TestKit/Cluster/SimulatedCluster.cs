@@ -366,7 +366,7 @@ public sealed partial class SimulatedCluster : IDisposable
         // A next release may have more queries.
         foreach (var node in _nodes)
         {
-            if (node.Machine?.QueryTypes.Contains(input.GetType()) == true) return true;
+            if (node.Machine?.Definition.Queries.Types.Contains(input.GetType()) == true) return true;
         }
 
         return _nodes.Any(node => node.Machine is not null) ? false
@@ -376,7 +376,7 @@ public sealed partial class SimulatedCluster : IDisposable
 
     static byte[] SessionsOf(SimulatedNode node) =>
         node.Machine is { } machine
-        ? [.. SessionFormat.Write(machine.Sessions.Copy()).SelectMany(SnapshotContent.Framed)]
+        ? [.. SnapshotLayout.Capture(machine.Replicated).SelectMany(SnapshotLayout.Framed)]
         : [];
 
     string? Fingerprint(SimulatedNode node) =>

@@ -142,7 +142,8 @@ internal sealed class SimulatedNode : INodeObserver
 
     /// <summary>Whether the release of the application that runs here could send this command or query.</summary>
     public bool Knows(object input) => View.State is not null
-        && (Machine!.CommandTypes.Contains(input.GetType()) || Machine.QueryTypes.Contains(input.GetType()));
+        && Machine!.Definition is var known
+        && known.Commands.Types.Concat(known.Queries.Types).Contains(input.GetType());
 
     void OnTrace(TraceLine line)
     {

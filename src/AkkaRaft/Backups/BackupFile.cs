@@ -134,7 +134,7 @@ internal sealed class BackupFile : IDisposable
     {
         try
         {
-            var header = Parsers.BackupHeader.ParseFrom(bytes);
+            var header = Parser<Serialization.Proto.BackupHeader>.Read(bytes);
             if (header.Version > WireChecks.NewestVersion) throw Newer(path, header.Version);
             WireChecks.Version(header.Version);
             return BackupHeader.Read(header);

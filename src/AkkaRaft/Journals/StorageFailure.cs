@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using Akka.Configuration;
 using Akka.Pattern;
 using Microsoft.Data.Sqlite;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Journals;
 

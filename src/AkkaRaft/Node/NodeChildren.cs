@@ -1,6 +1,5 @@
 using Akka.Actor;
 using AkkaRaft.Journals;
-using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
@@ -29,15 +28,14 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         TermJournal = Start(options.TermJournal, "term-journal");
         if (options.Claim.MayOpenLog) OpenLog();
         if (options.SnapshotStore is { } snapshots) SnapshotStore = Start(snapshots, "snapshot-store");
-        StartMachine();
     }
 
-    /// <summary>Another one takes the state machine's place, and begins without entries.</summary>
-    public void RenewMachine()
+    public IActorRef OpenMachine() => Machine = Start(options.Machine, "machine");
+
+    public void GiveUpMachine()
     {
         if (_alive.Contains(Machine)) context.Stop(Machine);
         _generation++;
-        StartMachine();
     }
 
     public void OpenLog()
@@ -53,6 +51,9 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         var first = interval * (0.5 + (options.Entropy() % 1024 / 2048.0));
         Scrubber = Start(Node.Scrubber.Props(begin, SnapshotStore, first, interval), "scrubber");
     }
+
+    public bool IsStorage(IActorRef child) =>
+        child.Equals(TermJournal) || child.Equals(LogJournal) || child.Equals(SnapshotStore);
 
     public IActorRef Of(JournalKind store) => store switch
     {
@@ -88,12 +89,6 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         if (journal.Equals(TermJournal)) TermJournal = ActorRefs.Nobody;
         else if (journal.Equals(LogJournal)) LogJournal = ActorRefs.Nobody;
         else if (journal.Equals(SnapshotStore)) SnapshotStore = ActorRefs.Nobody;
-    }
-
-    void StartMachine()
-    {
-        Machine = Start(options.Machine, "machine");
-        Machine.Tell(new StartMachine(options.Codec) { Observer = options.Observer }, context.Self);
     }
 
     IActorRef Start(Props props, string name)

@@ -1,30 +1,24 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Node;
 
 /// <summary>What a node does when one of its journals fails.</summary>
 internal sealed partial class RaftNode
 {
-    // Set while a leader transfers leadership before it starts over.
-    NodeFault? _failed;
-
-    // The durable end of the log at that time.
-    LogIndex _openedWith;
-
     /// <summary>
     /// A leader first transfers leadership, which saves its followers an election timeout. Meanwhile it leads without a
     /// disk, which Raft allows: only what its followers store counts.
     /// </summary>
     State<RaftRole, NodeData> OnJournalFailed(NodeFault fault)
     {
-        if (_failed is not null) return Stay();
-        if (!LeadsOthers || fault.Cause is RaftInvariantException || !_options.Claim.IsCurrent) return StartOver(fault);
+        if (_active?.Transfers.Failed is not null) return Stay();
+        if (_active is not { Transfers.LeadsOthers: true } || fault.Cause is RaftInvariantException
+            || !_options.Claim.IsCurrent) return StartOver(fault);
 
-        var hadBegun = TransfersBeforeStop;
-        _failed = fault;
-        if (!hadBegun) BeginTransferBeforeStop();
+        _active.Transfers.OnJournalFailed(fault);
         return Stay();
     }
 
@@ -34,13 +28,13 @@ internal sealed partial class RaftNode
     /// </summary>
     State<RaftRole, NodeData> StartOver(NodeFault fault)
     {
-        _failed = null;
         var (_, kind, what, cause) = fault;
-        if (kind is FaultType.Corrupt or FaultType.ReadError && _core is { State.Log: var log }) _repairs.Remember(log);
+        if (kind is FaultType.Corrupt or FaultType.ReadError && _active is { State.Log: var log })
+            _repairs.Remember(log);
         var now = Now.Monotonic;
         var told = JournalTrouble.Describe(what, cause);
-        var failingFor = _trouble.Failed(told, now, _core is null ? null : _readySince);
-        Publish(new Events.JournalFailed(what, cause, _trouble.Failures, _settings.JournalMaxRestarts));
+        var failingFor = _trouble.Failed(told, now, _active?.ReadySince);
+        _context.Publish(new Events.JournalFailed(what, cause, _trouble.Failures, _settings.JournalMaxRestarts));
 
         if (Decide(fault, hasState: false, _trouble.Failures - 1) == Recovery.Stop)
         {
@@ -73,21 +67,22 @@ internal sealed partial class RaftNode
     }
 
     Recovery Decide(NodeFault fault, bool hasState, int failures) => RecoveryPolicy.For(fault,
-        new Circumstances(_core is not null, _core is not null && _repairs.CanRepair, failures,
+        new Circumstances(_active is not null, _active is not null && _repairs.CanRepair, failures,
             _settings.JournalMaxRestarts) { HasState = hasState });
 
     /// <summary>A running node's data cannot be read. Returns null if the node goes on.</summary>
+    /// <param name="node">The running node.</param>
     /// <param name="fault">What was found.</param>
     /// <param name="replaceable">The snapshot that it was found in, unless the state machine needs that.</param>
-    State<RaftRole, NodeData>? OnCorruption(NodeFault fault, StoredSnapshot? replaceable)
+    State<RaftRole, NodeData>? OnCorruption(ActiveNode node, NodeFault fault, StoredSnapshot? replaceable)
     {
         // During a repair the corrupt events are kept on purpose.
         if (fault is { Component: not JournalKind.Snapshots, Kind: not FaultType.Rewritten }
-            && _core!.State.Repair is not null) return null;
+            && node.State.Repair is not null) return null;
         var recovery = fault.Kind == FaultType.Transient ? Recovery.Warn : Decide(fault, replaceable is not null, 0);
         if (recovery is Recovery.StartOver or Recovery.Stop) return OnJournalFailed(fault);
         _repairs.Found(fault, recovery);
-        if (recovery == Recovery.NewSnapshot) Step(new SnapshotCorrupt(replaceable!));
+        if (recovery == Recovery.NewSnapshot) node.Step(new SnapshotCorrupt(replaceable!));
         return null;
     }
 
@@ -104,12 +99,13 @@ internal sealed partial class RaftNode
         : $", at most {_settings.JournalMaxRestarts} times in a row";
 
     // A leader under load always has a write under way; then any successful write counts.
-    bool JournalsWork => _core!.State is var state && state.TermAndVote.IsVoteDurable
-        && (!state.Log.IsWriting || state.Log.Durable > _openedWith);
+    static bool JournalsWork(ActiveNode node) => node.State is var state && state.TermAndVote.IsVoteDurable
+        && (!state.Log.IsWriting || state.Log.Durable > node.OpenedWith);
 
-    void TellWhenJournalsWork()
+    void TellWhenJournalsWork(ActiveNode node)
     {
-        if (_trouble.IsOn && _failed is null && JournalsWork && _trouble.IsOver(Now.Monotonic, _readySince) is { } away)
+        if (_trouble.IsOn && node.Transfers.Failed is null && JournalsWork(node)
+            && _trouble.IsOver(Now.Monotonic, node.ReadySince) is { } away)
         {
             _log.Info("node {0}: its journals work again; they had failed for {1}",
                 _settings.NodeId, Diagnosis.In(away));

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Protocol;
 using AkkaRaft.Journals;
 using AkkaRaft.StateMachine;
 
@@ -38,17 +37,17 @@ internal sealed partial class RaftNode
             case LogJournalRecovered or LogCreated when Sender.Equals(_children.LogJournal):
             case MachineStarted or SnapshotRestored when Sender.Equals(_children.Machine):
             case SnapshotsRecovered or SnapshotUnreadable when Sender.Equals(_children.SnapshotStore):
-            case Rewritten when IsStorage(Sender):
+            case Rewritten when _children.IsStorage(Sender):
                 return Advance(e.StateData.Startup!, e.FsmEvent);
             case Written { Input: EntriesPersisted begun } when Sender.Equals(_children.LogJournal):
                 return Advance(e.StateData.Startup!, begun);
-            case StorageFailed failed when IsStorage(Sender):
+            case StorageFailed failed when _children.IsStorage(Sender):
                 return OnJournalFailed(failed.Fault);
             case Terminated gone:
                 return OnChildGone(gone.ActorRef);
             case ReopenJournals:
                 _trouble.Retry();
-                _children.Open();
+                OpenChildren();
                 return Stay().Using(NodeData.Starting(_options, _repairs.Remembered, _trouble.Failures));
             case StopOverdue:
                 return OnStopOverdue();
@@ -63,7 +62,7 @@ internal sealed partial class RaftNode
     {
         try
         {
-            if (answer is MachineStarted machine) Admit(machine);
+            if (answer is MachineStarted machine) _context.Machine.Admit(machine);
             switch (startup.On(answer))
             {
                 case StartupStep.MarkLog mark:
@@ -77,7 +76,7 @@ internal sealed partial class RaftNode
                     _children.LogJournal.Tell(new Write(new CompactLog(restart.Base)));
                     return Stay();
                 case StartupStep.RestoreTheMachine restore:
-                    RestoreMachine(restore.Snapshot);
+                    _context.Machine.Restore(restore.Snapshot);
                     return Stay();
                 case StartupStep.RecordLoss loss:
                     _children.TermJournal.Tell(new StoreLoss(loss.Lost));
@@ -105,79 +104,29 @@ internal sealed partial class RaftNode
         }
     }
 
-    void Admit(MachineStarted machine)
+    void OpenChildren()
     {
-        try
-        {
-            _options.Codec.Admit(machine.Types);
-        }
-        catch (ArgumentException refused)
-        {
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{_settings.NodeId}\" refuses to start: its state machine has a handler for a type that "
-                + $"cannot be sent or stored: {QuotedError.WithoutOutcome(refused.Message)} Nothing was changed.",
-                refused);
-        }
-
-        if (machine.WhyNoSnapshots is { } why)
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{_settings.NodeId}\" refuses to start: the state of its state machine cannot be stored in "
-                + $"snapshots: {QuotedError.WithoutOutcome(why)} Nothing was changed.");
+        _children.Open();
+        _context.Machine.Start();
     }
 
     State<RaftRole, NodeData> Join(StartupStep.Ready ready)
     {
-        var now = Now;
-        var recovered = ready.Recovered with { OthersSpeakFor = _options.Claim.OthersSpeakFor };
-        _core = new RaftCore(_settings.NodeId,
-            _settings.ToCoreOptions() with
-            {
-                TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
-                RestAfter = _options.Pulses is null ? null : _settings.RestAfter,
-                MaxFormat = Math.Min(_settings.MaxFormat, _options.Reads),
-            },
-            recovered, _settings.ElectionSeed(_options.Entropy), now);
-        _begunWith = ready.Recovered;
-        _agreement = new Agreement(_settings.NodeId, ready.Admitted) { Agreed = ready.Agreed };
-        _admission = new PeerAdmission(ready.Identity, _options.DataPlace) { History = _keptHistory = ready.History };
-        _peers = new PeerLinks(
-            ready.Identity, _admission, _address, _incarnation, _settings, _options.NodeAt, _log, Publish)
-        {
-            Hints = _hints,
-            Abilities = _agreement.Mine,
-            Reads = _options.Reads,
-            IsNews = Notices.Of(Context.System).IsNew,
-            Reconnect = _options.Reconnect,
-            ReconnectAfter = _options.ReconnectAfter,
-        };
-        _repairs.Joined(ready);
-        // The part of the log that told the history may be lost.
-        if (ready.Recovered.Floor is not null) Keep(ready.Basis!.Value.History);
-        FollowConfiguration();
-        _told = _followed;
-        _options.Observer?.Joined(_core);
-        _requests = new ClientRequests(_settings.NodeId, _settings, _options.Codec, ready.Admitted, _connections)
-            { WhyNotYet = WhyNotYet, Metrics = _metrics, Traced = _traced };
-        _backups = new BackupRequests(_settings.NodeId, _settings.SnapshotChunkBytes);
-        _peers.GreetAll(now.Monotonic, Self);
-        _readySince = now.Monotonic;
-        _openedWith = _core.State.Log.Durable;
-        _sleeper = _options.Pulses?.Enter(Self, _incarnation, _settings.HeartbeatInterval,
-            _core.State.Options.PulsePatience);
-        SetTimer(TickTimer, Tick.Instance, _settings.TickInterval, repeat: true);
-
-        var found = new RaftNodeReady(_settings.NodeId, _address, _core.State.Log.Last, _core.State.Term);
+        _active = new ActiveNode(_context, ready);
+        _active.Begin(ready);
+        var state = _active.State;
+        var found = new RaftNodeReady(_settings.NodeId, _options.Address, state.Log.Last, state.Term);
         // After a failure, TellWhenJournalsWork says so.
         if (!_trouble.IsOn)
             _log.Info("ready: node {0} at {1}, {2}, last index {3}, term {4}", found.Node, found.Address,
                 _options.DataPlace, found.LastEntry.Index, found.Term);
-        TellOfMembership();
+        _context.News.TellOfMembership(state);
         if (!ready.TakesSnapshots && !_trouble.IsOn)
             _log.Info("node {0}: its state machine takes no snapshots, so that its log only grows", _settings.NodeId);
-        Publish(new Events.RoleChanged(RaftRole.Recovering, _core.State.Role, found.Term, "its journals are read"));
-        Publish(new Events.NodeReady(found.Address, found.Term, found.LastEntry));
+        _context.Publish(new Events.RoleChanged(RaftRole.Recovering, state.Role, found.Term, "its journals are read"));
+        _context.Publish(new Events.NodeReady(found.Address, found.Term, found.LastEntry));
         Context.Parent.Tell(new NodeIsReady(found));
-        return GoTo(_core.State.Role).Using(NodeData.Idle);
+        return GoTo(state.Role).Using(NodeData.Idle);
     }
 
     State<RaftRole, NodeData> OnChildGone(IActorRef child)
@@ -187,7 +136,9 @@ internal sealed partial class RaftNode
         if (what is not null)
         {
             if (child.Equals(_children.Machine))
-                return CanRenewMachine(child, cause) ? Stay() : BeginStopping(WhyMachineEnded(cause));
+                return _active?.Snapshots.CanRenewMachine(cause) == true
+                    ? Stay()
+                    : BeginStopping(WhyMachineEnded(cause));
             return OnJournalFailed(NodeFault.Of(JournalKind.Log, $"{what} ended", cause));
         }
 
@@ -209,7 +160,6 @@ internal sealed partial class RaftNode
     State<RaftRole, NodeData> BeginStopping(Exception? cause)
     {
         if (cause is not null) Context.Parent.Tell(new NodeFailed(cause));
-        _failed = null;
         LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot go on", RaftRole.Stopping);
         CancelTimer(ReopenTimer);
         return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);
@@ -240,25 +190,13 @@ internal sealed partial class RaftNode
     /// <summary>Ends every request. From here on the node sends nothing to its peers.</summary>
     void LeaveProtocol(string why, RaftRole next)
     {
-        CancelTimer(TickTimer);
-        LeaveRest();
         CancelTimer(OpenLogTimer);
+        var node = _active;
+        _active = null;
         if (StateName != next)
-            Publish(new Events.RoleChanged(StateName, next, _core?.State.TermAndVote.DurableTerm ?? Term.Zero, why));
-        if (_core is not null) _options.Observer?.Left();
-        EndTransfers(why);
-        EndMembershipRequests(why);
-        _backups?.End($"node {_settings.NodeId} leaves its group: {QuotedError.Short(why)}", Self);
-        _backups = null;
-        _requests?.OnStopping(why);
-        SendLastReplies();
-        _connections.Clear();
-        _core = null;
-        _peers = null;
-        _requests = null;
-        // What this journal did not confirm, the next one will not either.
-        _latency = new JournalLatency { Metrics = _metrics };
-        _flushing = false;
+            _context.Publish(new Events.RoleChanged(StateName, next, node?.Nobody.Term ?? Term.Zero, why));
+        if (node is not null) _options.Observer?.Left();
+        node?.Close(why);
         _children.Close();
         SetTimer(OverdueTimer, StopOverdue.Instance, _settings.StopTimeout, repeat: false);
     }

@@ -1,20 +1,17 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Remote;
 using AkkaRaft.Journals;
 using AkkaRaft.Metrics;
 using AkkaRaft.Protocol;
-using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A Raft node around <see cref="RaftCore"/>. Its FSM states are the roles. It passes each input to the core, carries
-/// out the effects in order, and takes the role that the core decided. No rule of Raft is here.
+/// A Raft node as an actor. Its FSM states are the roles: it recovers, takes the role that the core of its
+/// <see cref="ActiveNode"/> decides on, starts over after a fault, and stops. No rule of Raft is here.
 /// </summary>
 internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
 {
-    const string TickTimer = "tick";
     const string ReopenTimer = "reopen";
     const string OpenLogTimer = "open-log";
     const string OverdueTimer = "overdue";
@@ -23,40 +20,23 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     readonly RaftSettings _settings;
     readonly ILoggingAdapter _log = Context.GetLogger();
     readonly StopStrategy _strategy = new();
+    readonly NodeContext _context;
     readonly NodeChildren _children;
-    readonly Effects _effects = new();
-    readonly AddressHints _hints;
-    readonly JournalTrouble _trouble;
     readonly NodeRepairs _repairs;
-    readonly NodeMetrics _metrics;
-    readonly TracedCommands _traced;
-    readonly ulong _incarnation;
-    readonly string _address;
+    readonly JournalTrouble _trouble;
+    readonly NodeReports _reports;
 
-    RaftCore? _core;
-    PeerAdmission? _admission;
-    PeerLinks? _peers;
-    ClientRequests? _requests;
-    TimeSpan _readySince;
+    // Null while the node recovers or stops.
+    ActiveNode? _active;
 
     public RaftNode(RaftNodeOptions options)
     {
-        _options = options;
-        _settings = options.Settings;
-        _address = options.Address;
-        _incarnation = options.Entropy();
-        _hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
-        _children = new NodeChildren(Context, options);
-        _repairs = new NodeRepairs(options, _children, _log);
+        (_options, _settings) = (options, options.Settings);
+        _context = new NodeContext(options, Context, this, _log);
+        (_children, _repairs) = (_context.Children, _context.Repairs);
         _trouble = new JournalTrouble(_settings);
-        _metrics = new NodeMetrics(_settings) { Activity = options.Activity, CorruptionsFound = () => _repairs.Faults };
-        _traced = new TracedCommands(_settings, () => Now);
-        _latency = new JournalLatency { Metrics = _metrics };
-        _connections = new ClientConnections(_settings.MaxInflightAnswerBytes, _settings.AppendMaxBytes,
-            2 * _settings.MaxPendingReads);
-
-        _startedAt = Now;
-        options.Activity.Started(_startedAt);
+        _reports = new NodeReports(_context, _trouble);
+        options.Activity.Started(_context.StartedAt);
 
         StartWith(RaftRole.Recovering, NodeData.Starting(options));
         When(RaftRole.Recovering, Recover);
@@ -66,7 +46,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         When(RaftRole.Leader, Drive);
         When(RaftRole.InstallingSnapshot, Drive);
         When(RaftRole.Stopping, FinishStopping);
-        OnTransition((_, role) => _metrics.Became(role));
+        OnTransition((_, role) => _context.Metrics.Became(role));
         Initialize();
     }
 
@@ -75,274 +55,131 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     protected override void PreStart()
     {
         base.PreStart();
-        RaftMeter.Add(_metrics);
-        _children.Open();
+        RaftMeter.Add(_context.Metrics);
+        OpenChildren();
     }
 
-    // A node that throws skips LeaveProtocol. "Not appended" is still true: ClientRequests learns of a proposal before
-    // it is written or sent.
+    // A node that throws skips LeaveProtocol.
     protected override void PostStop()
     {
-        LeaveRest();
-        EndTransfers("it broke or was stopped from outside");
-        EndMembershipRequests("it broke or was stopped from outside");
-        _backups?.End($"node {_settings.NodeId} broke or was stopped from outside", Self);
-        _requests?.OnStopping("it broke or was stopped from outside");
-        SendLastReplies();
-        RaftMeter.Remove(_metrics);
+        _active?.Close("it broke or was stopped from outside");
+        RaftMeter.Remove(_context.Metrics);
         base.PostStop();
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => _strategy;
 
-    Instant Now => new(_options.Time.GetElapsedTime(0), _options.Time.GetUtcNow());
-
-    LeaderHint Leader => _core is { State: var state } && state.Leader is { } leader
-        ? new LeaderHint(state.Term, leader, _peers!.AddressOf(leader)) { Format = SharedFormat }
-        : Nobody;
-
-    LeaderHint Nobody => LeaderHint.Nobody(_core?.State.TermAndVote.DurableTerm ?? Term.Zero);
+    Instant Now => _context.Now;
 
     State<RaftRole, NodeData> Drive(Event<NodeData> e)
     {
-        if (_rests || e.FsmEvent is Tick) HearPulses();
+        if (_active is not { } node) throw new RaftInvariantException($"a {StateName} takes no part in its group");
+        if (node.Quiescence.Rests || e.FsmEvent is Tick) node.Quiescence.HearPulses();
         switch (e.FsmEvent)
         {
-            case Tick tick:
-                Step(tick);
-                _metrics.Look(_core!.State);
-                _options.Activity.Gather(Now.Utc);
-                _peers!.Watch(Now.Monotonic, _core!.State.Role == RaftRole.Leader, Self);
-                if (_hints.Moved.Count > 0) SettleMoves();
-                _backups!.OnTick(Now.Monotonic, Self);
-                WatchClients();
-                TellFormat();
-                _repairs.KeepBasis(_core.State, _admission!.OwnHistory ?? 0);
-                Agree();
-                TellWhenJournalsWork();
+            case Tick:
+                node.OnTick();
+                TellWhenJournalsWork(node);
                 break;
-            case PeerMessage { Header: var header, Message: var message }:
-                if (!Accepts(header) || message.From != header.From) break;
-                _agreement!.Hear(header);
-                _admission!.Note(header, message);
-                if (!MayFeed(header, message)) break;
-                _memory.Hear(header, message);
-                Step(_admission.IsUnnamed(header) ? message with { FromStorage = header.FromStorage } : message);
-                break;
-            case Greeting greeting when WhyLeftBehind(greeting.Header) is { } why:
+            case Greeting greeting when node.FromPeers.WhyLeftBehind(greeting.Header) is { } why:
                 // The sender then logs why.
-                _peers!.TellHistory(greeting.Header, Now.Monotonic, Self);
+                node.Peers.TellHistory(greeting.Header, Now.Monotonic, Self);
                 return BeginStopping(why);
             case Greeting greeting:
-                if (!Accepts(greeting.Header, greeting.IsReply)) break;
-                if (WhatIsMissing(greeting) is { } missing)
+                if (node.FromPeers.OnGreeting(greeting) is { } missing)
                     return StartOver(new NodeFault(JournalKind.Log, FaultType.Transient, missing));
-                Step(new PeerSpoke(greeting.Header.From));
-                _agreement!.Hear(greeting.Header, greeting.Abilities);
-                _peers!.OnGreeting(greeting, _memory.BeforeStartOf(greeting.Header), Self);
                 break;
             case IdentityRefused refused:
-                if (WhyReplaced(refused) is { } replaced) return BeginStopping(replaced);
-                break;
-            case Written written when IsStorage(Sender):
-                if (written.Event is { } stored) _options.Observer?.Stored(stored);
-                TellOfSnapshot(written.Input);
-                if (written.Input is EntriesPersisted persisted)
-                {
-                    _latency.Confirmed(persisted.WriteId, Now.Monotonic);
-                    _traced.Stored(persisted.Last.Index);
-                }
-
-                Step(written.Input);
-                break;
-            case HistoryKept kept when Sender.Equals(_children.LogJournal):
-                _keptHistory = kept.History;
-                break;
-            case EntriesApplied applied when Sender.Equals(_children.Machine):
-                _agreement!.Agreed = applied.Agreed;
-                _requests!.OnApplied(applied, Now.Monotonic);
-                _metrics.Applied(applied.UpTo - _core!.State.Applied);
-                Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
-                break;
-            case QueriesAnswered { Answers: var answers } when Sender.Equals(_children.Machine):
-                foreach (var answered in answers) _requests!.OnAnswered(answered);
-                _hasRoom = true;
+                if (node.FromPeers.WhyReplaced(refused) is { } replaced) return BeginStopping(replaced);
                 break;
             case IGroupRequest stray when IsStray(stray):
                 OnStray(stray);
                 break;
-            case IClientBatch batch:
-                OnRequests(batch);
-                break;
-            case Flush:
-                OnFlush();
+            case var message when node.Receive(message, Sender):
                 break;
             case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):
-                if (OnCorruption(unreadable.Fault, unreadable.IsBeingRestored ? null : unreadable.Snapshot) is { } next)
-                    return next;
+                var replaceable = unreadable.IsBeingRestored ? null : unreadable.Snapshot;
+                if (OnCorruption(node, unreadable.Fault, replaceable) is { } next) return next;
                 break;
             case NodeFault found when Sender.Equals(_children.Scrubber):
-                if (OnCorruption(found, null) is { } following) return following;
+                if (OnCorruption(node, found, null) is { } following) return following;
                 break;
-            case StorageFailed failed when IsStorage(Sender):
+            case StorageFailed failed when _children.IsStorage(Sender):
                 _children.Forget(Sender);
                 return OnJournalFailed(failed.Fault);
-            case LedWithFailure when _failed is { } failure:
+            case LedWithFailure when node.Transfers.Failed is { } failure:
                 return StartOver(failure);
             case Terminated gone:
                 return OnChildGone(gone.ActorRef);
-            case StopNode { MayTransfer: true } when CanTransferBeforeStop:
-                OnTransferBeforeStop(null);
-                break;
             case StopNode:
                 return BeginStopping(null);
-            case TransferBeforeStop { Done: var done } when CanTransferBeforeStop:
-                OnTransferBeforeStop(done);
-                break;
-            case TransferOverdue:
-                EndTransferBeforeStop();
-                break;
-            case TransferRequest request:
-                OnTransferRequest(request);
-                break;
-            case MembershipRequest request:
-                OnMembershipRequest(request);
-                break;
-            case BackupRequest request:
-                OnBackupRequest(request);
-                break;
-            case BackupChunkRequest request:
-                OnBackupChunkRequest(request);
-                break;
-            case ActorIdentity answer when _peers!.IsAnswered(answer.MessageId):
-                break;
-            case ActorIdentity taken:
-                _connections.OnAnswered(taken.MessageId, Now.Monotonic);
-                _hasRoom = true;
-                break;
-            case AssociationEvent or QuarantinedEvent:
-                OnClientGone(e.FsmEvent);
-                break;
-            case WhoLeadsRequest request:
-                Step(CheckLeadership.Instance);
-                OnAnyTime(request);
-                _askers.Remember(Sender, Now.Monotonic);
-                break;
             default:
-                if (OnSnapshotEvent(e.FsmEvent)) break;
                 return OnAnyTime(e.FsmEvent);
         }
 
-        SettleBackups();
-        SettleTransferBeforeStop();
-        // Another process may have gone on as this node: a read could be stale.
-        if (_options.Claim.IsCurrent) SendReplies(Leader);
-        if (_hasRoom) RunDelayed();
-        var shown = _core!.State is { Role: RaftRole.Follower, IsInstalling: true }
+        node.Settle();
+        var shown = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
-            : _core.State.Role;
+            : node.State.Role;
         return shown == StateName ? Stay() : GoTo(shown);
     }
 
-    bool IsStorage(IActorRef sender) =>
-        sender.Equals(_children.TermJournal) || sender.Equals(_children.LogJournal)
-        || sender.Equals(_children.SnapshotStore);
-
-    void Step(Input input)
+    /// <summary>Messages that the node answers in every state.</summary>
+    State<RaftRole, NodeData> OnAnyTime(object message)
     {
-        _wasTransferring = input is TransferLeadership || _core!.State.Leadership is { Transfer: not null };
-        _core!.Step(Now, input, _effects);
-        _metrics.Stepped(_core.State);
-        _traced.Committed(_core.State.CommitIndex);
-        TellRest();
-        _options.Observer?.Stepped(_core, input, _effects.All);
-        var reconfigured = FollowConfiguration();
-        foreach (var effect in _effects.All) Execute(effect);
-        _effects.Clear();
-        RunQueries();
-        if (reconfigured) TellConfiguration();
-    }
-
-    void Execute(Effect effect)
-    {
-        switch (effect)
+        switch (message)
         {
-            case Send send:
-                SendToPeer(send.To, send.Message);
+            case IGroupRequest stray when IsStray(stray):
+                OnStray(stray);
                 break;
-            case PersistTerm persist:
-                _children.TermJournal.Tell(new Write(persist));
+            case WhoLeadsRequest:
+                Sender.Tell(_active?.LeaderReply ?? new LeaderReply(_settings.NodeId, LeaderHint.Nobody()));
                 break;
-            case PersistFloor floor:
-                _repairs.Store(floor, _core!.State.Log.Last);
+            case StatusRequest:
+                Sender.Tell(new StatusReply(_reports.Status(StateName, _active)));
                 break;
-            case AppendToLog append:
-                _latency.Began(append.WriteId, Now.Monotonic);
-                _metrics.Appended(append, _core!.State);
-                _children.LogJournal.Tell(new Write(append));
+            case ExplainRequest:
+                Sender.Tell(new ExplainReply(_reports.Explanation(StateName, _active)));
                 break;
-            case ApplyCommitted apply:
-                _children.Machine.Tell(_requests!.WithWaiting(apply));
+            case ActivityRequest:
+                Sender.Tell(new ActivityReply(_options.Activity.Report(_settings.NodeId, Now)));
                 break;
-            case ProposalAppended appended:
-                _requests!.OnAppended(appended);
+            case TellProgress progress:
+                progress.Answer.TrySetResult(_reports.Progress(StateName, _active));
                 break;
-            case ProposalRefused refused:
-                _requests!.OnRefused(refused.ProposalId, refused.Reason);
+            case BackupChunkRequest when StateName != RaftRole.Stopping:
+                break;   // it may have the snapshot again in a moment
+            case IRefusable request:
+                Sender.Tell(request.Refuse(_settings.NodeId, _active?.Leader ?? LeaderHint.Nobody(),
+                    $"Node {_settings.NodeId} is {StateName.ToString().ToLowerInvariant()}."));
                 break;
-            case ReadReady ready when BackupRequests.IsRead(ready.ReadId):
-                _backups!.OnRead(ready);
+            case TransferBeforeStop handOver:
+                handOver.Done.TrySetResult();
                 break;
-            case ReadRefused refused when BackupRequests.IsRead(refused.ReadId):
-                OnBackupReadRefused(refused);
+            case PeerAddressHint hint:
+                _context.Hints.Hear(hint.Node, hint.Address);
+                _active?.Peers.OnHint(hint.Node, Now.Monotonic, Self);
                 break;
-            case ReadReady ready:
-                if (_requests!.OnReady(ready) is { } query) _queries.Add(query);
-                break;
-            case ReadRefused { Reason: RequestRefusal.NotLeader } held when _wasTransferring:
-                _requests!.Hold(held.ReadId);
-                break;
-            case TransferEnded ended:
-                OnTransferEnded(ended);
-                break;
-            case MembershipEnded ended:
-                OnMembershipEnded(ended);
-                break;
-            case ReadRefused refused:
-                _requests!.OnRefused(refused);
-                break;
-            case TellRole changed:
-                OnRoleChanged(changed);
-                break;
-            case TellLeader changed:
-                if (changed.Leader is { } leader)
-                    _log.Info("node {0}: node {1} leads term {2}", _settings.NodeId, leader, changed.Term);
-                else _log.Info("node {0}: no leader is known in term {1}", _settings.NodeId, changed.Term);
-                Publish(new Events.LeaderChanged(changed.Leader, changed.Term,
-                    changed.Leader is { } known ? _peers!.AddressOf(known) : null));
-                if (changed.Leader is null) break;
-                _metrics.Follows(changed.Term);
-                TellAskers();
-                break;
-            default:
-                ExecuteOfSnapshots(effect);
+            case UnreadableMessage unreadable:
+                _log.Debug("Node {0} got a message \"{1}\" that it cannot read: {2}", _settings.NodeId,
+                    unreadable.Manifest, unreadable.Reason);
+                _active?.Peers.Drop($"unreadable \"{unreadable.Manifest}\"",
+                    $"A message \"{unreadable.Manifest}\" could not be read and was dropped: {unreadable.Reason}");
                 break;
         }
+
+        return Stay();
     }
 
-    // Another process may have gone on as this node.
-    void SendToPeer(NodeId to, RaftMessage message)
-    {
-        if (_options.Claim.IsCurrent) _peers!.Send(to, message, Now.Monotonic, Self);
-    }
+    bool IsStray(IGroupRequest request) => StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId);
 
-    void OnRoleChanged(TellRole changed)
+    void OnStray(IGroupRequest request)
     {
-        if (changed.From == changed.To) return;
-        _log.Info("node {0}: {1} -> {2} in term {3}: {4}", _settings.NodeId, changed.From, changed.To, changed.Term,
-            changed.Reason);
-        Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
-        if (changed.From == RaftRole.Leader) _requests!.OnLeadershipLost(changed.Reason);
-        if (changed.To == RaftRole.Leader) _peers!.ExpectAnswers(Now.Monotonic);
+        _active?.Peers.Drop("request for another cluster",
+            $"{StrayRequest.What(request)}, sent by {Sender}, was refused: this is node {_settings.NodeId} of group "
+            + $"\"{_settings.GroupId}\" in cluster \"{_settings.ClusterId}\". Check the client's addresses and "
+            + "cluster id.");
+        if (StrayRequest.Answer(request, _settings.NodeId, _settings.ClusterId, _settings.GroupId) is { } answer)
+            Sender.Tell(answer);
     }
 }

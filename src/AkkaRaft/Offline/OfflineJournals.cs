@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaRaft.Journals;
 using AkkaRaft.Node;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Offline;
 

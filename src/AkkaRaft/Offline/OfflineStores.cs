@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Offline;
 

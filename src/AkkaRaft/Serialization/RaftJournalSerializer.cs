@@ -65,7 +65,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
     /// <exception cref="SerializationException">A newer release wrote it.</exception>
     public static VoteCopy ReadVoteCopy(byte[] bytes)
     {
-        var copy = Parsers.VoteCopy.ParseFrom(bytes);
+        var copy = Parser<Proto.VoteCopy>.Read(bytes);
         WireChecks.Version(copy.Version);
         return new VoteCopy(copy.Group, Read(WireChecks.Present(copy.Identity, "identity")).Identity,
             Read(WireChecks.Present(copy.State, "term")));
@@ -144,12 +144,12 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
 
     public static JournalEvent Read(byte[] bytes, string manifest) => manifest switch
     {
-        "IR" => Read(Parsers.IdentityRecorded.ParseFrom(bytes)),
-        "TC" => Read(Parsers.TermChanged.ParseFrom(bytes)),
-        "LS" => Read(Parsers.LogStarted.ParseFrom(bytes)),
-        "LC" => Read(Parsers.LogCompacted.ParseFrom(bytes)),
-        LogRestartedManifest => Read(Parsers.LogRestarted.ParseFrom(bytes)),
-        "SD" => SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes)),
+        "IR" => Read(Parser<Proto.IdentityRecorded>.Read(bytes)),
+        "TC" => Read(Parser<Proto.TermChanged>.Read(bytes)),
+        "LS" => Read(Parser<Proto.LogStarted>.Read(bytes)),
+        "LC" => Read(Parser<Proto.LogCompacted>.Read(bytes)),
+        LogRestartedManifest => Read(Parser<Proto.LogRestarted>.Read(bytes)),
+        "SD" => SnapshotFormat.Read(Parser<Proto.SnapshotDirectory>.Read(bytes)),
         "SC" => SnapshotFormat.ReadChunk(bytes),
         "EA" => ReadEntriesAppended(bytes),
         _ => throw WireChecks.Bad("this version of AkkaRaft knows no such kind"),
@@ -207,7 +207,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
     static EntriesAppended ReadEntriesAppended(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.EntriesAppended.EntriesFieldNumber);
-        var e = Parsers.EntriesAppended.ParseFrom(parts.Head.Span);
+        var e = Parser<Proto.EntriesAppended>.Read(parts.Head.Span);
         WireChecks.Version(e.Version);
         var previous = EntryFormat.Read(e.Previous, "previous entry");
         return new EntriesAppended(previous, EntryFormat.Read(previous, parts.Elements));

@@ -2,14 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Handlers by exact type; none can be added after the machine has started.</summary>
+/// <summary>Handlers by exact type.</summary>
 internal sealed class MachineHandlers(string kind)
 {
     readonly Dictionary<Type, Handler> _handlers = [];
     readonly List<Type> _types = [];
     readonly List<Type> _resultTypes = [];
     readonly HashSet<Type> _retired = [];
-    bool _closed;
 
     /// <summary>In the order of registration.</summary>
     public IReadOnlyList<Type> Types => _types;
@@ -26,7 +25,6 @@ internal sealed class MachineHandlers(string kind)
 
     public void Add(Type type, Type? resultType, Delegate handler, Func<object, object?> call, int since = 1)
     {
-        CheckOpen($"The handler of {kind} {type}");
         if (type.IsAbstract || type.IsInterface || type == typeof(object))
             throw new ArgumentException(
                 $"{type} cannot be registered as a {kind}: handlers are found by the exact type of the object, and no "
@@ -45,14 +43,11 @@ internal sealed class MachineHandlers(string kind)
     /// <summary>The handler stays for stored entries; no client may send the type any more.</summary>
     public void Retire(Type type)
     {
-        CheckOpen($"The {kind} {type}");
         if (!_handlers.ContainsKey(type))
             throw new ArgumentException($"The {kind} {type} is retired and has no handler, which entries in the log "
                 + "may still need. Register it first.");
         _retired.Add(type);
     }
-
-    public void Close() => _closed = true;
 
     /// <summary>The newest handler that the group's version allows.</summary>
     public Func<object, object?>? Find(object message, int version = int.MaxValue)
@@ -73,13 +68,6 @@ internal sealed class MachineHandlers(string kind)
         }
 
         return known with { Older = Insert(known.Older, type, since, call) };
-    }
-
-    void CheckOpen(string what)
-    {
-        if (_closed)
-            throw new InvalidOperationException($"{what} was registered after the state machine started, so that "
-                + "nodes could differ. Register it in the constructor.");
     }
 
     static int FirstVersion(Handler handler) => handler.Older is { } older ? FirstVersion(older) : handler.Since;

@@ -1,6 +1,6 @@
 using System.Collections.ObjectModel;
-using AkkaRaft.Journals;
 using AkkaRaft.Node;
+using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using Akka.Actor;
 

@@ -4,16 +4,12 @@ namespace AkkaRaft.StateMachine;
 internal sealed class MachineVersions
 {
     readonly SortedDictionary<int, Action?> _upgrades = [];
-    bool _closed;
 
     /// <summary>1 if none is declared.</summary>
     public int Newest => _upgrades.Count == 0 ? 1 : _upgrades.Keys.Last();
 
     public void Add(int number, Action? upgrade)
     {
-        if (_closed)
-            throw new InvalidOperationException($"Version {number} was declared after the state machine started, so "
-                + "that nodes could differ. Declare it in the constructor.");
         if (number < 2)
             throw new ArgumentOutOfRangeException(nameof(number), number,
                 "A state machine begins with version 1; the first one to declare is 2.");
@@ -21,7 +17,11 @@ internal sealed class MachineVersions
             throw new ArgumentException($"Version {number} is declared twice. Keep one of the two.");
     }
 
-    public void Close() => _closed = true;
+    /// <summary>Null if this machine has the version that the group runs.</summary>
+    public string? WhyTooOld(Abilities? agreed) => agreed is { Version: var version } && version > Newest
+        ? $"the group runs version {version} of its state machine, and this node has {Newest}: start a release of the "
+        + "application that has it"
+        : null;
 
     public void Upgrade(int from, int to)
     {

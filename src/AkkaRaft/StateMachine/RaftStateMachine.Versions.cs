@@ -1,19 +1,10 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.Node;
-using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 
 /// <summary>How a state machine changes while its group runs (docs/upgrades.md).</summary>
 public abstract partial class RaftStateMachine
 {
-    readonly MachineVersions _versions = new();
-
-    /// <summary>1 until all members have a newer one.</summary>
-    int GroupVersion => Sessions.Agreed?.Version ?? 1;
-
-    internal int NewestVersion => _versions.Newest;
-
     /// <summary>
     /// Declares a version: needed to do something else with known commands. The group goes over to it in one entry,
     /// once all members have it; until then each node does what the version before did. Afterwards a node without it
@@ -25,7 +16,8 @@ public abstract partial class RaftStateMachine
     /// the entry with which the group goes over, and may use what a command handler may.</param>
     /// <exception cref="ArgumentException">The version is declared already, or less than 2.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
-    protected void Version(int number, Action? upgrade = null) => _versions.Add(number, upgrade);
+    protected void Version(int number, Action? upgrade = null) =>
+        Definition.ToRegister($"Version {number}").Versions.Add(number, upgrade);
 
     /// <summary>
     /// Registers what the group does with a command from a version on. Until then an older handler of the type runs; if
@@ -39,7 +31,7 @@ public abstract partial class RaftStateMachine
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     [OverloadResolutionPriority(1)]
     protected void Command<TCommand>(Func<TCommand, object?> handler, int since) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), null, handler, command => handler((TCommand)command), since);
+        CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, command => handler((TCommand)command), since);
 
     /// <summary>Registers the handler, from a version on, of a command without a result.</summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
@@ -49,7 +41,7 @@ public abstract partial class RaftStateMachine
     /// handler is asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Command<TCommand>(Action<TCommand> handler, int since) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), null, handler, WithoutResult(handler), since);
+        CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, WithoutResult(handler), since);
 
     /// <summary>
     /// Registers the handler of a command from a version on, and its result type with the payload serializer.
@@ -62,7 +54,8 @@ public abstract partial class RaftStateMachine
     /// handler is asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Command<TCommand, TResult>(Func<TCommand, TResult> handler, int since) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), typeof(TResult), handler, command => handler((TCommand)command), since);
+        CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler,
+            command => handler((TCommand)command), since);
 
     /// <summary>
     /// Leaders refuse this command from now on; it is surely not applied. Its handler must stay for stored entries, and
@@ -71,38 +64,11 @@ public abstract partial class RaftStateMachine
     /// <typeparam name="TCommand">The type of the command.</typeparam>
     /// <exception cref="ArgumentException">It has no handler.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
-    protected void Retire<TCommand>() where TCommand : notnull => _commands.Retire(typeof(TCommand));
+    protected void Retire<TCommand>() where TCommand : notnull => CommandsFor<TCommand>().Retire(typeof(TCommand));
 
     static Func<object, object?> WithoutResult<TCommand>(Action<TCommand> handler) => command =>
     {
         handler((TCommand)command);
         return null;
     };
-
-    void Agree(AgreementEntry entry)
-    {
-        var from = GroupVersion;
-        if (WhyTooOld(entry.Gained) is { } why) throw Failed(entry, "the group's agreement", why, null);
-        Sessions.Agree(entry.Gained);
-        if (GroupVersion == from) return;
-        _entry = ContextOf(entry);
-        try
-        {
-            _versions.Upgrade(from, GroupVersion);
-        }
-        catch (Exception cause)
-        {
-            throw Failed(entry, $"the upgrade from version {from} to {GroupVersion}",
-                $"it threw {cause.GetType().Name}: {cause.Message}", cause);
-        }
-        finally
-        {
-            _entry = null;
-        }
-    }
-
-    string? WhyTooOld(Abilities? agreed) => agreed is { Version: var version } && version > _versions.Newest
-        ? $"the group runs version {version} of its state machine, and this node has {_versions.Newest}: start a "
-        + "release of the application that has it"
-        : null;
 }

@@ -3,10 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Journals;
-using AkkaRaft.Node;
 using AkkaRaft.Protocol;
-using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using Akka.Event;
 
@@ -26,31 +23,30 @@ namespace AkkaRaft;
 /// </remarks>
 public abstract partial class RaftStateMachine : UntypedActor
 {
-    readonly MachineHandlers _commands = new("command");
-    readonly MachineHandlers _queries = new("query");
-    readonly SnapshotHandlers _snapshots = new();
+    readonly ApplyScope _scope = new();
     readonly CancellationTokenSource _stopped = new();
     readonly HandlerWait _wait = new();
-    IPayloadCodec? _codec;
-    INodeObserver? _observer;
-    LogIndex _applied = LogIndex.Zero;
-    EntryContext? _entry;
-
-    /// <summary>Replicated state, like the user's; a snapshot has both.</summary>
-    internal SessionTable Sessions { get; private set; } = new();
+    Replica? _replica;
 
     /// <summary>The entry that is being applied.</summary>
     /// <exception cref="InvalidOperationException">No command handler is running.</exception>
-    protected EntryContext Entry => _entry ?? throw new InvalidOperationException(
+    protected EntryContext Entry => _scope.Entry ?? throw new InvalidOperationException(
         "Entry was read outside a command handler, where there is none. Keep what a query needs of it in the state, "
         + "in a command handler.");
 
-    internal IReadOnlyList<Type> QueryTypes => _queries.Types;
+    internal MachineDefinition Definition => field ??= new MachineDefinition(GetType());
 
-    internal IReadOnlyList<Type> CommandTypes => _commands.Types;
+    /// <summary>Replicated like the user's state; a snapshot has both.</summary>
+    internal ReplicatedState Replicated { get; } = new();
 
-    /// <summary>As far as the registrations name them.</summary>
-    internal IReadOnlyList<Type> ResultTypes => [.. _commands.ResultTypes.Union(_queries.ResultTypes)];
+    internal Replica Replica
+    {
+        get
+        {
+            if (_replica is null) Invariant.Broken("the state machine is given work before StartMachine");
+            return _replica;
+        }
+    }
 
     /// <summary>
     /// Registers the handler of a command with a result. It runs on every node, in log order; the proposer gets the
@@ -65,7 +61,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     [OverloadResolutionPriority(1)]
     protected void Command<TCommand>(Func<TCommand, object?> handler) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), null, handler, command => handler((TCommand)command));
+        CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, command => handler((TCommand)command));
 
     /// <summary>Registers the handler of a command without a result. It runs on every node, in log order.</summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
@@ -74,7 +70,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Command<TCommand>(Action<TCommand> handler) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), null, handler, WithoutResult(handler));
+        CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, WithoutResult(handler));
 
     /// <summary>
     /// Registers the handler of a command, and its result type with the payload serializer: use it for your own types.
@@ -86,7 +82,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Command<TCommand, TResult>(Func<TCommand, TResult> handler) where TCommand : notnull =>
-        _commands.Add(typeof(TCommand), typeof(TResult), handler, command => handler((TCommand)command));
+        CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler, command => handler((TCommand)command));
 
     /// <summary>
     /// Registers the handler of a query. It runs on one node, once the requested consistency is met, and must not
@@ -98,7 +94,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Query<TQuery>(Func<TQuery, object?> handler) where TQuery : notnull =>
-        _queries.Add(typeof(TQuery), null, handler, query => handler((TQuery)query));
+        QueriesFor<TQuery>().Add(typeof(TQuery), null, handler, query => handler((TQuery)query));
 
     /// <summary>
     /// Registers the handler of a query, and its answer's type with the payload serializer: use it for your own types.
@@ -110,7 +106,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Query<TQuery, TResult>(Func<TQuery, TResult> handler) where TQuery : notnull =>
-        _queries.Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query));
+        QueriesFor<TQuery>().Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query));
 
     /// <summary>
     /// Registers how snapshots are taken and restored, with the whole state as one object (Raft 7). Without snapshots
@@ -129,7 +125,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         ArgumentNullException.ThrowIfNull(take);
         ArgumentNullException.ThrowIfNull(restore);
-        _snapshots.OfValue(take, restore);
+        Definition.ToRegister("A snapshot").Add(new ValueState<T>(take, restore));
     }
 
     /// <summary>
@@ -151,7 +147,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         ArgumentNullException.ThrowIfNull(take);
         ArgumentNullException.ThrowIfNull(restore);
-        _snapshots.OfStream(take, restore);
+        Definition.ToRegister("A snapshot").Add(new StreamState(take, restore));
     }
 
     /// <summary>
@@ -186,10 +182,11 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Apply(apply);
                 break;
             case RunQueries { Queries: var queries }:
-                Sender.Tell(new QueriesAnswered([.. queries.Select(Answer)]));
+                Sender.Tell(new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]));
                 break;
             case StartMachine start:
-                Start(start);
+                _replica = new Replica(Definition, _scope, Replicated, start.Codec, start.Observer);
+                Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
                 Sender.Tell(Capture(capture.At));
@@ -220,68 +217,30 @@ public abstract partial class RaftStateMachine : UntypedActor
             $"the state machine {Self.Path} was restarted in place after \"{reason.Message}\", which loses its state; "
             + "its supervisor must stop it");
 
-    void Start(StartMachine start)
-    {
-        _codec = start.Codec;
-        _observer = start.Observer;
-        _commands.Close();
-        _queries.Close();
-        _snapshots.Close();
-        _versions.Close();
-        var started = new MachineStarted(_commands.Types, _queries.Types, ResultTypes)
-        {
-            TakesSnapshots = _snapshots.Any,
-            SnapshotType = _snapshots.ValueType,
-            Since = _commands.Since,
-            Retired = _commands.Retired,
-            Version = _versions.Newest,
-        };
-        Sender.Tell(started with { WhyNoSnapshots = _snapshots.WhyUnwritable(start.Codec, started.Types) });
-    }
+    MachineHandlers CommandsFor<T>() => Definition.ToRegister($"The handler of command {typeof(T)}").Commands;
+
+    MachineHandlers QueriesFor<T>() => Definition.ToRegister($"The handler of query {typeof(T)}").Queries;
 
     // All or nothing: if an entry fails, the node stops, and what was applied before it is lost with this actor.
     void Apply(ApplyEntries apply)
     {
-        // Either clients wait for one of many entries here, as at a leader, or for none.
-        var results = new List<EntryResult>(apply.Entries is [.., { WantsResult: true }] ? apply.Entries.Count : 0);
-        for (var i = 0; i < apply.Entries.Count; i++)
-        {
-            var committed = apply.Entries[i];
-            var (entry, wantsResult) = committed;
-            if (entry.Index != _applied.Next)
-                Invariant.Broken($"the state machine has applied up to {_applied} and is given entry {entry.Id}; "
-                    + "indexes must be consecutive");
-
-            Sessions.Advance(entry.Time, entry.Moment);
-            object? result = null;
-            if (entry is CommandEntry { Stamp: null } command)
-            {
-                result = Run(command, committed.Decoded);
-                // At once, because the next command may change the returned object.
-                if (wantsResult) results.Add(Encode(command, result));
-            }
-            else if (ApplyToSession(entry, committed.Decoded, ref result) is { } ended && wantsResult)
-            {
-                results.Add(ended);
-            }
-
-            _applied = entry.Index;
-            _observer?.Applied(entry, result);
-        }
-
-        Sender.Tell(new EntriesApplied(_applied, results)
-            { Agreed = Sessions.Agreed, HasDeadlines = Sessions.Count > 0 });
+        var output = Replica.Entries.Apply(apply.Entries);
+        foreach (var (entry, cause) in output.UnwritableResults)
+            Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
+                cause.Message);
+        if (output.Fault is { } fault) throw fault;
+        Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
+            { Agreed = Replicated.Agreed, HasDeadlines = Replicated.Sessions.Count > 0 });
     }
 
-    // State and sessions of one moment, between two entries (B58).
     [SuppressMessage("Design", "CA1031",
         Justification = "The log has all that a snapshot has: whatever it throws costs a snapshot.")]
     object Capture(SnapshotMark at)
     {
-        Invariant.Holds(at.Last.Index == _applied);
+        Invariant.Holds(at.Last.Index == Replicated.Applied);
         try
         {
-            return new WriteSnapshot(at, SnapshotContent.Of(_snapshots.Take(), Sessions.Copy(), Codec));
+            return new WriteSnapshot(at, Replica.Capture());
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
@@ -298,13 +257,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 _stopped.Token)).Pieces);
         try
         {
-            await reader.ReadHeader();
-            var sessions = await reader.ReadSessions();
-            if (WhyTooOld(sessions.Agreed) is { } why)
-                throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                    $"The snapshot at {last} in {restore.Place} cannot be restored: {why}. Nothing was changed.");
-            await _snapshots.Restore(reader, Codec);
-            Sessions = sessions;
+            await Replica.Restore(reader, last, restore.Place);
         }
         catch (Exception cause) when (cause is not (RaftInvariantException or RaftNodeException))
         {
@@ -313,169 +266,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 + $"{cause.Message} {SnapshotErrors.WaysOutOf(cause)}", cause);
         }
 
-        _applied = last.Index;
-        _observer?.Restored(last);
         restore.Store.Tell(new EndReading(self, last), self);
-        node.Tell(new SnapshotRestored(last) { Agreed = Sessions.Agreed }, self);
+        node.Tell(new SnapshotRestored(last) { Agreed = Replicated.Agreed }, self);
     }
-
-    // Exactly once (thesis 6.3): the session table, equal on every node, decides whether the handler runs.
-    EntryResult? ApplyToSession(LogEntry entry, object? decoded, ref object? result)
-    {
-        switch (entry)
-        {
-            case CommandEntry { Stamp: { } stamp } command:
-                var verdict = Sessions.Judge(stamp, out var known);
-                if (verdict == SessionVerdict.Apply)
-                {
-                    result = Run(command, decoded);
-                    known = Kept(command, result);
-                    Sessions.Record(stamp, known);
-                }
-
-                return SessionEntryResults.Of(entry.Id, verdict, known);
-            case OpenSessionEntry open:
-                return SessionEntryResults.OfOpening(open,
-                    Sessions.Open(open.Session, open.Limits, makesRoom: entry.Moment.Format >= Formats.GroupClock));
-            case AgreementEntry agreement:
-                Agree(agreement);
-                return null;
-            case KeepSessionEntry keep:
-                return SessionEntryResults.OfKeeping(keep,
-                    Sessions.Keep(keep.Session, keep.LowestUnanswered, keep.Closes));
-            default:
-                return null;
-        }
-    }
-
-    // Also where no client waits: another leader may answer another copy. So nothing of it may differ between nodes.
-    SessionResult Kept(CommandEntry entry, object? result)
-    {
-        if (result is null) return new SessionResult(entry.Index, null, null);
-
-        try
-        {
-            return new SessionResult(entry.Index, Codec.Encode(result, entry.Moment.Format), null);
-        }
-        catch (Exception cause)
-        {
-            Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry.Id,
-                cause.Message);
-            return new SessionResult(entry.Index, null,
-                SessionEntryResults.NotSerializable(entry.Id, result.GetType()));
-        }
-    }
-
-    object? Run(CommandEntry entry, object? decoded)
-    {
-        var command = decoded ?? Read(entry);
-        var handler = _commands.Find(command, GroupVersion)
-            ?? throw Failed(entry, command.GetType().ToString(), "it has no handler", null);
-        _entry = ContextOf(entry);
-        _observer?.HandlerRuns(entry);
-        try
-        {
-            return handler(command);
-        }
-        catch (Exception cause)
-        {
-            throw Failed(entry, command.GetType().ToString(),
-                $"its handler threw {cause.GetType().Name}: {cause.Message}", cause);
-        }
-        finally
-        {
-            _entry = null;
-        }
-    }
-
-    // Not the entry's own time: a leader with a compacted log may not know the last time in it, and stamp an earlier
-    // one.
-    EntryContext ContextOf(LogEntry entry) =>
-        new(entry.Index, entry.Term, Sessions.WallClock) { GroupClock = entry.Moment.Clock, Version = GroupVersion };
-
-    object Read(CommandEntry entry)
-    {
-        try
-        {
-            return Codec.Decode(entry.Command);
-        }
-        catch (Exception cause) when (cause is not RaftInvariantException)
-        {
-            throw Failed(entry, entry.Command.Manifest,
-                $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message)}", cause);
-        }
-    }
-
-    EntryResult Encode(CommandEntry entry, object? result)
-    {
-        if (result is null) return new EntryResult(entry.Id, null, null);
-
-        try
-        {
-            return new EntryResult(entry.Id, Codec.Encode(result, entry.Moment.Format), null);
-        }
-        catch (Exception cause)
-        {
-            return new EntryResult(entry.Id, null,
-                $"The command of entry {entry.Id} was applied, but its result, a {result.GetType()}, cannot be "
-                + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Do not send the command again. Register "
-                + "the result type with PayloadTypes, or return a type that can be serialized.");
-        }
-    }
-
-    [SuppressMessage("Design", "CA1031",
-        Justification = "A query changes nothing, so whatever it throws is the asker's alone.")]
-    QueryAnswered Answer(RunQuery request)
-    {
-        var query = request.Query;
-        object? answer;
-        try
-        {
-            var handler = _queries.Find(query);
-            if (handler is null)
-                return Failed(request,
-                    $"The query {query.GetType()} has no handler in {GetType()}. Nothing was changed. Register one "
-                    + $"with Query<{query.GetType().Name}>.");
-
-            answer = handler(query);
-        }
-        catch (Exception cause) when (cause is not RaftInvariantException)
-        {
-            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
-                + $"{cause.Message} Nothing was changed.");
-        }
-
-        if (answer is null) return new QueryAnswered(request.ReadId, _applied, null, null);
-
-        try
-        {
-            return new QueryAnswered(request.ReadId, _applied, Codec.Encode(answer, Sessions.Format), null);
-        }
-        catch (Exception cause)
-        {
-            return Failed(request,
-                $"The query {TypeNames.Of(query.GetType())} was answered with a {answer.GetType()} that cannot be "
-                + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was changed. Register the type "
-                + "with PayloadTypes, or answer with a type that can be serialized.");
-        }
-    }
-
-    IPayloadCodec Codec
-    {
-        get
-        {
-            if (_codec is null) Invariant.Broken("the state machine is given work before StartMachine");
-            return _codec;
-        }
-    }
-
-    QueryAnswered Failed(RunQuery request, string error) => new(request.ReadId, _applied, null, error);
-
-    StateMachineFailedException Failed(LogEntry entry, string commandType, string what,
-        Exception? cause) => new(entry.Id, commandType,
-        $"The state machine {GetType()} could not apply entry {entry.Index} of term {entry.Term}, "
-        + $"{(entry is CommandEntry ? "command " : "")}{commandType}: {what.TrimEnd('.')}. Nothing after it was "
-        + "applied, and the node stops, because an entry is never skipped. Repair the state machine so that it can "
-        + "apply this entry, or take the release of the application that could, and start the node again.",
-        cause);
 }

@@ -1,3 +1,5 @@
+using AkkaRaft.Protocol;
+
 namespace AkkaRaft.StateMachine;
 
 internal static class SessionEntryResults
@@ -18,11 +20,12 @@ internal static class SessionEntryResults
     public static EntryResult OfKeeping(KeepSessionEntry entry, bool isKnown) =>
         new EntryResult(entry.Id, null, null) { Verdict = isKnown ? EntryVerdict.Done : EntryVerdict.SessionExpired };
 
-    // Without the serializer's text, which may differ between nodes: this is replicated state.
-    public static string NotSerializable(EntryId entry, Type result) =>
-        $"The command of entry {entry} was applied, but its result, a {result}, cannot be serialized. Do not send the "
-        + "command again. Register the result type with PayloadTypes, or return a type that can be serialized; the "
-        + "nodes' logs say more.";
+    /// <summary>In a session without the cause, whose text may differ between nodes.</summary>
+    public static string NotSerializable(EntryId entry, Type result, Exception? cause) =>
+        $"The command of entry {entry} was applied, but its result, a {result}, cannot be serialized"
+        + (cause is null ? "." : $": {QuotedError.WithoutOutcome(cause.Message)}")
+        + " Do not send the command again. Register the result type with PayloadTypes, or return a type that can be "
+        + (cause is null ? "serialized; the nodes' logs say more." : "serialized.");
 
     static string Forgotten(LogIndex index) =>
         $"The command was applied at index {index}, but its result is not kept any more: the session's results were "

@@ -26,7 +26,7 @@ internal enum SessionVerdict
 /// sequence is not forgotten before its session ends or its client has the answer, so that a retry is applied once
 /// (B85).
 /// </summary>
-internal sealed class SessionTable
+internal sealed class SessionTable : IStateSection
 {
     const int Slack = 1024;
 
@@ -38,52 +38,20 @@ internal sealed class SessionTable
     // By last use, or earlier. Made when the first session has to make room.
     PriorityQueue<LogIndex, (DateTimeOffset Used, LogIndex Id)>? _silent;
     long _epoch;
+    DateTimeOffset _now = DateTimeOffset.MinValue;
 
-    public SessionTable()
-    {
-    }
-
-    public SessionTable(SessionTableImage image)
-    {
-        (Clock, WallClock, Format, Agreed) = (image.Clock, image.WallClock, image.Format, image.Agreed);
-        foreach (var session in image.Sessions)
-        {
-            _sessions.Add(session.Id, session);
-            _due.Enqueue(session.Id, (session.Deadline, session.Id));
-        }
-    }
-
-    /// <summary>Sessions expire by this: in format 1 the wall clock, then the group clock, counted from 1970.</summary>
-    public DateTimeOffset Clock { get; private set; } = DateTimeOffset.MinValue;
-
-    /// <summary>The latest time of any entry: it never falls, whatever the leaders' clocks do.</summary>
-    public DateTimeOffset WallClock { get; private set; } = DateTimeOffset.MinValue;
-
-    public int Format { get; private set; } = Formats.First;
-
-    /// <summary>What all members can do (<see cref="AgreementEntry"/>); it only grows.</summary>
-    public Abilities? Agreed { get; private set; }
+    public string Name => "sessions";
 
     public int Count => _sessions.Count;
 
-    public void Agree(Abilities gained) => Agreed = Agreed?.With(gained) ?? gained;
-
-    /// <summary>Called before an entry is applied: what expires by its time has expired before it.</summary>
-    public void Advance(DateTimeOffset time, LogMoment moment)
+    public void Advance(LogEntry entry, ReplicatedState state)
     {
-        if (time > WallClock) WallClock = time;
-        if (Format < Formats.GroupClock && moment.Format >= Formats.GroupClock) BeginGroupClock();
-        Format = moment.Format;
-        // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
-        var now = Format < Formats.GroupClock
-            ? time
-            : DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
-        if (now > Clock) Clock = now;
-        while (_due.TryPeek(out var id, out var due) && due.At <= Clock)
+        _now = state.Clock;
+        while (_due.TryPeek(out var id, out var due) && due.At <= _now)
         {
             _due.Dequeue();
             if (!_sessions.TryGetValue(id, out var session)) continue;
-            if (session.Deadline <= Clock) _sessions.Remove(id);
+            if (session.Deadline <= _now) _sessions.Remove(id);
             else _due.Enqueue(id, (session.Deadline, id));
         }
     }
@@ -103,7 +71,7 @@ internal sealed class SessionTable
             Close(LongestSilent());
         }
 
-        var session = Session.Opened(id, limits, Clock, _epoch);
+        var session = Session.Opened(id, limits, _now, _epoch);
         _sessions.Add(id, session);
         _due.Enqueue(id, (session.Deadline, id));
         _silent?.Enqueue(id, (session.LastActive, id));
@@ -139,19 +107,37 @@ internal sealed class SessionTable
         session.ForgetOldest();
     }
 
-    /// <summary>For a snapshot: cheap, and no later entry changes it, so any thread may write it.</summary>
-    public SessionTableImage Copy()
+    /// <summary>Sorted by id. No later entry changes them.</summary>
+    public IReadOnlyList<Session> Copy()
     {
         _epoch++;
-        return new SessionTableImage(Clock, [.. _sessions.Values.OrderBy(session => session.Id)])
-            { WallClock = WallClock, Format = Format, Agreed = Agreed };
+        return [.. _sessions.Values.OrderBy(session => session.Id)];
     }
 
-    // A wrong wall clock may have put the table far ahead: each session counts as just used.
-    void BeginGroupClock()
+    public SectionImage Capture()
     {
-        Clock = DateTimeOffset.UnixEpoch;
-        foreach (var id in _sessions.Keys.ToList()) Own(id).LastActive = Clock;
+        var sessions = Copy();
+        return new SectionImage(sessions.Count, sessions.Select(SavedSessionFormat.Write));
+    }
+
+    public void Reset(ReplicatedState state)
+    {
+        _sessions.Clear();
+        _due.Clear();
+        (_silent, _now) = (null, state.Clock);
+    }
+
+    public void Restore(ReadOnlySpan<byte> message)
+    {
+        var session = SavedSessionFormat.Read(message);
+        if (!_sessions.TryAdd(session.Id, session)) throw WireChecks.Bad($"it has session {session.Id} twice");
+        _due.Enqueue(session.Id, (session.Deadline, session.Id));
+    }
+
+    /// <summary>The clock has begun again at this time: each session counts as just used.</summary>
+    public void RestartClock(DateTimeOffset now)
+    {
+        foreach (var id in _sessions.Keys.ToList()) Own(id).LastActive = now;
         _silent = null;
         QueueAnew();
     }
@@ -175,7 +161,7 @@ internal sealed class SessionTable
     Session Touch(LogIndex id, long lowestUnanswered)
     {
         var session = Own(id);
-        session.LastActive = Clock;
+        session.LastActive = _now;
         session.Answered(lowestUnanswered);
         return session;
     }
@@ -200,14 +186,4 @@ internal sealed class SessionTable
     void QueueAnew() =>
         _due = new PriorityQueue<LogIndex, (DateTimeOffset, LogIndex)>(
             _sessions.Values.Select(session => (session.Id, (session.Deadline, session.Id))));
-}
-
-/// <summary>The table at one moment, sorted by id; nothing changes it any more.</summary>
-internal sealed record SessionTableImage(DateTimeOffset Clock, IReadOnlyList<Session> Sessions)
-{
-    public DateTimeOffset WallClock { get; init; } = Clock;
-
-    public int Format { get; init; } = Formats.First;
-
-    public Abilities? Agreed { get; init; }
 }

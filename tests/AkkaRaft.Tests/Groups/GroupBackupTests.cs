@@ -130,7 +130,8 @@ public sealed class GroupBackupTests : IDisposable
     {
         using var file = BackupFile.Open(path);
         byte[] content = [.. file.Content().SelectMany(piece => piece.ToArray())];
-        var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotContent.LengthBytes, BinaryPrimitives.ReadInt32LittleEndian(content)));
+        var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotLayout.LengthBytes,
+            BinaryPrimitives.ReadInt32LittleEndian(content)));
         var state = new Payload(header.Serializer, header.Manifest, content.AsMemory((int)(content.Length - header.StateLength)));
         return PayloadCodec.Get(system).Decode(state).ShouldBeOfType<long>();
     }

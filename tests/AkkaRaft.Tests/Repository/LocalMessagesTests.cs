@@ -50,7 +50,8 @@ public sealed class LocalMessagesTests
     [
         "ClientReply", "LeaderHint", "PeerHeader", "NodeIdentity", "NodeData", "RaftNodeOptions", "Ready", "Store", "MarkLog", "Wait", "JournalOptions", "SnapshotOptions", "SnapshotSlot", "SnapshotDirectory", "StoredRow",
         "IdentityRecorded", "TermChanged", "LogStarted", "LogCompacted", "LogRestarted", "EntriesAppended", "NodeAddress", "Attempt", "ClientBatch",
-        "QueryTerms", "SessionResult", "SessionTableImage", "MovedMember", "Confirmed", "LostRows", "LogGroup", "LogMark", "SegmentLogOptions",
+        "QueryTerms", "SessionResult", "MovedMember", "Confirmed", "LostRows", "LogGroup", "LogMark",
+            "SegmentLogOptions",
         "VoteCopy",
     ];
 }

@@ -5,18 +5,20 @@ public sealed class SessionRoomTests
     static readonly DateTimeOffset Start = new(2026, 11, 23, 8, 0, 0, TimeSpan.Zero);
     static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(600), MaxSessions: 3, MaxResults: 4, MaxResultBytes: 200);
 
-    readonly SessionTable _table = new();
+    readonly ReplicatedState _state = new();
+
+    SessionTable Table => _state.Sessions;
 
     static LogIndex Id(long index) => new(index);
 
-    static long[] IdsOf(SessionTable table) => [.. table.Copy().Sessions.Select(session => session.Id.Value)];
+    static long[] IdsOf(ReplicatedState state) => [.. state.Sessions.Copy().Select(session => session.Id.Value)];
 
     void OpenThree()
     {
         for (var i = 1; i <= 3; i++)
         {
-            _table.Advance(Start.AddSeconds(i), LogMoment.First);
-            _table.Open(Id(i), Limits, makesRoom: true).ShouldBeTrue();
+            _state.Advance(Start.AddSeconds(i), LogMoment.First);
+            Table.Open(Id(i), Limits, makesRoom: true).ShouldBeTrue();
         }
     }
 
@@ -24,14 +26,14 @@ public sealed class SessionRoomTests
     public void Session_that_was_silent_for_longest_makes_room_for_a_new_one()
     {
         OpenThree();
-        _table.Advance(Start.AddSeconds(10), LogMoment.First);
-        _table.Judge(new SessionStamp(Id(1), 1, 1), out _).ShouldBe(SessionVerdict.Apply);
+        _state.Advance(Start.AddSeconds(10), LogMoment.First);
+        Table.Judge(new SessionStamp(Id(1), 1, 1), out _).ShouldBe(SessionVerdict.Apply);
 
-        _table.Open(Id(4), Limits, makesRoom: true).ShouldBeTrue();
+        Table.Open(Id(4), Limits, makesRoom: true).ShouldBeTrue();
 
-        IdsOf(_table).ShouldBe([1, 3, 4]);
-        _table.Open(Id(5), Limits, makesRoom: true).ShouldBeTrue();
-        IdsOf(_table).ShouldBe([1, 4, 5]);
+        IdsOf(_state).ShouldBe([1, 3, 4]);
+        Table.Open(Id(5), Limits, makesRoom: true).ShouldBeTrue();
+        IdsOf(_state).ShouldBe([1, 4, 5]);
     }
 
     /// <summary>The results of its commands are forgotten.</summary>
@@ -40,17 +42,17 @@ public sealed class SessionRoomTests
     {
         OpenThree();
         var stamp = new SessionStamp(Id(1), 1, 1);
-        _table.Judge(stamp, out _).ShouldBe(SessionVerdict.Apply);
-        _table.Record(stamp, new SessionResult(Id(4), null, null));
+        Table.Judge(stamp, out _).ShouldBe(SessionVerdict.Apply);
+        Table.Record(stamp, new SessionResult(Id(4), null, null));
         foreach (var other in (long[])[2, 3])
         {
-            _table.Advance(Start.AddSeconds(10 + other), LogMoment.First);
-            _table.Keep(Id(other), 1, closes: false);
+            _state.Advance(Start.AddSeconds(10 + other), LogMoment.First);
+            Table.Keep(Id(other), 1, closes: false);
         }
 
-        _table.Open(Id(5), Limits, makesRoom: true).ShouldBeTrue();
+        Table.Open(Id(5), Limits, makesRoom: true).ShouldBeTrue();
 
-        _table.Judge(stamp, out _).ShouldBe(SessionVerdict.Expired);
+        Table.Judge(stamp, out _).ShouldBe(SessionVerdict.Expired);
     }
 
     /// <summary>Nodes of 0.1.0 apply the same log without this rule.</summary>
@@ -59,9 +61,9 @@ public sealed class SessionRoomTests
     {
         OpenThree();
 
-        _table.Open(Id(4), Limits, makesRoom: false).ShouldBeFalse();
+        Table.Open(Id(4), Limits, makesRoom: false).ShouldBeFalse();
 
-        IdsOf(_table).ShouldBe([1, 2, 3]);
+        IdsOf(_state).ShouldBe([1, 2, 3]);
     }
 
     /// <summary>The next leader may have a lower limit.</summary>
@@ -70,17 +72,17 @@ public sealed class SessionRoomTests
     {
         OpenThree();
 
-        _table.Open(Id(4), Limits with { MaxSessions = 1 }, makesRoom: true).ShouldBeTrue();
+        Table.Open(Id(4), Limits with { MaxSessions = 1 }, makesRoom: true).ShouldBeTrue();
 
-        IdsOf(_table).ShouldBe([2, 3, 4]);
+        IdsOf(_state).ShouldBe([2, 3, 4]);
     }
 
     /// <summary>A snapshot has no order of sessions that were used at the same moment.</summary>
     [Fact]
-    public void Node_that_has_the_table_from_a_snapshot_decides_alike()
+    public async Task Node_that_has_the_table_from_a_snapshot_decides_alike()
     {
         var random = new Random(32);
-        SessionTable[] tables = [new(), new()];
+        ReplicatedState[] tables = [new(), new()];
         var limits = Limits with { MaxSessions = 20 };
         for (var index = 1; index <= 5000; index++)
         {
@@ -89,18 +91,18 @@ public sealed class SessionRoomTests
             foreach (var table in tables)
             {
                 table.Advance(time, LogMoment.First);
-                if (act == 0) table.Open(Id(index), limits, makesRoom: true).ShouldBeTrue();
-                else table.Keep(Id(other), 1, closes: act == 1 && index % 7 == 0);
+                if (act == 0) table.Sessions.Open(Id(index), limits, makesRoom: true).ShouldBeTrue();
+                else table.Sessions.Keep(Id(other), 1, closes: act == 1 && index % 7 == 0);
             }
 
             if (random.Next(10) == 0)
             {
-                tables[1] = new SessionTable(tables[1].Copy());
+                tables[1] = await ReplicatedStates.Read(ReplicatedStates.Written(tables[1]));
             }
 
             IdsOf(tables[1]).ShouldBe(IdsOf(tables[0]));
         }
 
-        tables[0].Count.ShouldBeInRange(1, 20);
+        tables[0].Sessions.Count.ShouldBeInRange(1, 20);
     }
 }

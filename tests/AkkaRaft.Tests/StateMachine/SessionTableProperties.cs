@@ -1,3 +1,5 @@
+using static AkkaRaft.Tests.StateMachine.ReplicatedStates;
+
 namespace AkkaRaft.Tests.StateMachine;
 
 public sealed class SessionTableProperties
@@ -48,18 +50,20 @@ public sealed class SessionTableProperties
     sealed class Run
     {
         readonly List<Model> _models = [];
-        readonly List<(SessionTableImage Image, byte[] Bytes)> _copies = [];
-        SessionTable _table = new();
+        readonly List<(IEnumerable<Google.Protobuf.IMessage> Image, byte[] Bytes)> _copies = [];
+        ReplicatedState _state = new();
         DateTimeOffset _clock = DateTimeOffset.MinValue;
         DateTimeOffset _stamp = Start;
         long _index;
+
+        SessionTable Table => _state.Sessions;
 
         public void Take(Step step)
         {
             var index = new LogIndex(++_index);
             _stamp = _stamp.AddSeconds(step.Seconds);   // backwards too: the next leader's clock is another one
             _clock = _stamp > _clock ? _stamp : _clock;
-            _table.Advance(_stamp, LogMoment.First);
+            _state.Advance(_stamp, LogMoment.First);
             foreach (var model in _models.Where(model => model.Last + model.Limits.Timeout <= _clock)) model.IsClosed = true;
             switch (step.Kind)
             {
@@ -73,27 +77,27 @@ public sealed class SessionTableProperties
                     Keep(step);
                     break;
                 case Kind.Copy:
-                    var image = _table.Copy();
-                    _copies.Add((image, SessionTableTests.Written(image)));
+                    var image = SnapshotLayout.Capture(_state);
+                    _copies.Add((image, Written(image)));
                     break;
                 case Kind.Restore:
-                    _table = SessionTableTests.Read(SessionTableTests.Written(_table.Copy())).GetAwaiter().GetResult();
+                    _state = ReplicatedStates.Read(Written(_state)).GetAwaiter().GetResult();
                     break;
             }
 
-            _table.Clock.ShouldBe(_clock);
-            _table.Count.ShouldBe(_models.Count(model => !model.IsClosed));
+            _state.Clock.ShouldBe(_clock);
+            Table.Count.ShouldBe(_models.Count(model => !model.IsClosed));
         }
 
         public void Check()
         {
-            foreach (var (image, bytes) in _copies) SessionTableTests.Written(image).ShouldBe(bytes);
+            foreach (var (image, bytes) in _copies) Written(image).ShouldBe(bytes);
         }
 
         void Open(Step step, LogIndex index)
         {
             var limits = new SessionLimits(TimeSpan.FromSeconds(10 + step.Lowest), 3, 5 + step.Lowest, 1 + (step.Bytes * 2));
-            var isOpened = _table.Open(index, limits);
+            var isOpened = Table.Open(index, limits);
             isOpened.ShouldBe(_models.Count(model => !model.IsClosed) < 3);
             if (isOpened) _models.Add(new Model(index, limits, _clock));
         }
@@ -106,7 +110,7 @@ public sealed class SessionTableProperties
             if (Chosen(step) is not { } model) return;
             var lowest = Math.Max(1, Math.Min(step.Sequence, step.Lowest));
             var stamp = new SessionStamp(model.Id, step.Sequence, lowest);
-            var verdict = _table.Judge(stamp, out var result);
+            var verdict = Table.Judge(stamp, out var result);
             if (model.IsClosed)
             {
                 verdict.ShouldBe(SessionVerdict.Expired);
@@ -129,14 +133,14 @@ public sealed class SessionTableProperties
                 verdict.ShouldBe(SessionVerdict.Apply);
                 var value = new Payload(1, "", new byte[step.Bytes]);
                 model.Applied.Add(step.Sequence, (index, value));
-                _table.Record(stamp, new SessionResult(index, value, null));
+                Table.Record(stamp, new SessionResult(index, value, null));
             }
         }
 
         void Keep(Step step)
         {
             if (Chosen(step) is not { } model) return;
-            _table.Keep(model.Id, Math.Max(1, step.Lowest), step.Kind == Kind.Close).ShouldBe(!model.IsClosed);
+            Table.Keep(model.Id, Math.Max(1, step.Lowest), step.Kind == Kind.Close).ShouldBe(!model.IsClosed);
             if (model.IsClosed) return;
             model.Last = _clock;
             model.Lowest = Math.Max(model.Lowest, step.Lowest);

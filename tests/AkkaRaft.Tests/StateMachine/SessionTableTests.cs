@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using System.IO.Hashing;
 using System.Runtime.Serialization;
 using System.Text;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
+using static AkkaRaft.Tests.StateMachine.ReplicatedStates;
 
 namespace AkkaRaft.Tests.StateMachine;
 
@@ -13,8 +13,10 @@ public sealed class SessionTableTests
     static readonly DateTimeOffset Start = new(2026, 11, 23, 8, 0, 0, TimeSpan.Zero);
     static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(60), MaxSessions: 3, MaxResults: 4, MaxResultBytes: 200);
 
-    readonly SessionTable _table = new();
+    readonly ReplicatedState _state = new();
     long _index;
+
+    SessionTable Table => _state.Sessions;
 
     LogIndex Next => new(++_index);
 
@@ -25,17 +27,17 @@ public sealed class SessionTableTests
     LogIndex Open(SessionLimits? limits = null)
     {
         var id = Next;
-        _table.Open(id, limits ?? Limits).ShouldBeTrue();
+        Table.Open(id, limits ?? Limits).ShouldBeTrue();
         return id;
     }
 
-    SessionVerdict Judge(SessionStamp stamp) => _table.Judge(stamp, out _);
+    SessionVerdict Judge(SessionStamp stamp) => Table.Judge(stamp, out _);
 
     SessionResult Apply(SessionStamp stamp, Payload? value = null, string? error = null)
     {
         Judge(stamp).ShouldBe(SessionVerdict.Apply);
         var result = new SessionResult(Next, value, error);
-        _table.Record(stamp, result);
+        Table.Record(stamp, result);
         return result;
     }
 
@@ -45,8 +47,8 @@ public sealed class SessionTableTests
         var session = Open();
         var first = Apply(Stamp(session, 1), Bytes(3));
 
-        _table.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
-        _table.Judge(Stamp(session, 1), out var oncemore).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out var oncemore).ShouldBe(SessionVerdict.Duplicate);
 
         again.ShouldBeSameAs(first);
         oncemore.ShouldBeSameAs(first);
@@ -60,9 +62,9 @@ public sealed class SessionTableTests
         var third = Apply(Stamp(session, 3));
         var first = Apply(Stamp(session, 1));
 
-        _table.Judge(Stamp(session, 3), out var again).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 3), out var again).ShouldBe(SessionVerdict.Duplicate);
         again.ShouldBeSameAs(third);
-        _table.Judge(Stamp(session, 1), out again).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out again).ShouldBe(SessionVerdict.Duplicate);
         again.ShouldBeSameAs(first);
         Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Apply);
     }
@@ -77,7 +79,7 @@ public sealed class SessionTableTests
 
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Answered);
         Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Answered);   // it came too late, and it is not known here whether it ever came
-        _table.Copy().Sessions.Single().Results.Keys.ShouldBe([3]);
+        Table.Copy().Single().Results.Keys.ShouldBe([3]);
     }
 
     [Fact, Trait("RaftBug", "B85")]
@@ -85,43 +87,43 @@ public sealed class SessionTableTests
     {
         Judge(Stamp(new LogIndex(5), 1)).ShouldBe(SessionVerdict.Expired);
         Judge(Stamp(new LogIndex(5), 1)).ShouldBe(SessionVerdict.Expired);
-        _table.Keep(new LogIndex(5), 1, closes: false).ShouldBeFalse();
+        Table.Keep(new LogIndex(5), 1, closes: false).ShouldBeFalse();
 
-        _table.Count.ShouldBe(0);
+        Table.Count.ShouldBe(0);
     }
 
     [Fact, Trait("RaftBug", "B84")]
     public void A_session_expires_by_the_time_in_the_log_and_only_by_that()
     {
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
-        _table.Advance(Start.AddSeconds(60).AddMilliseconds(-1), LogMoment.First);
+        _state.Advance(Start.AddSeconds(60).AddMilliseconds(-1), LogMoment.First);
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);   // and so it lasts from now on again
 
-        _table.Advance(Start.AddSeconds(119), LogMoment.First);
+        _state.Advance(Start.AddSeconds(119), LogMoment.First);
         Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Apply);
-        _table.Advance(Start.AddSeconds(179), LogMoment.First);
+        _state.Advance(Start.AddSeconds(179), LogMoment.First);
 
         Judge(Stamp(session, 3)).ShouldBe(SessionVerdict.Expired);
-        _table.Count.ShouldBe(0);
+        Table.Count.ShouldBe(0);
     }
 
     /// <summary>A fast clock ends sessions early, which clients see as an error.</summary>
     [Fact, Trait("RaftBug", "B84")]
     public void Time_never_falls_whatever_leaders_clocks_say()
     {
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
 
-        _table.Advance(Start.AddHours(-1), LogMoment.First);
-        _table.Clock.ShouldBe(Start);
-        _table.Advance(Start.AddSeconds(59), LogMoment.First);
+        _state.Advance(Start.AddHours(-1), LogMoment.First);
+        _state.Clock.ShouldBe(Start);
+        _state.Advance(Start.AddSeconds(59), LogMoment.First);
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);
-        _table.Advance(Start.AddHours(1), LogMoment.First);
+        _state.Advance(Start.AddHours(1), LogMoment.First);
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Expired);
 
         var late = Open();
-        _table.Advance(Start.AddSeconds(60), LogMoment.First);   // the next leader is right again
+        _state.Advance(Start.AddSeconds(60), LogMoment.First);   // the next leader is right again
         Judge(Stamp(late, 1)).ShouldBe(SessionVerdict.Apply);
     }
 
@@ -129,11 +131,11 @@ public sealed class SessionTableTests
     [Fact, Trait("RaftBug", "B84")]
     public void A_session_begins_with_the_tables_time_not_with_its_entrys()
     {
-        _table.Advance(Start.AddHours(1), LogMoment.First);
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start.AddHours(1), LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
 
-        _table.Advance(Start.AddHours(1).AddSeconds(59), LogMoment.First);
+        _state.Advance(Start.AddHours(1).AddSeconds(59), LogMoment.First);
 
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);
     }
@@ -141,15 +143,15 @@ public sealed class SessionTableTests
     [Fact]
     public void A_sign_of_life_keeps_a_session_and_says_what_is_answered()
     {
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
         Apply(Stamp(session, 1), Bytes(10));
-        _table.Advance(Start.AddSeconds(50), LogMoment.First);
+        _state.Advance(Start.AddSeconds(50), LogMoment.First);
 
-        _table.Keep(session, 2, closes: false).ShouldBeTrue();
-        _table.Advance(Start.AddSeconds(109), LogMoment.First);
+        Table.Keep(session, 2, closes: false).ShouldBeTrue();
+        _state.Advance(Start.AddSeconds(109), LogMoment.First);
 
-        var kept = _table.Copy().Sessions.ShouldHaveSingleItem();
+        var kept = Table.Copy().ShouldHaveSingleItem();
         kept.Results.ShouldBeEmpty();
         kept.Bytes.ShouldBe(0);
     }
@@ -159,10 +161,10 @@ public sealed class SessionTableTests
     {
         var session = Open();
 
-        _table.Keep(session, 1, closes: true).ShouldBeTrue();
+        Table.Keep(session, 1, closes: true).ShouldBeTrue();
 
         Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Expired);
-        _table.Keep(session, 1, closes: true).ShouldBeFalse();
+        Table.Keep(session, 1, closes: true).ShouldBeFalse();
     }
 
     [Fact]
@@ -172,11 +174,11 @@ public sealed class SessionTableTests
         Open();
         Open();
 
-        _table.Open(Next, Limits).ShouldBeFalse();
+        Table.Open(Next, Limits).ShouldBeFalse();
 
         Judge(Stamp(first, 1)).ShouldBe(SessionVerdict.Apply);
-        _table.Keep(first, 1, closes: true);
-        _table.Open(Next, Limits).ShouldBeTrue();
+        Table.Keep(first, 1, closes: true);
+        Table.Open(Next, Limits).ShouldBeTrue();
     }
 
     [Fact]
@@ -194,31 +196,31 @@ public sealed class SessionTableTests
         var session = Open();
         for (var sequence = 1; sequence <= 4; sequence++) Apply(Stamp(session, sequence), Bytes(60));
 
-        _table.Judge(Stamp(session, 1), out var oldest).ShouldBe(SessionVerdict.Duplicate);
-        _table.Judge(Stamp(session, 4), out var newest).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out var oldest).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 4), out var newest).ShouldBe(SessionVerdict.Duplicate);
 
         oldest!.IsForgotten.ShouldBeTrue();
         oldest.Value.ShouldBeNull();
         oldest.Index.ShouldBe(new LogIndex(2));
         newest!.Value.ShouldBe(Bytes(60));
-        _table.Copy().Sessions.Single().Bytes.ShouldBeInRange(1, 200);
+        Table.Copy().Single().Bytes.ShouldBeInRange(1, 200);
     }
 
     [Fact]
     public void A_copy_is_not_changed_by_what_comes_later()
     {
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
         Apply(Stamp(session, 1), Bytes(3), null);
-        var copy = _table.Copy();
+        var copy = SnapshotLayout.Capture(_state);
         var before = Written(copy);
 
         Apply(Stamp(session, 2, lowest: 2), Bytes(5));
-        _table.Advance(Start.AddDays(1), LogMoment.First);
+        _state.Advance(Start.AddDays(1), LogMoment.First);
         Open();
 
         Written(copy).ShouldBe(before);
-        Written(_table.Copy()).ShouldNotBe(before);
+        Written(_state).ShouldNotBe(before);
     }
 
     [Fact, Trait("RaftBug", "B83")]
@@ -227,36 +229,36 @@ public sealed class SessionTableTests
         var other = new SessionTableTests();
         foreach (var each in (SessionTableTests[])[this, other])
         {
-            each._table.Advance(Start, LogMoment.First);
+            each._state.Advance(Start, LogMoment.First);
             var (a, b) = (each.Open(), each.Open());
-            if (each == other) other._table.Copy();
+            if (each == other) other.Table.Copy();
             each.Apply(Stamp(b, 2), Bytes(9));
             each.Apply(Stamp(b, 1), null, "it cannot be serialized");
-            if (each == other) other._table.Copy();
-            each._table.Advance(Start.AddSeconds(5), LogMoment.First);
+            if (each == other) other.Table.Copy();
+            each._state.Advance(Start.AddSeconds(5), LogMoment.First);
             each.Apply(Stamp(a, 1));
         }
 
-        Written(_table.Copy()).ShouldBe(Written(other._table.Copy()));
-        Written((await Read(Written(_table.Copy()))).Copy()).ShouldBe(Written(_table.Copy()));
+        Written(_state).ShouldBe(Written(other._state));
+        Written(await Read(Written(_state))).ShouldBe(Written(_state));
     }
 
     [Fact, Trait("RaftBug", "B85")]
     public async Task A_table_from_a_snapshot_still_knows_what_was_applied_and_when_sessions_end()
     {
-        _table.Advance(Start, LogMoment.First);
+        _state.Advance(Start, LogMoment.First);
         var session = Open();
         var first = Apply(Stamp(session, 1), Bytes(3));
 
-        var restored = await Read(Written(_table.Copy()));
+        var restored = await Read(Written(_state));
 
-        restored.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
+        restored.Sessions.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
         again.ShouldBe(first);
-        restored.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Apply);
+        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Apply);
         restored.Advance(Start.AddHours(-1), LogMoment.First);
         restored.Clock.ShouldBe(Start);
         restored.Advance(Start.AddSeconds(60), LogMoment.First);
-        restored.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Expired);
+        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Expired);
     }
 
     [Fact]
@@ -266,21 +268,23 @@ public sealed class SessionTableTests
         session.Add(250, new SessionResult(new LogIndex(300), Messages.Command, null));
         session.Add(252, new SessionResult(new LogIndex(299), null, "not serializable"));
         session.Add(253, new SessionResult(new LogIndex(301), null, null) { IsForgotten = true });
-        var image = new SessionTableImage(Messages.Time.AddSeconds(1), [session, new Session(new LogIndex(9), Messages.Limits) { LastActive = Messages.Time }]);
+        _state.Clock = Messages.Time.AddSeconds(1);
+        foreach (var each in (Session[])[session, new(new LogIndex(9), Messages.Limits) { LastActive = Messages.Time }])
+            Table.Restore(Google.Protobuf.MessageExtensions.ToByteArray(SavedSessionFormat.Write(each)));
 
-        var (_, bytes) = GoldenFile.Check("snapshot-sessions", "SESSIONS", Written(image));
+        var (_, bytes) = GoldenFile.Check("snapshot-sessions", "SESSIONS", Written(_state));
 
-        Written((await Read(bytes)).Copy()).ShouldBe(bytes);
+        Written(await Read(bytes)).ShouldBe(bytes);
     }
 
     [Fact]
     public async Task Of_format_3_it_has_what_the_group_agreed_on()
     {
-        _table.Advance(Messages.Time, new LogMoment(3, TimeSpan.FromSeconds(7)));
-        _table.Agree(Messages.TwoCommands with { Commands = ["Shop.Order, Shop"] });
-        _table.Agree(Messages.TwoCommands with { Version = 1 });
+        _state.Advance(Messages.Time, new LogMoment(3, TimeSpan.FromSeconds(7)));
+        _state.Agree(Messages.TwoCommands with { Commands = ["Shop.Order, Shop"] });
+        _state.Agree(Messages.TwoCommands with { Version = 1 });
 
-        var (_, bytes) = GoldenFile.Check("snapshot-sessions-format-3", "SESSIONS", Written(_table.Copy()));
+        var (_, bytes) = GoldenFile.Check("snapshot-sessions-format-3", "SESSIONS", Written(_state));
 
         (await Read(bytes)).Agreed.ShouldBe(Messages.TwoCommands);
     }
@@ -290,13 +294,14 @@ public sealed class SessionTableTests
     {
         var session = Open();
         Apply(Stamp(session, 1), new Payload(1, "", Encoding.UTF8.GetBytes("result")));
-        var bytes = Written(_table.Copy());
+        var bytes = Written(_state);
 
         for (var length = 0; length < bytes.Length; length++)
             (await Should.ThrowAsync<SerializationException>(() => Read(bytes[..length]))).Message.ShouldContain("its sessions");
         bytes[^4] ^= 1;
         (await Should.ThrowAsync<SerializationException>(() => Read(bytes))).Message.ShouldContain("checksum");
-        var newer = SnapshotContent.Framed(new AkkaRaft.Serialization.Proto.SavedSessions { Version = (uint)Formats.Newest + 1 });
+        var newer = SnapshotLayout.Framed(new AkkaRaft.Serialization.Proto.SavedSessions
+            { Version = (uint)Formats.Newest + 1 });
         (await Should.ThrowAsync<SerializationException>(() => Read(newer))).Message.ShouldContain($"format version is {Formats.Newest + 1}");
         BinaryPrimitives.WriteInt32LittleEndian(newer, -1);
         (await Should.ThrowAsync<SerializationException>(() => Read(newer))).Message.ShouldContain("claims -1 bytes");
@@ -308,15 +313,7 @@ public sealed class SessionTableTests
         const int Sessions = 3;
         for (var i = 0; i < Sessions; i++) Apply(Stamp(Open(), 1), Bytes(60));
 
-        SessionFormat.Write(_table.Copy()).Count().ShouldBe(1 + Sessions);
-        SessionFormat.Write(_table.Copy()).Max(message => message.CalculateSize()).ShouldBeLessThan(2 * 60);
-    }
-
-    internal static byte[] Written(SessionTableImage image) => [.. SessionFormat.Write(image).SelectMany(SnapshotContent.Framed)];
-
-    internal static Task<SessionTable> Read(byte[] bytes)
-    {
-        var snapshot = new StoredSnapshot(new SnapshotMark(new EntryId(new LogIndex(1), new Term(1)), Configuration.Empty), bytes.Length, XxHash64.HashToUInt64(bytes));
-        return new SnapshotReader(snapshot, offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : [])).ReadSessions();
+        SnapshotLayout.Capture(_state).Count().ShouldBe(1 + Sessions);
+        SnapshotLayout.Capture(_state).Max(message => message.CalculateSize()).ShouldBeLessThan(2 * 60);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Journals;
 

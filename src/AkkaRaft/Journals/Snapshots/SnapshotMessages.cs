@@ -30,12 +30,6 @@ internal sealed record SnapshotOptions
 /// <summary>SnapshotStore to node; null if there is none.</summary>
 internal sealed record SnapshotsRecovered(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
-/// <summary>
-/// Node to SnapshotStore; answered by <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
-/// </summary>
-internal sealed record WriteSnapshot(SnapshotMark At, IAsyncEnumerable<ReadOnlyMemory<byte>> Content)
-    : INoSerializationVerificationNeeded;
-
 /// <summary>SnapshotStore to node; answers <see cref="SendSnapshotChunk"/>.</summary>
 internal sealed record SnapshotChunkRead(NodeId To, InstallSnapshot Message) : INoSerializationVerificationNeeded;
 
@@ -82,21 +76,8 @@ internal sealed record VerifySnapshot(long Offset, int Length) : INoSerializatio
 internal sealed record SnapshotVerified(long? Next) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Machine to SnapshotStore, after <see cref="BeginReading"/>; answered by <see cref="PiecesRead"/>. Only the node
-/// hears of a failure.
-/// </summary>
-internal sealed record ReadPiece(IActorRef Machine, EntryId Last, long Offset)
-    : INoSerializationVerificationNeeded;
-
-/// <summary>SnapshotStore to machine; none at the end. They are valid until the next request.</summary>
-internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : INoSerializationVerificationNeeded;
-
-/// <summary>
 /// Node to SnapshotStore: keep the snapshot for the machine. If it still comes, by <paramref name="Transfer"/>, the
 /// machine gets what is there, and the end when the snapshot is durable and the node knows it.
 /// </summary>
 internal sealed record BeginReading(StoredSnapshot Snapshot, IActorRef Machine, TransferId? Transfer = null)
     : INoSerializationVerificationNeeded;
-
-/// <summary>Machine or node to SnapshotStore; null for whatever the machine reads.</summary>
-internal sealed record EndReading(IActorRef Machine, EntryId? Last) : INoSerializationVerificationNeeded;

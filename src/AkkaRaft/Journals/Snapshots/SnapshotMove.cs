@@ -87,7 +87,7 @@ internal static class SnapshotMove
         command.Parameters.AddWithValue("$id", persistenceId);
         return command.ExecuteScalar() is long number
             ? Read(rows, file, persistenceId, number,
-                bytes => SnapshotFormat.Read(Parsers.SnapshotDirectory.ParseFrom(bytes)))
+                bytes => SnapshotFormat.Read(Parser<Serialization.Proto.SnapshotDirectory>.Read(bytes)))
             : null;
     }
 

@@ -30,7 +30,8 @@ internal static class SnapshotNames
     public static SnapshotDirectory? ReadDirectory(IDiskFolder folder) =>
         CheckedFile.ReadAll(folder, Directory) is { } bytes
             ? SnapshotFormat.Read(
-                Parsers.SnapshotDirectory.ParseFrom(CheckedFile.Unseal(bytes, Path.Combine(folder.Path, Directory))))
+                Parser<Serialization.Proto.SnapshotDirectory>.Read(CheckedFile.Unseal(bytes,
+                    Path.Combine(folder.Path, Directory))))
             : null;
 
     public static void WriteDirectory(IDiskFolder folder, SnapshotDirectory directory, Action<Exception?> done) =>

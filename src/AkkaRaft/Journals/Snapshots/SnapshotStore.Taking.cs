@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Journals;
 

@@ -19,15 +19,12 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
 
     // Sorted: answers must leave in the same order in each run.
     readonly SortedDictionary<long, Asked> _asked = [];
-    readonly Queue<RequestSnapshot> _wanted = [];
+    readonly Queue<(long Id, LogIndex AtLeast)> _wanted = [];
 
     long _last;
 
-    /// <summary>Reads for queries have positive ids.</summary>
-    public static bool IsRead(long readId) => readId < 0;
-
-    /// <returns>The read that a new request needs first.</returns>
-    public Read? Ask(BackupRequest request, IActorRef client, TimeSpan now, IActorRef self)
+    /// <returns>The id of a new request, which needs a read first.</returns>
+    public long? Ask(BackupRequest request, IActorRef client, TimeSpan now, IActorRef self)
     {
         if (_asked.Values.FirstOrDefault(each => each.RequestId == request.RequestId
             && each.Client.Equals(client)) is { } known)
@@ -49,17 +46,17 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
         }
 
         _asked.Add(++_last, new Asked(client, request.RequestId) { AskedAt = now, HeardAt = now });
-        return new Read([-_last]) { Anywhere = true };
+        return _last;
     }
 
     /// <summary>The core gets the request after its current step.</summary>
-    public void OnRead(ReadReady ready) => _wanted.Enqueue(new RequestSnapshot(-ready.ReadId, ready.Index));
+    public void OnRead(long id, LogIndex index) => _wanted.Enqueue((id, index));
 
-    public RequestSnapshot? TakeWanted()
+    public (long Id, LogIndex AtLeast)? TakeWanted()
     {
         while (_wanted.TryDequeue(out var wanted))
         {
-            if (_asked.ContainsKey(wanted.RequestId)) return wanted;
+            if (_asked.ContainsKey(wanted.Id)) return wanted;
         }
 
         return null;

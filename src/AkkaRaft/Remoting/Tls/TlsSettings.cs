@@ -9,7 +9,6 @@ internal sealed record TlsSettings(
     TimeSpan HandshakeTimeout, TimeSpan WarnBeforeExpiry)
 {
     public const string Section = "akka.raft.tls";
-    public const string AdapterName = "raft-tls";
     public const string CertificateKey = Section + ".certificate";
     public const string PrivateKeyKey = Section + ".private-key";
     public const string PasswordKey = Section + ".private-key-password";

@@ -63,7 +63,7 @@ internal static class ClientFormat
     public static ProposeBatch ReadProposals(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.ClientRequestBatch.RequestsFieldNumber);
-        var m = Parsers.ClientRequestBatch.ParseFrom(parts.Head.Span);
+        var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version, SessionFormat.BatchVersion);
         return SessionFormat.Read(m,
             new ProposeBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "command"))
@@ -73,7 +73,7 @@ internal static class ClientFormat
     public static QueryBatch ReadQueries(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.ClientRequestBatch.RequestsFieldNumber);
-        var m = Parsers.ClientRequestBatch.ParseFrom(parts.Head.Span);
+        var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         return new QueryBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "query"))
             { Terms = ReadFormat.Read(m), Reads = Heard(m.Reads) };
@@ -94,11 +94,12 @@ internal static class ClientFormat
     public static ClientReplyBatch ReadReplies(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.ClientReplyBatch.RepliesFieldNumber);
-        var m = Parsers.ClientReplyBatch.ParseFrom(parts.Head.Span);
+        var m = Parser<Proto.ClientReplyBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         var replies = new ClientReply[parts.Elements.Count];
         for (var i = 0; i < replies.Length; i++)
-            replies[i] = TryReadReply(parts.Elements[i]) ?? Read(Parsers.ClientReply.ParseFrom(parts.Elements[i].Span));
+            replies[i] = TryReadReply(parts.Elements[i])
+                ?? Read(Parser<Proto.ClientReply>.Read(parts.Elements[i].Span));
         return new ClientReplyBatch(WireChecks.Node(m.From), Read(m.Leader), replies);
     }
 
@@ -130,7 +131,7 @@ internal static class ClientFormat
         var read = new ClientRequest[requests.Count];
         for (var i = 0; i < read.Length; i++)
             read[i] = TryReadRequest(requests[i], what)
-                ?? Read(Parsers.ClientRequest.ParseFrom(requests[i].Span), what);
+                ?? Read(Parser<Proto.ClientRequest>.Read(requests[i].Span), what);
         return read;
     }
 

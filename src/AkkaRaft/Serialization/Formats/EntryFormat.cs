@@ -36,7 +36,7 @@ internal static class EntryFormat
     {
         var read = new LogEntry[entries.Count];
         for (var i = 0; i < read.Length; i++)
-            read[i] = TryReadCommand(entries[i]) ?? Read(Parsers.Entry.ParseFrom(entries[i].Span));
+            read[i] = TryReadCommand(entries[i]) ?? Read(Parser<Proto.Entry>.Read(entries[i].Span));
         CheckOrder(previous, read);
         return read;
     }

@@ -128,7 +128,7 @@ internal static class PeerFormat
     public static PeerMessage ReadAppendEntries(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.AppendEntries.EntriesFieldNumber);
-        var m = Parsers.AppendEntries.ParseFrom(parts.Head.Span);
+        var m = Parser<Proto.AppendEntries>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         var header = Read(m.Header);
         var previous = EntryFormat.Read(m.Previous, "previous entry");
@@ -163,7 +163,7 @@ internal static class PeerFormat
     public static PeerMessage ReadInstallSnapshot(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.InstallSnapshot.DataFieldNumber);
-        var m = Parsers.InstallSnapshot.ParseFrom(parts.Head.Span);
+        var m = Parser<Proto.InstallSnapshot>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         var header = Read(m.Header);
         return new PeerMessage(header, SnapshotFormat.Read(m, parts.Last, header.From));

@@ -1,10 +1,9 @@
 using AkkaRaft.Protocol;
-using AkkaRaft.StateMachine;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Client sessions in messages, in the log and in snapshots.</summary>
+/// <summary>Client sessions in messages and in the log.</summary>
 internal static class SessionFormat
 {
     const uint CommandSession = (Proto.SessionCommand.SessionFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
@@ -141,85 +140,6 @@ internal static class SessionFormat
         return Check(read);
     }
 
-    /// <summary>Equal tables have equal bytes.</summary>
-    public static IEnumerable<IMessage> Write(SessionTableImage table)
-    {
-        var header = new Proto.SavedSessions
-        {
-            Version = (uint)table.Format,
-            ClockMs = table.Clock.ToUnixTimeMilliseconds(),
-            Sessions = table.Sessions.Count,
-        };
-        if (table.Format >= Formats.GroupClock) header.WallMs = table.WallClock.ToUnixTimeMilliseconds();
-        if (table.Agreed is { } agreed) header.Agreed = EntryFormat.Write(agreed);
-        yield return header;
-        foreach (var session in table.Sessions) yield return Write(session);
-    }
-
-    public static async Task<SessionTable> ReadTable(Func<Task<ReadOnlyMemory<byte>>> next)
-    {
-        var header = Proto.SavedSessions.Parser.ParseFrom((await next()).Span);
-        WireChecks.Version(header.Version);
-        if (header.Sessions < 0) throw WireChecks.Bad($"its number of sessions {header.Sessions} is negative");
-        var sessions = new List<Session>();
-        for (var i = 0; i < header.Sessions; i++)
-        {
-            var session = Read(Proto.SavedSession.Parser.ParseFrom((await next()).Span));
-            if (i > 0 && session.Id <= sessions[^1].Id)
-                throw WireChecks.Bad($"its session {session.Id} follows session {sessions[^1].Id}");
-            sessions.Add(session);
-        }
-
-        return new SessionTable(new SessionTableImage(EntryFormat.Time(header.ClockMs), sessions)
-        {
-            Agreed = header.Agreed is { } agreed ? EntryFormat.Read(agreed) : null,
-            Format = (int)header.Version,
-            WallClock = EntryFormat.Time(header.Version < Formats.GroupClock ? header.ClockMs : header.WallMs),
-        });
-    }
-
-    static Proto.SavedSession Write(Session session) => new()
-    {
-        Id = session.Id.Value,
-        Limits = Write(session.Limits),
-        LastActiveMs = session.LastActive.ToUnixTimeMilliseconds(),
-        LowestUnanswered = session.LowestUnanswered,
-        Results = { session.Results.OrderBy(pair => pair.Key).Select(pair => Write(pair.Key, pair.Value)) },
-    };
-
-    static Proto.SavedResult Write(long sequence, SessionResult result)
-    {
-        var written = new Proto.SavedResult
-            { Sequence = sequence, Index = result.Index.Value, Forgotten = result.IsForgotten };
-        if (result.Value is { } value) written.Value = EntryFormat.Write(value);
-        if (result.Error is { } error) written.Error = error;
-        return written;
-    }
-
-    static Session Read(Proto.SavedSession saved)
-    {
-        var session = new Session(Session(saved.Id), Read(saved.Limits))
-        {
-            LastActive = EntryFormat.Time(saved.LastActiveMs),
-            LowestUnanswered = WireChecks.Sequence(saved.LowestUnanswered, "lowest unanswered"),
-        };
-        foreach (var result in saved.Results)
-        {
-            if (WireChecks.Sequence(result.Sequence) < session.LowestUnanswered
-                || session.Results.ContainsKey(result.Sequence))
-                throw WireChecks.Bad($"session {session.Id} has a result of sequence {result.Sequence} twice, or of "
-                    + "one that is answered");
-            session.Add(result.Sequence, new SessionResult(
-                WireChecks.Index(result.Index, "result's index"), result.Value is null ? null
-                    : EntryFormat.Read(result.Value, "result"), result.HasError ? result.Error : null)
-            {
-                IsForgotten = result.Forgotten,
-            });
-        }
-
-        return session;
-    }
-
     static ProposeBatch Check(ProposeBatch batch)
     {
         if (batch.Session is { } session)
@@ -250,7 +170,7 @@ internal static class SessionFormat
         return stamp;
     }
 
-    static LogIndex Session(long value) =>
+    public static LogIndex Session(long value) =>
         WireChecks.Index(value, "session") is var id && id > LogIndex.Zero
         ? id
         : throw WireChecks.Bad("its session is 0");

@@ -137,7 +137,7 @@ internal static class SnapshotFormat
     public static StoredRow ReadChunk(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.StoredRow.DataFieldNumber);
-        var chunk = Parsers.StoredRow.ParseFrom(parts.Head.Span);
+        var chunk = Parser<Proto.StoredRow>.Read(parts.Head.Span);
         WireChecks.Version(chunk.Version);
         var read = new StoredRow(Row(chunk.Number), parts.Last, chunk.Crc32);
         return read.IsIntact

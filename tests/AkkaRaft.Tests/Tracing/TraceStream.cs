@@ -1,6 +1,8 @@
-namespace AkkaRaft.Tracing;
+using AkkaRaft.Tracing;
 
-/// <summary>The trace of a simulation, with its common clock. A stream that fails, fails the run.</summary>
+namespace AkkaRaft.Tests.Tracing;
+
+/// <summary>A trace in a stream, written at once.</summary>
 internal sealed class TraceStream(Stream stream, TimeProvider time) : ITraceSink
 {
     readonly TraceLines _lines = new(time);

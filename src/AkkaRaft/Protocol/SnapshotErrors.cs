@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Protocol;
 
 internal static class SnapshotErrors
 {

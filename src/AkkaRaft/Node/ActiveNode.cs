@@ -1,0 +1,345 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// A node while it takes part in its group: from the end of its recovery until it starts over or stops. It passes each
+/// input to the core, and carries out the effects in order. No rule of Raft is here.
+/// </summary>
+internal sealed class ActiveNode
+{
+    readonly NodeContext _context;
+    readonly RaftCore _core;
+    readonly Effects _effects = new();
+
+    // When the current step began. Reads that it refuses then wait here.
+    bool _wasTransferring;
+
+    public ActiveNode(NodeContext context, StartupStep.Ready ready)
+    {
+        _context = context;
+        var (options, settings) = (context.Options, context.Settings);
+        _core = new RaftCore(context.Id,
+            settings.ToCoreOptions() with
+            {
+                TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
+                RestAfter = options.Pulses is null ? null : settings.RestAfter,
+                MaxFormat = Math.Min(settings.MaxFormat, options.Reads),
+            },
+            ready.Recovered with { OthersSpeakFor = options.Claim.OthersSpeakFor },
+            settings.ElectionSeed(options.Entropy), context.Now);
+        (ReadySince, OpenedWith) = (State.Now.Monotonic, State.Log.Durable);
+        Agreement = new Agreement(context.Id, ready.Admitted) { Agreed = ready.Agreed };
+        Admission = new PeerAdmission(ready.Identity, options.DataPlace) { History = ready.History };
+        Peers = new PeerLinks(ready.Identity, Admission, context.Address, context.Incarnation, settings, options.NodeAt,
+            context.Log, context.Publish)
+        {
+            Hints = context.Hints,
+            Abilities = Agreement.Mine,
+            Reads = options.Reads,
+            IsNews = Notices.Of(context.System).IsNew,
+            Reconnect = options.Reconnect,
+            ReconnectAfter = options.ReconnectAfter,
+        };
+        Latency = new JournalLatency { Metrics = context.Metrics };
+        Upgrades = new GroupUpgrades(context, this);
+        Requests = new ClientRequests(context.Id, settings, options.Codec, ready.Admitted, context.Connections)
+            { WhyNotYet = Upgrades.WhyNotYet, Metrics = context.Metrics, Traced = context.Traced };
+        FromPeers = new PeerTraffic(context, this, ready);
+        Clients = new ClientTraffic(context, this);
+        Snapshots = new SnapshotTraffic(context, this);
+        Backups = new BackupTraffic(context, this);
+        Transfers = new TransferRequests(context, this);
+        Members = new MembershipRequests(context, this);
+        Quiescence = new Quiescence(context, this);
+    }
+
+    public NodeState State => _core.State;
+
+    public TimeSpan ReadySince { get; }
+
+    /// <summary>The durable end of the log when the node joined.</summary>
+    public LogIndex OpenedWith { get; }
+
+    public Agreement Agreement { get; }
+
+    public PeerAdmission Admission { get; }
+
+    public PeerLinks Peers { get; }
+
+    public JournalLatency Latency { get; }
+
+    public ClientRequests Requests { get; }
+
+    public OwnRequests Own { get; } = new();
+
+    public GroupUpgrades Upgrades { get; }
+
+    public PeerTraffic FromPeers { get; }
+
+    public ClientTraffic Clients { get; }
+
+    public SnapshotTraffic Snapshots { get; }
+
+    public BackupTraffic Backups { get; }
+
+    public TransferRequests Transfers { get; }
+
+    public MembershipRequests Members { get; }
+
+    public Quiescence Quiescence { get; }
+
+    public LeaderHint Leader => State.Leader is { } leader
+        ? new LeaderHint(State.Term, leader, Peers.AddressOf(leader)) { Format = Upgrades.SharedFormat }
+        : Nobody;
+
+    public LeaderHint Nobody => LeaderHint.Nobody(State.TermAndVote.DurableTerm);
+
+    // This node may know a new address before the log has it.
+    public LeaderReply LeaderReply => new(_context.Id, Leader)
+    {
+        Members = [.. State.Configuration.Members.Select(member =>
+            new RaftMember(member.Id, Peers.PlaceOf(member.Id) ?? member.Address))],
+    };
+
+    TimeSpan Now => _context.Now.Monotonic;
+
+    NodeChildren Children => _context.Children;
+
+    public void Begin(StartupStep.Ready ready)
+    {
+        _context.Machine.Version = Agreement.Mine.Version;
+        _context.Repairs.Joined(ready);
+        // The part of the log that told the history may be lost.
+        if (ready.Recovered.Floor is not null) FromPeers.Keep(ready.Basis!.Value.History);
+        FromPeers.FollowConfiguration();
+        _context.News.Joined(State);
+        _context.Options.Observer?.Joined(_core);
+        Peers.GreetAll(ReadySince, _context.Self);
+        Quiescence.Begin();
+    }
+
+    /// <summary>Ends every request. "Not appended" is true for all that the core has not taken.</summary>
+    public void Close(string why)
+    {
+        Quiescence.End();
+        Transfers.End(why);
+        Members.End(why);
+        Backups.End($"node {_context.Id} leaves its group: {QuotedError.Short(why)}");
+        Requests.OnStopping(why);
+        Clients.SendLastReplies();
+        _context.Connections.Clear();
+    }
+
+    public void OnTick()
+    {
+        Step(Tick.Instance);
+        _context.Metrics.Look(State);
+        _context.Options.Activity.Gather(_context.Now.Utc);
+        Peers.Watch(Now, State.Role == RaftRole.Leader, _context.Self);
+        if (_context.Hints.Moved.Count > 0) Members.SettleMoves();
+        Backups.OnTick();
+        Clients.WatchClients();
+        _context.News.TellFormat(State);
+        _context.Repairs.KeepBasis(State, Admission.OwnHistory ?? 0);
+        Upgrades.Agree();
+    }
+
+    /// <summary>Takes a message that cannot end the node's part in its group.</summary>
+    /// <returns>False if it is of another kind.</returns>
+    public bool Receive(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case PeerMessage peer:
+                FromPeers.OnMessage(peer.Header, peer.Message);
+                break;
+            case Written written when Children.IsStorage(sender):
+                OnWritten(written);
+                break;
+            case HistoryKept kept when sender.Equals(Children.LogJournal):
+                FromPeers.KeptHistory = kept.History;
+                break;
+            case EntriesApplied applied when sender.Equals(Children.Machine):
+                Agreement.Agreed = applied.Agreed;
+                Requests.OnApplied(applied, Now);
+                _context.Metrics.Applied(applied.UpTo - State.Applied);
+                Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
+                break;
+            case QueriesAnswered answered when sender.Equals(Children.Machine):
+                Clients.OnAnswered(answered);
+                break;
+            case IClientBatch batch:
+                Clients.OnRequests(batch, sender);
+                break;
+            case Flush:
+                Clients.OnFlush();
+                break;
+            case StopNode { MayTransfer: true } when Transfers.CanTransferBeforeStop:
+                Transfers.OnTransferBeforeStop(null);
+                break;
+            case TransferBeforeStop { Done: var done } when Transfers.CanTransferBeforeStop:
+                Transfers.OnTransferBeforeStop(done);
+                break;
+            case TransferOverdue:
+                Transfers.EndTransferBeforeStop();
+                break;
+            case TransferRequest request:
+                Transfers.OnRequest(request, sender);
+                break;
+            case MembershipRequest request:
+                Members.OnRequest(request, sender);
+                break;
+            case BackupRequest request:
+                Backups.OnRequest(request, sender);
+                break;
+            case BackupChunkRequest request:
+                Backups.OnRequest(request, sender);
+                break;
+            case ActorIdentity answer:
+                if (!Peers.IsAnswered(answer.MessageId)) Clients.OnTaken(answer);
+                break;
+            case AssociationEvent or QuarantinedEvent:
+                Clients.OnClientGone(message);
+                break;
+            case WhoLeadsRequest:
+                Step(CheckLeadership.Instance);
+                sender.Tell(LeaderReply);
+                _context.Askers.Remember(sender, Now);
+                break;
+            default:
+                return Snapshots.OnMessage(message, sender);
+        }
+
+        return true;
+    }
+
+    /// <summary>Runs after each message: the work that must not run within a step of the core.</summary>
+    public void Settle()
+    {
+        Backups.Settle();
+        Transfers.Settle();
+        Clients.FlushSoon();
+        // Another process may have gone on as this node: a read could be stale.
+        if (_context.Options.Claim.IsCurrent) Clients.SendReplies(Leader);
+        Clients.RunDelayed();
+    }
+
+    /// <summary>Proposes an entry of the node's own.</summary>
+    public void Propose(Proposal proposal, Action<Effect>? onOutcome = null) =>
+        Step(new Propose([proposal with { ProposalId = Own.Add(onOutcome) }]));
+
+    public void Step(Input input)
+    {
+        _wasTransferring = input is TransferLeadership || State.Leadership is { Transfer: not null };
+        _core.Step(_context.Now, input, _effects);
+        _context.Metrics.Stepped(State);
+        _context.Traced.Committed(State.CommitIndex);
+        Quiescence.TellRest();
+        _context.Options.Observer?.Stepped(_core, input, _effects.All);
+        FromPeers.FollowConfiguration();
+        foreach (var effect in _effects.All)
+        {
+            if (!Own.TryEnd(effect)) Execute(effect);
+        }
+
+        _effects.Clear();
+        _context.Machine.RunQueries();
+        _context.News.TellConfiguration(State);
+    }
+
+    // Another process may have gone on as this node.
+    public void SendToPeer(NodeId to, RaftMessage message)
+    {
+        if (_context.Options.Claim.IsCurrent) Peers.Send(to, message, Now, _context.Self);
+    }
+
+    void OnWritten(Written written)
+    {
+        if (written.Event is { } stored) _context.Options.Observer?.Stored(stored);
+        Snapshots.TellOfSnapshot(written.Input);
+        if (written.Input is EntriesPersisted persisted)
+        {
+            Latency.Confirmed(persisted.WriteId, Now);
+            _context.Traced.Stored(persisted.Last.Index);
+        }
+
+        Step(written.Input);
+    }
+
+    void Execute(Effect effect)
+    {
+        switch (effect)
+        {
+            case Send send:
+                SendToPeer(send.To, send.Message);
+                break;
+            case PersistTerm persist:
+                Children.TermJournal.Tell(new Write(persist));
+                break;
+            case PersistFloor floor:
+                _context.Repairs.Store(floor, State.Log.Last);
+                break;
+            case AppendToLog append:
+                Latency.Began(append.WriteId, Now);
+                _context.Metrics.Appended(append, State);
+                Children.LogJournal.Tell(new Write(append));
+                break;
+            case ApplyCommitted apply:
+                _context.Machine.Apply(Requests.WithWaiting(apply));
+                break;
+            case ProposalAppended appended:
+                Requests.OnAppended(appended);
+                break;
+            case ProposalRefused refused:
+                Requests.OnRefused(refused.ProposalId, refused.Reason);
+                break;
+            case ReadReady ready:
+                if (Requests.OnReady(ready) is { } query) _context.Machine.Add(query);
+                break;
+            case ReadRefused { Reason: RequestRefusal.NotLeader } held when _wasTransferring:
+                Requests.Hold(held.ReadId);
+                break;
+            case TransferEnded ended:
+                Transfers.OnEnded(ended);
+                break;
+            case MembershipEnded ended:
+                Members.OnEnded(ended);
+                break;
+            case ReadRefused refused:
+                Requests.OnRefused(refused);
+                break;
+            case TellRole changed:
+                OnRoleChanged(changed);
+                break;
+            case TellLeader changed:
+                if (changed.Leader is { } leader)
+                    _context.Log.Info("node {0}: node {1} leads term {2}", _context.Id, leader, changed.Term);
+                else _context.Log.Info("node {0}: no leader is known in term {1}", _context.Id, changed.Term);
+                _context.Publish(new Events.LeaderChanged(changed.Leader, changed.Term,
+                    changed.Leader is { } known ? Peers.AddressOf(known) : null));
+                if (changed.Leader is null) break;
+                _context.Metrics.Follows(changed.Term);
+                foreach (var asker in _context.Askers.Take(Now)) asker.Tell(LeaderReply);
+                break;
+            default:
+                Snapshots.Execute(effect);
+                break;
+        }
+    }
+
+    void OnRoleChanged(TellRole changed)
+    {
+        if (changed.From == changed.To) return;
+        _context.Log.Info("node {0}: {1} -> {2} in term {3}: {4}", _context.Id, changed.From, changed.To, changed.Term,
+            changed.Reason);
+        _context.Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
+        if (changed.From == RaftRole.Leader) Requests.OnLeadershipLost(changed.Reason);
+        if (changed.To == RaftRole.Leader) Peers.ExpectAnswers(Now);
+    }
+}

@@ -1,0 +1,76 @@
+using Akka.Actor;
+using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Everything that a node sends to its state machine's actor.</summary>
+internal sealed class MachineDriver(NodeContext context)
+{
+    /// <summary>Queries of a batch are answered together: each waits for the slowest.</summary>
+    const int MaxQueriesAtOnce = 64;
+
+    readonly List<RunQuery> _queries = [];
+
+    /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
+    public int Version { get; set; }
+
+    IActorRef Machine => context.Children.Machine;
+
+    IActorRef Store => context.Children.SnapshotStore;
+
+    public void Start() => context.Children.OpenMachine().Tell(
+        new StartMachine(context.Options.Codec) { Observer = context.Options.Observer }, context.Self);
+
+    /// <summary>Throws if the machine has a type that cannot be sent or stored.</summary>
+    public void Admit(MachineStarted machine)
+    {
+        try
+        {
+            context.Options.Codec.Admit(machine.Types);
+        }
+        catch (ArgumentException refused)
+        {
+            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
+                $"Node \"{context.Id}\" refuses to start: its state machine has a handler for a type that "
+                + $"cannot be sent or stored: {QuotedError.WithoutOutcome(refused.Message)} Nothing was changed.",
+                refused);
+        }
+
+        if (machine.WhyNoSnapshots is { } why)
+            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
+                $"Node \"{context.Id}\" refuses to start: the state of its state machine cannot be stored in "
+                + $"snapshots: {QuotedError.WithoutOutcome(why)} Nothing was changed.");
+    }
+
+    public void Apply(ApplyEntries entries) => Machine.Tell(entries);
+
+    /// <summary>The query waits for <see cref="RunQueries"/>.</summary>
+    public void Add(RunQuery query) => _queries.Add(query);
+
+    public void RunQueries()
+    {
+        if (_queries.Count == 0) return;
+        foreach (var some in _queries.Chunk(MaxQueriesAtOnce)) Machine.Tell(new RunQueries(some));
+        _queries.Clear();
+    }
+
+    public void Capture(SnapshotMark at) => Machine.Tell(new CaptureSnapshot(at));
+
+    /// <param name="snapshot">What to restore.</param>
+    /// <param name="coming">The transfer, if the snapshot is still being received.</param>
+    public void Restore(StoredSnapshot snapshot, TransferId? coming = null)
+    {
+        Store.Tell(new BeginReading(snapshot, Machine, coming));
+        Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPlace));
+    }
+
+    /// <summary>Another machine takes this one's place, and begins without entries.</summary>
+    public void Replace()
+    {
+        Store.Tell(new EndReading(Machine, null));
+        context.Children.GiveUpMachine();
+        Start();
+    }
+}

@@ -1,0 +1,80 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Events;
+using AkkaRaft.Metrics;
+
+namespace AkkaRaft.Node;
+
+/// <summary>What the parts of a node share, for the life of its actor. Only that actor's thread uses it.</summary>
+internal sealed class NodeContext
+{
+    public NodeContext(RaftNodeOptions options, IActorContext actor, FSM<RaftRole, NodeData> timers,
+        ILoggingAdapter log)
+    {
+        (Options, Settings, Self, System, Timers, Log) =
+            (options, options.Settings, actor.Self, actor.System, timers, log);
+        Incarnation = options.Entropy();
+        Hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
+        Children = new NodeChildren(actor, options);
+        Repairs = new NodeRepairs(options, Children, log);
+        Metrics = new NodeMetrics(Settings) { Activity = options.Activity, CorruptionsFound = () => Repairs.Faults };
+        Traced = new TracedCommands(Settings, () => Now);
+        Connections = new ClientConnections(Settings.MaxInflightAnswerBytes, Settings.AppendMaxBytes,
+            2 * Settings.MaxPendingReads);
+        Machine = new MachineDriver(this);
+        News = new MembershipNews(this);
+        StartedAt = Now;
+    }
+
+    public RaftNodeOptions Options { get; }
+
+    public RaftSettings Settings { get; }
+
+    public NodeId Id => Settings.NodeId;
+
+    public string Address => Options.Address;
+
+    public ulong Incarnation { get; }
+
+    public Instant StartedAt { get; }
+
+    public Instant Now => new(Options.Time.GetElapsedTime(0), Options.Time.GetUtcNow());
+
+    public IActorRef Self { get; }
+
+    public ActorSystem System { get; }
+
+    public FSM<RaftRole, NodeData> Timers { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public NodeChildren Children { get; }
+
+    public MachineDriver Machine { get; }
+
+    public NodeRepairs Repairs { get; }
+
+    public NodeMetrics Metrics { get; }
+
+    public TracedCommands Traced { get; }
+
+    public AddressHints Hints { get; }
+
+    public PeerMemory Memory { get; } = new();
+
+    public MembershipNews News { get; }
+
+    public ClientConnections Connections { get; }
+
+    public LeaderSubscribers Askers { get; } = new();
+
+    /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
+    public string? SnapshotTrouble { get; set; }
+
+    public void Publish(RaftEvent happened)
+    {
+        var told = happened with { Cluster = Settings.ClusterId, Group = Settings.GroupId, Node = Id, At = Now.Utc };
+        Options.Activity.Note(told);
+        System.EventStream.Publish(told);
+    }
+}

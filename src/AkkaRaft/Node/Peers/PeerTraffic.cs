@@ -1,0 +1,144 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Node;
+
+/// <summary>What peers send: it checks who speaks, with which storage and history, before the core hears it.</summary>
+internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupStep.Ready start)
+{
+    /// <summary>Without a leader for so long, a node is not part of a living majority.</summary>
+    const int ElectionsBeforeGivingUp = 4;
+
+    readonly RecoveredState _begunWith = start.Recovered;
+    Configuration? _followed;
+
+    /// <summary>Confirmed by the log journal.</summary>
+    public ulong? KeptHistory { get; set; } = start.History;
+
+    public void OnMessage(PeerHeader header, RaftMessage message)
+    {
+        if (!Accepts(header) || message.From != header.From) return;
+        node.Agreement.Hear(header);
+        node.Admission.Note(header, message);
+        if (!MayFeed(header, message)) return;
+        context.Memory.Hear(header, message);
+        node.Step(node.Admission.IsUnnamed(header) ? message with { FromStorage = header.FromStorage } : message);
+    }
+
+    /// <returns>What the node's journals have lost, by the peer's account; null if nothing.</returns>
+    public string? OnGreeting(Greeting greeting)
+    {
+        if (!Accepts(greeting.Header, greeting.IsReply)) return null;
+        if (WhatIsMissing(greeting) is { } missing) return missing;
+        node.Step(new PeerSpoke(greeting.Header.From));
+        node.Agreement.Hear(greeting.Header, greeting.Abilities);
+        node.Peers.OnGreeting(greeting, context.Memory.BeforeStartOf(greeting.Header), context.Self);
+        return null;
+    }
+
+    /// <summary>Runs before the effects of a step, so that messages go to the members that it decided on.</summary>
+    public void FollowConfiguration()
+    {
+        var state = node.State;
+        if (!ReferenceEquals(_followed, state.Configuration))
+        {
+            _followed = state.Configuration;
+            node.Admission.Follow(state.Configurations.EffectiveIndex, _followed);
+            node.Peers.Follow(_followed, context.Now.Monotonic);
+            // A recovered node votes alone, and takes its configuration's history. Larger configurations in its log may
+            // be of a history in which it had no part.
+            var isSurvivor = _followed.Voters is [var only] && only.Id == context.Id && node.Admission.IsNamed;
+            if (isSurvivor && node.Admission.History is not null && state.Repair is null) Keep(_followed.RecoveryMark);
+        }
+
+        node.Admission.HasData = state.Log.Last != EntryId.Zero || state.Repair is not null;
+    }
+
+    /// <summary>
+    /// The leader that feeds an empty node decides the history of its data. Entries may not show it: those of a
+    /// recovered group begin before the recovery. So the log journal stores the history ahead of the first entry. A
+    /// snapshot goes to another journal and must wait for that; the leader sends it again.
+    /// </summary>
+    bool MayFeed(PeerHeader leader, RaftMessage message)
+    {
+        if (message is not (AppendEntries or InstallSnapshot) || node.Admission.HasData || node.Admission.IsNamed)
+            return true;
+        Keep(leader.RecoveryMark);
+        return message is AppendEntries || KeptHistory == node.Admission.History;
+    }
+
+    // Without a recovery, the configurations say the same.
+    public void Keep(ulong history)
+    {
+        if ((node.Admission.History ?? 0) == history) return;
+        node.Admission.History = history;
+        context.Children.LogJournal.Tell(new KeepHistory(history));
+    }
+
+    /// <summary>A refused sender may have to hear why. An answer gets no greeting back.</summary>
+    bool Accepts(PeerHeader header, bool isAnswer = false)
+    {
+        var state = node.State;
+        var now = context.Now.Monotonic;
+        if (node.Admission.IsNewsOfCluster(header, now))
+        {
+            var news = $"it does not bootstrap a cluster, because node {header.From} at {header.FromAddress} already "
+                + $"has data of group {header.Group} in cluster {header.Cluster}";
+            // A member that joined may be of this node's own cluster, whose leader is about to speak.
+            if (header.Founders == 0) context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, news);
+            else context.Log.Warning("node {0}: {1}. {2}", context.Id, news, ClustersDiagnosis.InsteadOfBootstrap);
+            node.Step(new ClusterHeard());
+        }
+
+        if (node.Admission.Of(header) is { Dropped: { } kind, Why: var why })
+        {
+            node.Peers.Drop(kind, why);
+            if (!isAnswer) node.Peers.TellHistory(header, now, context.Self);
+            var (index, committed) = state.Configurations.CommittedWithIndex(state.CommitIndex);
+            if (node.Admission.StorageToTell(header, index, committed) is { } known)
+                node.Peers.Refuse(header, known, index, now, context.Self);
+            return false;
+        }
+
+        node.Peers.Hear(header, now);
+        if (node.Peers.IsNewsOfFormats(header)) node.Step(new ReadsFormat(header.From, header.Reads));
+        var isFounder = MemberStorages.IsFounding(state) && node.Admission.IsUnnamed(header);
+        if (isFounder && !(state.MetFounders.TryGetValue(header.From, out var met) && met == header.FromStorage))
+            node.Step(new FounderSeen(header.From, header.FromStorage));
+        return true;
+    }
+
+    public RaftNodeException? WhyLeftBehind(PeerHeader header) =>
+        node.Admission.WhyLeftBehind(header, isOfLivingMajority: node.State.LeaderIsAlive
+            || context.Now.Monotonic - node.State.LeaderContact
+                < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
+
+    // During a repair the configuration here is too old to tell whether the peer lags.
+    public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null ? null
+        : node.Admission.WhyReplaced(
+            refused, hasLeader: node.State.Leader is not null, node.State.Configurations.EffectiveIndex);
+
+    /// <summary>
+    /// Journals may hold less than this node had confirmed to a peer: a database failed over to a standby without the
+    /// newest rows, or an old copy of a folder was put back. Then the node could vote twice, or count for entries that
+    /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut. What a floor covers is
+    /// being repaired.
+    /// </summary>
+    string? WhatIsMissing(Greeting greeting)
+    {
+        if (greeting.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
+        var begun = _begunWith;
+        var last = begun.Entries is [.., var entry] ? entry.Index : begun.Base.Index;
+        var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
+            : confirmed.Term < begun.Term ? null
+            : confirmed.IsVote && begun.VotedFor != greeting.Header.From ? $"its vote of term {confirmed.Term}"
+            : confirmed.Stored > LogIndex.Max(last, begun.Floor?.Last.Index ?? last)
+                ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
+            : null;
+        if (what is null) return null;
+        context.Options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, last)));
+        return $"node {greeting.Header.From} had heard it confirm {what}";
+    }
+}

@@ -1,0 +1,81 @@
+using Akka.Actor;
+using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Connects <see cref="BackupRequests"/> to the core and the snapshot store. Any node gives backups.</summary>
+internal sealed class BackupTraffic(NodeContext context, ActiveNode node)
+{
+    readonly BackupRequests _backups = new(context.Id, context.Settings.SnapshotChunkBytes);
+
+    public void OnRequest(BackupRequest request, IActorRef sender)
+    {
+        if (!node.State.Options.TakesSnapshots)
+            sender.Tell(new BackupReply(context.Id, request.RequestId, BackupOutcome.NoSnapshots, ""), context.Self);
+        else if (_backups.Ask(request, sender, context.Now.Monotonic, context.Self) is { } id)
+            node.Step(new Read([node.Own.Add(outcome => OnRead(id, outcome))]) { Anywhere = true });
+    }
+
+    public void OnRequest(BackupChunkRequest request, IActorRef sender)
+    {
+        if (!node.State.Options.TakesSnapshots) sender.Tell(BackupChunk.Gone(context.Id, request), context.Self);
+        else context.Children.SnapshotStore.Tell(
+            new ReadBackupChunk(sender, request, Math.Min(request.Bytes, context.Settings.SnapshotChunkBytes)),
+                context.Self);
+    }
+
+    public void OnChunkRead(BackupChunkRead read) => read.Client.Tell(
+        read.Bytes is { } bytes
+            ? new BackupChunk(context.Id, read.Request.RequestId, false, read.Request.Offset, bytes)
+            : BackupChunk.Gone(context.Id, read.Request), context.Self);
+
+    void OnSnapshot(long id, SnapshotRequestEnded ended)
+    {
+        if (ended.Snapshot is not { } snapshot)
+        {
+            _backups.OnRefused(id,
+                $"node {context.Id} could not take or store a snapshot; its log says why", context.Self);
+            return;
+        }
+
+        if (!context.Options.Claim.IsCurrent)
+        {
+            _backups.OnRefused(id,
+                $"node {context.Id} cannot verify that no other process runs as this node",
+                context.Self);
+            return;
+        }
+
+        // A newer snapshot may come before the client asks for the first chunk.
+        context.Children.SnapshotStore.Tell(new LendSnapshot(SnapshotName.Of(snapshot)), context.Self);
+        var log = node.State.Log;
+        _backups.OnReady(id, snapshot,
+            snapshot.Last.Index > log.Base.Index ? log[snapshot.Last.Index].Time : null, context.Self);
+    }
+
+    void OnRead(long id, Effect outcome)
+    {
+        if (outcome is ReadReady ready) _backups.OnRead(id, ready.Index);
+        else OnRefused(id, (ReadRefused)outcome);
+    }
+
+    void OnRefused(long id, ReadRefused refused) => _backups.OnRefused(id, refused.Reason switch
+    {
+        RequestRefusal.NoLeader => $"node {context.Id} has heard no leader for an election timeout",
+        RequestRefusal.Overloaded =>
+            $"node {context.Id} has as many reads waiting as {Settings.SettingKeys.MaxPendingReads} allows",
+        _ => $"node {context.Id} could not confirm what is committed",
+    }, context.Self);
+
+    /// <summary>Runs after a step, never within one.</summary>
+    public void Settle()
+    {
+        while (_backups.TakeWanted() is var (id, atLeast))
+            node.Step(new RequestSnapshot(node.Own.Add(ended => OnSnapshot(id, (SnapshotRequestEnded)ended)), atLeast));
+    }
+
+    public void OnTick() => _backups.OnTick(context.Now.Monotonic, context.Self);
+
+    public void End(string why) => _backups.End(why, context.Self);
+}

@@ -1,0 +1,123 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Journals;
+using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Snapshots (Raft 7): the core decides, the machine makes and restores them, the store keeps them.</summary>
+internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
+{
+    TimeSpan _takingSince;
+
+    public void Execute(Effect effect)
+    {
+        switch (effect)
+        {
+            case RestartLog restart:
+                context.Children.LogJournal.Tell(new Write(restart));
+                node.Latency.Began(restart.WriteId, context.Now.Monotonic);
+                break;
+            case CompactLog compact:
+                context.Children.LogJournal.Tell(new Write(compact));
+                break;
+            case TakeSnapshot take:
+                _takingSince = context.Now.Monotonic;
+                context.Machine.Capture(take.At);
+                break;
+            case RestoreMachine restore:
+                if (!restore.HasBegun) context.Machine.Restore(restore.Snapshot);
+                break;
+            case BeginReceiving begin:
+                context.Children.SnapshotStore.Tell(begin);
+                if (begin.FeedsMachine) context.Machine.Restore(begin.Snapshot, begin.Transfer);
+                break;
+            case RenewMachine:
+                context.Machine.Replace();
+                break;
+            case RetainSnapshots or SendSnapshotChunk or StoreSnapshotChunk or AbandonReceiving:
+                context.Children.SnapshotStore.Tell(effect);
+                break;
+            default:
+                throw new ArgumentOutOfRangeException(nameof(effect), effect, "The node does not know this effect.");
+        }
+    }
+
+    /// <returns>False if the message is not about snapshots.</returns>
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case WriteSnapshot captured when sender.Equals(context.Children.Machine):
+                context.Children.SnapshotStore.Tell(captured);
+                return true;
+            case SnapshotNotCaptured failed when sender.Equals(context.Children.Machine):
+                context.Log.Error(failed.Cause,
+                    "node {0}: its state machine could not take a snapshot at {1} ({2}); the node "
+                    + "continues, and its log grows until a snapshot succeeds",
+                    context.Id, failed.At.Last, failed.Cause.Message);
+                context.Publish(new Events.SnapshotFailed(failed.At.Last, "the state machine could not take it",
+                    failed.Cause));
+                context.SnapshotTrouble = $"the state machine could not take it: {failed.Cause.Message}";
+                node.Step(new SnapshotNotStored(failed.At));
+                return true;
+            case SnapshotRestored restored when sender.Equals(context.Children.Machine):
+                node.Agreement.Agreed = restored.Agreed;
+                if (node.State.Snapshot is { } installed && installed.Last == restored.Last)
+                {
+                    context.Log.Info("node {0}: snapshot at {1} installed, {2} bytes", context.Id, restored.Last,
+                        installed.Length);
+                    context.Publish(new Events.SnapshotInstalled(restored.Last, installed.Length, node.State.Leader));
+                }
+
+                node.Step(new MachineRestored(restored.Last.Index));
+                return true;
+            case SnapshotChunkRead read when sender.Equals(context.Children.SnapshotStore):
+                // Chunks that were read in an earlier term are void.
+                if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
+                    node.SendToPeer(read.To, read.Message);
+                return true;
+            case BackupChunkRead read when sender.Equals(context.Children.SnapshotStore):
+                node.Backups.OnChunkRead(read);
+                return true;
+            case SnapshotTrouble trouble when sender.Equals(context.Children.SnapshotStore):
+                context.Log.Warning("node {0}: {1}{2}", context.Id, trouble.What,
+                    trouble.Cause is { } cause ? $": {cause.Message}" : "");
+                if (trouble.Snapshot is not { } last) return true;
+                context.Publish(new Events.SnapshotFailed(last, trouble.What, trouble.Cause));
+                context.SnapshotTrouble = trouble.Cause is null ? trouble.What
+                    : $"{trouble.What}: {trouble.Cause.Message}";
+                return true;
+            case CompactionFailed failed when sender.Equals(context.Children.LogJournal):
+                context.Log.Warning("node {0}: events up to {1} of its log, which a snapshot replaces, could not be "
+                    + "deleted; "
+                    + "they take room until the next deletion: {2}",
+                    context.Id, failed.ToSequenceNr, failed.Cause.Message);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    public void TellOfSnapshot(Input input)
+    {
+        if (input is not SnapshotStored { Snapshot: var taken }) return;
+        context.SnapshotTrouble = null;
+        context.Log.Info("node {0}: snapshot at {1}, {2} bytes", context.Id, taken.Last, taken.Length);
+        context.Publish(new Events.SnapshotTaken(taken.Last, taken.Length, context.Now.Monotonic - _takingSince));
+    }
+
+    /// <summary>Whether the state machine ended on a snapshot that does not count yet.</summary>
+    public bool CanRenewMachine(Exception? cause)
+    {
+        if (node.State.Incoming is not { FeedsMachine: true } incoming) return false;
+        context.Log.Info("node {0}: its state machine could not take in the snapshot at {1} while it comes ({2}); it "
+            + "tries "
+            + "again when the snapshot is stored",
+            context.Id, incoming.Snapshot.Last, cause?.Message ?? "it ended");
+        context.Machine.Replace();
+        node.Step(new MachineRenewed(incoming.Transfer));
+        return true;
+    }
+}

@@ -1,0 +1,82 @@
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.Node;
+
+/// <summary>A leader's part in an upgrade: it proposes agreements, and only commands that all can apply.</summary>
+internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
+{
+    /// <summary>From this format on, the log records what the members agree on.</summary>
+    bool Agrees => node.State.LastMoment.Format >= Formats.Upgrades;
+
+    /// <summary>A new leader knows earlier agreements once it has applied its first entry.</summary>
+    bool KnowsTheLog => node.State is not { Leadership: { } leader } state || state.Applied >= leader.FirstIndex;
+
+    public void Agree()
+    {
+        if (node.State is not { Role: RaftRole.Leader } state) return;
+        foreach (var member in node.Agreement.Unheard(state.Configuration))
+            node.Peers.Ask(member, context.Now.Monotonic, context.Self);
+        if (!Agrees || node.Transfers.HoldsRequests || !KnowsTheLog) return;
+        if (node.Agreement.ToPropose(state.Configuration, state.Term) is { } gained)
+            node.Propose(new Proposal { Agreement = gained });
+    }
+
+    public bool AwaitsAgreement => Agrees && !KnowsTheLog;
+
+    /// <summary>An applied agreement is committed, so the group never returns to an older format.</summary>
+    public int SharedFormat => node.Agreement.Agreed is null ? Formats.First : Formats.Upgrades;
+
+    /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
+    public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
+    {
+        var (members, type) = (node.State.Configuration, decoded.Value.GetType());
+        if (!node.Agreement.Takes(type, members))
+        {
+            var whyNot = Agrees ? node.Agreement.WhyNot(type, members) : node.Agreement.WhyNotYet(type, members);
+            if (whyNot is not null) return (null, whyNot);
+        }
+
+        if (!Agrees) return (context.Options.Codec.Rewrite(command, node.State.LastMoment.Format), null);
+        if (decoded.Unknown is [var unknown, ..]) return (null, node.Agreement.WhyNot(unknown, members));
+        var readers = node.Agreement.ReadersIn(members);
+        if (!decoded.IsOfOtherVersion && context.Options.Codec.AreAlike(type, readers))
+        {
+            // An entry must fit into a message: a command that is too long as JSON stays as it came.
+            var rewritten = context.Options.Codec.Rewrite(command, Formats.Upgrades);
+            return (Fits(rewritten) ? rewritten : command, null);
+        }
+
+        try
+        {
+            var written = context.Options.Codec.Encode(decoded.Value, readers);
+            return Fits(written) ? (written, null) : (null,
+                $"The command has {written.Bytes.Length} bytes in the form that nodes with both versions of the "
+                + $"application read; max-command-size allows {context.Settings.MaxCommandSize}. This one was surely "
+                + $"not "
+                + "applied. Send less at a time, or try again when all nodes have one version.");
+        }
+        catch (PayloadUnwritableException unreadable)
+        {
+            return (null, node.Agreement.WhyNotThisOne(type, members, unreadable));
+        }
+    }
+
+    bool Fits(Payload command) => command.Bytes.Length <= context.Settings.MaxCommandSize;
+
+    public string? WhyNotYet(Payload command) =>
+        Agrees ? node.Agreement.WhyNotYet(command, node.State.Configuration) : null;
+
+    public RaftUpgradeStatus Status()
+    {
+        var state = node.State;
+        var format = state.LastMoment.Format;
+        List<string> heldUp = [];
+        if (state.Role == RaftRole.Leader)
+        {
+            if (FormatSwitch.HeldUp(state) is { } why) heldUp.Add(why);
+            if (format >= Formats.Upgrades) heldUp.AddRange(node.Agreement.HeldUp(state.Configuration));
+        }
+
+        return new RaftUpgradeStatus(format, node.Agreement.Version) { HeldUp = heldUp };
+    }
+}

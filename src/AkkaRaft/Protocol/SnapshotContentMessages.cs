@@ -1,0 +1,22 @@
+using Akka.Actor;
+
+namespace AkkaRaft.Protocol;
+
+/// <summary>
+/// Node to SnapshotStore; answered by <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
+/// </summary>
+internal sealed record WriteSnapshot(SnapshotMark At, IAsyncEnumerable<ReadOnlyMemory<byte>> Content)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// Machine to SnapshotStore, after <c>BeginReading</c>; answered by <see cref="PiecesRead"/>. Only the node
+/// hears of a failure.
+/// </summary>
+internal sealed record ReadPiece(IActorRef Machine, EntryId Last, long Offset)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>SnapshotStore to machine; none at the end. They are valid until the next request.</summary>
+internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : INoSerializationVerificationNeeded;
+
+/// <summary>Machine or node to SnapshotStore; null for whatever the machine reads.</summary>
+internal sealed record EndReading(IActorRef Machine, EntryId? Last) : INoSerializationVerificationNeeded;

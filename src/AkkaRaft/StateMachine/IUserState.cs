@@ -1,0 +1,27 @@
+using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The user's state, in one form of snapshots. Only the state machine's actor calls it.</summary>
+internal interface IUserState
+{
+    /// <summary>The declared type of a state that is one object; else null.</summary>
+    Type? ValueType => null;
+
+    /// <summary>Called once, before all else, with all types of the machine.</summary>
+    /// <returns>Why no snapshot could ever be written; null if one can.</returns>
+    string? Open(IPayloadCodec codec, IEnumerable<Type> types) => null;
+
+    /// <summary>Called between two entries.</summary>
+    StateContent Capture(IPayloadCodec codec, ReplicatedState group);
+
+    /// <summary>Replaces the state by what the reader has left.</summary>
+    Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec);
+}
+
+/// <summary>A captured state. Another thread makes its bytes, while further commands run.</summary>
+/// <param name="Header">What a reader must know before the state.</param>
+/// <param name="Bytes">Called once, after <paramref name="Header"/>.</param>
+internal readonly record struct StateContent(
+    Func<Proto.SnapshotHeader> Header, Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> Bytes);

@@ -1,0 +1,53 @@
+namespace AkkaRaft.StateMachine;
+
+/// <summary>What the applied entries have made, besides the user's state. It reads no clock and no settings.</summary>
+internal sealed class ReplicatedState
+{
+    readonly IStateSection[] _sections;
+
+    public ReplicatedState(params IEnumerable<IStateSection> further) => _sections = [Sessions, .. further];
+
+    public SessionTable Sessions { get; } = new();
+
+    /// <summary>In their order in snapshots; the sessions come first.</summary>
+    public IReadOnlyList<IStateSection> Sections => _sections;
+
+    public LogIndex Applied { get; set; }
+
+    /// <summary>Sessions expire by this: in format 1 the wall clock, then the group clock, counted from 1970.</summary>
+    public DateTimeOffset Clock { get; set; } = DateTimeOffset.MinValue;
+
+    /// <summary>The latest time of any entry: it never falls, whatever the leaders' clocks do.</summary>
+    public DateTimeOffset WallClock { get; set; } = DateTimeOffset.MinValue;
+
+    public int Format { get; set; } = Formats.First;
+
+    /// <summary>What all members can do (<see cref="AgreementEntry"/>); it only grows.</summary>
+    public Abilities? Agreed { get; set; }
+
+    /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
+    public int Version => Agreed?.Version ?? 1;
+
+    public void Agree(Abilities gained) => Agreed = Agreed?.With(gained) ?? gained;
+
+    /// <summary>Called before an entry is applied: what expires by its time has expired before it.</summary>
+    public void Advance(LogEntry entry)
+    {
+        var (time, moment) = (entry.Time, entry.Moment);
+        if (time > WallClock) WallClock = time;
+        if (Format < Formats.GroupClock && moment.Format >= Formats.GroupClock)
+        {
+            // A wrong wall clock may have put the clock far ahead.
+            Clock = DateTimeOffset.UnixEpoch;
+            Sessions.RestartClock(Clock);
+        }
+
+        Format = moment.Format;
+        // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
+        var now = Format < Formats.GroupClock
+            ? time
+            : DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
+        if (now > Clock) Clock = now;
+        foreach (var section in _sections) section.Advance(entry, this);
+    }
+}

@@ -1,0 +1,28 @@
+using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The streaming form: the state machine makes the bytes while they are read.</summary>
+internal sealed class StreamState(
+    Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take, Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore)
+    : IUserState
+{
+    public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
+    {
+        var bytes = take() ?? throw new InvalidOperationException("the function that takes the snapshot returned null");
+        return new StateContent(
+            () => new Proto.SnapshotHeader { Version = WireChecks.FormatVersion, Form = Proto.SnapshotForm.Stream },
+            () => bytes);
+    }
+
+    public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
+    {
+        if (header.Form != Proto.SnapshotForm.Stream)
+            throw WireChecks.Bad("it was taken in the simple form, Snapshot<T>(take, restore), and the state machine "
+                + "registers the streaming one");
+        await restore(reader.ReadRest());
+        // Checks what was not read.
+        await reader.SkipRest();
+    }
+}

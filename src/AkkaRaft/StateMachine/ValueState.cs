@@ -1,0 +1,72 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The simple form: the state is one object, which the payload serializer writes.</summary>
+internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserState where T : notnull
+{
+    bool _hasComparers;
+
+    public Type ValueType => typeof(T);
+
+    /// <summary>
+    /// Tries to write the first state, which has the comparers of its collections already. Later only a log that grows
+    /// for ever would show the error.
+    /// </summary>
+    [SuppressMessage("Design", "CA1031", Justification = "Only what the codec says is of interest here.")]
+    public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
+    {
+        try
+        {
+            if (take() is not { } state) return null;
+            codec.Admit(types);
+            _hasComparers = Comparers.AreNeeded(codec.Encode(state, Formats.Newest).Bytes.Span);
+            return null;
+        }
+        catch (PayloadUnwritableException unwritable)
+        {
+            return unwritable.Message;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
+    {
+        var (state, format, readers) = (take(), group.Format, group.Agreed);
+        var payload = new Lazy<Payload>(() => Encode(state, codec, format, readers));
+        return new StateContent(() => HeaderOf(payload.Value), () => new[] { payload.Value.Bytes }.ToAsyncEnumerable());
+    }
+
+    public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
+    {
+        if (header.Form != Proto.SnapshotForm.Value)
+            throw WireChecks.Bad("it was taken in the streaming form, and the state machine registers the simple one, "
+                + "Snapshot<T>(take, restore)");
+        var bytes = await reader.Read(header.StateLength, "its state");
+        await reader.RequireEnd();
+        restore((T)codec.Decode(new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes)));
+    }
+
+    // A node with an older version of the application may get the snapshot.
+    Payload Encode(T state, IPayloadCodec codec, int format, Abilities? readers) =>
+        !_hasComparers || format >= Formats.Upgrades ? codec.EncodeState(state, format, readers)
+        : throw new InvalidOperationException(
+            $"the state has collections with comparers of their own, and format {format} stores none: "
+            + "restored from this snapshot the node would differ from the others. Snapshots are taken from "
+            + $"format {Formats.Upgrades} on; the leader's status says what that waits for");
+
+    static Proto.SnapshotHeader HeaderOf(Payload state) => new()
+    {
+        Version = WireChecks.FormatVersion,
+        Form = Proto.SnapshotForm.Value,
+        Serializer = state.SerializerId,
+        Manifest = WireChecks.Manifest(state.Manifest),
+        StateLength = state.Bytes.Length,
+    };
+}
