@@ -141,6 +141,13 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     internal static SerializationException NotRegistered(string typeName) =>
         new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}");
 
+    /// <summary>Why AkkaRaft's own serializers do not write a type.</summary>
+    internal SerializationException Refusal(Type type) => _all.Admits(type)
+        ? new(
+            $"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so it "
+            + "cannot be inside an object that is written as JSON")
+        : NotRegistered(TypeNames.Of(type));
+
     internal static string HowToRegister(string type) =>
         $"Register {type} with PayloadTypes.Get(system).Register(...) or in {ConfigKey}, the same on every node and "
         + "client";

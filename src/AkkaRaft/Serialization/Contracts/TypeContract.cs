@@ -70,6 +70,17 @@ internal sealed class TypeContract
         return made;
     }
 
+    /// <summary>Copies all fields, also those that are not stored, and returns the target.</summary>
+    public object Copy(object source, object target)
+    {
+        for (var owner = Type; owner is not null; owner = owner.BaseType)
+        {
+            foreach (var field in owner.GetFields(ContractMember.Own)) field.SetValue(target, field.GetValue(source));
+        }
+
+        return target;
+    }
+
     /// <summary>The places of stored names in <see cref="Members"/>; -1 for ignored ones.</summary>
     public int[] Match(IReadOnlyList<string> stored)
     {

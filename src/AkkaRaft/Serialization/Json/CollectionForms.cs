@@ -13,9 +13,9 @@ internal static class CollectionForms
         var item = forms.Declared<T>();
         if (definition == typeof(List<>)) return new SequenceForm<List<T>, T>(item, static items => items);
         if (definition == typeof(Collection<>))
-            return new SequenceForm<Collection<T>, T>(item, static items => new(items));
+            return new ListViewForm<Collection<T>, T>(forms, static items => new(items));
         if (definition == typeof(ReadOnlyCollection<>))
-            return new SequenceForm<ReadOnlyCollection<T>, T>(item, static items => new(items));
+            return new ListViewForm<ReadOnlyCollection<T>, T>(forms, static items => new(items));
         if (definition == typeof(Queue<>)) return new SequenceForm<Queue<T>, T>(item, static items => new(items));
         if (definition == typeof(LinkedList<>))
             return new SequenceForm<LinkedList<T>, T>(item, static items => new(items));

@@ -21,22 +21,43 @@ internal sealed class JsonInput
 
     public PayloadTypes Types { get; private set; } = null!;
 
-    public static DecodedPayload Read(JsonForm form, ReadOnlySpan<byte> bytes, PayloadTypes types)
+    /// <summary>Null if the payload has no shared objects.</summary>
+    public IdentityReader? Identities { get; private set; }
+
+    public static DecodedPayload Read(JsonForm form, Type type, ReadOnlyMemory<byte> bytes, PayloadTypes types,
+        bool isExtended)
     {
         if (bytes.IsEmpty) throw new SerializationException("there are no bytes");
-        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = DeepestJson });
-        reader.Read();
+        var identities = isExtended ? IdentityReader.Of(bytes) : null;
+        bytes = identities?.Root ?? bytes;
+        var reader = ReaderOf(bytes.Span);
         var input = _spare ?? new JsonInput();
         _spare = null;
-        (input.Types, input.IsOfOtherVersion, input.Unknown) = (types, false, null);
-        var read = form.ReadObject(ref reader, input);
-        input.Types = null!;
+        (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
+        var read = input.ReadExact(ref reader, form, type);
+        identities?.Finish();
+        (input.Types, input.Identities) = (null!, null);
         _spare = input;
         if (reader.BytesConsumed != bytes.Length) throw new SerializationException("there are bytes after the object");
         return new DecodedPayload(
             read ?? throw new SerializationException("there is no object in the bytes"), input.IsOfOtherVersion,
             input.Unknown);
     }
+
+    /// <summary>At the first token.</summary>
+    public static Utf8JsonReader ReaderOf(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = DeepestJson });
+        reader.Read();
+        return reader;
+    }
+
+    public bool IsAtReference(ref Utf8JsonReader reader) =>
+        Identities is not null && IdentityReader.IsReference(reader);
+
+    /// <summary>Reads an object of exactly this type, or a reference to one.</summary>
+    public object? ReadExact(ref Utf8JsonReader reader, JsonForm form, Type type) =>
+        IsAtReference(ref reader) ? Identities!.Read(ref reader, this, form, type) : form.ReadObject(ref reader, this);
 
     public static SerializationException TooDeep() => new(
         $"it is nested more than {NestedObjectSerializer.MaxDepth} objects deep, or contains itself. Put the parts "

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
@@ -19,37 +18,59 @@ internal sealed class JsonOutput
     static JsonOutput? _spare;
 
     readonly ArrayBufferWriter<byte> _bytes = new(256);
+    JsonWriting _writing;
     int _depth;
+    bool _isExtended;
 
     JsonOutput() => Writer = new Utf8JsonWriter(_bytes, Options);
 
     public Utf8JsonWriter Writer { get; }
 
-    public PayloadTypes Types { get; private set; } = null!;
+    public PayloadTypes Types => _writing.Types;
 
-    /// <summary>Null if all readers have this node's types.</summary>
-    public JsonReaders? Readers { get; private set; }
+    public JsonReaders? Readers => _writing.Readers;
 
-    public static byte[] Write(JsonForm form, object value, PayloadTypes types, JsonReaders? readers = null)
-    {
-        if (!types.Data.Admits(value.GetType())) throw Refused(value.GetType(), types);
-        return Write(
-            types, readers, 0, (form, value), static (output, written) =>
-                written.form.WriteObject(output, written.value));
-    }
+    public bool IsCanonical => _writing.IsCanonical;
+
+    public IdentityWriter? Identities => _writing.Identities;
+
+    /// <summary>Whether the readers understand <see cref="ExtendedJson"/>.</summary>
+    public bool CanExtend => _writing.Format >= ExtendedJson.Format;
+
+    public static (byte[] Bytes, bool IsExtended) Write<TState>(in JsonWriting writing, TState state,
+        Action<JsonOutput, TState> write) => Write(writing, 0, state, write);
 
     public static string TextOf(JsonForm form, object value) => Encoding.UTF8.GetString(
-        Write(null!, null, 0, (form, value),
-            static (output, written) => written.form.WriteObject(output, written.value)));
+        Write(default, (form, value), static (output, written) => written.form.WriteObject(output, written.value))
+            .Bytes);
+
+    /// <summary>Writes an object of exactly the form's type, or a reference to it.</summary>
+    public void WriteExact(JsonForm form, object value)
+    {
+        if (Identities is { } identities) identities.Write(this, form, value);
+        else form.WriteObject(this, value);
+    }
+
+    public void WriteNamed(string name, JsonForm form, object? value)
+    {
+        Writer.WriteStartObject();
+        Writer.WritePropertyName(name);
+        form.WriteObject(this, value);
+        Writer.WriteEndObject();
+    }
 
     /// <summary>Writes a part, to insert it later.</summary>
-    public byte[] WriteApart<T>(JsonForm<T> form, T value) =>
-        Write(Types, Readers, _depth, (form, value),
-            static (output, written) => written.form.Write(output, written.value));
+    public byte[] WriteApart<TState>(TState state, Action<JsonOutput, TState> write)
+    {
+        var (bytes, isExtended) = Write(_writing, _depth, state, write);
+        _isExtended |= isExtended;
+        return bytes;
+    }
 
-    public byte[] WriteApart<T>(FieldForm<T> field, ref T owner) =>
-        Write(Types, Readers, _depth, (field, owner),
-            static (output, written) => written.field.Write(output, ref written.owner));
+    /// <summary>The bytes of a field, only to compare them.</summary>
+    public byte[] BytesOf<T>(FieldForm<T> field, ref T owner) =>
+        Write(_writing with { Identities = null }, _depth, (field, owner),
+            static (output, written) => written.field.Write(output, ref written.owner)).Bytes;
 
     /// <summary>In an array of their own: a list of strings would look the same otherwise.</summary>
     public void WriteNames(JsonEncodedText names)
@@ -59,6 +80,13 @@ internal sealed class JsonOutput
         Writer.WriteEndArray();
     }
 
+    /// <summary>Notes that a value of this type needs <see cref="ExtendedJson"/>, or refuses it.</summary>
+    public void Extend(Type type)
+    {
+        if (!CanExtend) throw ExtendedJson.TooEarly(type);
+        _isExtended = true;
+    }
+
     public void Enter()
     {
         if (++_depth > NestedObjectSerializer.MaxDepth) throw JsonInput.TooDeep();
@@ -66,29 +94,20 @@ internal sealed class JsonOutput
 
     public void Leave() => _depth--;
 
-    public SerializationException Refused(Type type) => Refused(type, Types);
-
-    static SerializationException Refused(Type type, PayloadTypes types) => types.All.Admits(type)
-        ? new(
-            $"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so it "
-            + "cannot be inside an object that is written as JSON")
-        : PayloadTypes.NotRegistered(TypeNames.Of(type));
-
-    static byte[] Write<TState>(PayloadTypes types, JsonReaders? readers, int depth, TState state,
+    static (byte[] Bytes, bool IsExtended) Write<TState>(in JsonWriting writing, int depth, TState state,
         Action<JsonOutput, TState> write)
     {
         var output = _spare ?? new JsonOutput();
         _spare = null;
-        (output.Types, output.Readers) = (types, readers);
-        output._depth = depth;
+        (output._writing, output._depth, output._isExtended) = (writing, depth, false);
         write(output, state);
         output.Writer.Flush();
-        var bytes = output._bytes.WrittenSpan.ToArray();
-        output.Types = null!;
-        if (output._bytes.Capacity > LargestKept) return bytes;
+        var written = (output._bytes.WrittenSpan.ToArray(), output._isExtended);
+        output._writing = default;
+        if (output._bytes.Capacity > LargestKept) return written;
         output._bytes.ResetWrittenCount();
         output.Writer.Reset();
         _spare = output;
-        return bytes;
+        return written;
     }
 }

@@ -25,29 +25,61 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override string Manifest(object o) => _types.Value.Contracts.NameOf(o.GetType());
 
-    public override byte[] ToBinary(object obj)
+    // Akka asks for the manifest separately, so it cannot have the mark of ExtendedJson.
+    public override byte[] ToBinary(object obj) =>
+        Write(obj, new JsonWriting(_types.Value, Formats.Upgrades)).Bytes.ToArray();
+
+    public Payload Write(object value, in JsonWriting writing) =>
+        PayloadOf(value.GetType(), writing, JsonOutput.Write(writing, (Form: FormOf(value.GetType()), value),
+            static (output, root) => output.WriteExact(root.Form, root.value)));
+
+    /// <summary>Like <see cref="Write"/>, but an object that is reachable twice is read as one.</summary>
+    public Payload WriteGraph(object value, JsonWriting writing)
     {
-        var types = _types.Value;
-        return JsonOutput.Write(Forms(types).Exact(obj.GetType()), obj, types);
+        var identities = new IdentityWriter(writing.Types.Data.Mutability);
+        writing = writing with { Identities = identities };
+        var payload = Write(value, writing);
+        if (!identities.HasShared) return payload;
+        payload = PayloadOf(value.GetType(), writing, JsonOutput.Write(writing, FormOf(value.GetType()),
+            (output, form) => identities.WriteGraph(output, form, value)));
+
+        // Not every cycle can be restored, and a snapshot that cannot must not replace the log.
+        if (identities.HasCycle) Read(payload.Bytes, payload.Manifest);
+        return payload;
     }
 
-    /// <summary>For nodes with other versions of the types.</summary>
-    public Payload Write(object obj, JsonReaders readers)
-    {
-        var types = _types.Value;
-        return new Payload(
-            Id, readers.ManifestOf(obj.GetType(), types.Contracts),
-            JsonOutput.Write(JsonForms.Of(types.Contracts).Exact(obj.GetType()), obj, types, readers));
-    }
+    /// <summary>See <see cref="IPayloadCodec.Canonical"/>.</summary>
+    public byte[] WriteCanonical(object value) => JsonOutput.Write(
+        new JsonWriting(_types.Value, Formats.Newest) { IsCanonical = true }, (Form: FormOf(value.GetType()), value),
+        static (output, root) =>
+        {
+            var type = root.value.GetType();
+            if (PlainTypes.IsPlain(type)) root.Form.WriteObject(output, root.value);
+            else output.WriteNamed(TypeNames.Of(type), root.Form, root.value);
+        }).Bytes;
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
 
     public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest)
     {
         var types = _types.Value;
-        var type = types.Data.Find(manifest) ?? throw NotHere(types, manifest);
-        var read = JsonInput.Read(Forms(types).Exact(type), bytes.Span, types);
-        return manifest == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
+        var name = ExtendedJson.Unmarked(manifest);
+        var type = types.Data.Find(name) ?? throw NotHere(types, name);
+        var read = JsonInput.Read(Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest));
+        return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
+    }
+
+    static Payload PayloadOf(Type type, in JsonWriting writing, (byte[] Bytes, bool IsExtended) written)
+    {
+        var contracts = writing.Types.Contracts;
+        var name = writing.Readers?.ManifestOf(type, contracts) ?? contracts.NameOf(type);
+        return new Payload(Id, written.IsExtended ? ExtendedJson.Marked(name) : name, written.Bytes);
+    }
+
+    JsonForm FormOf(Type type)
+    {
+        var types = _types.Value;
+        return types.Data.Admits(type) ? Forms(types).Exact(type) : throw types.Refusal(type);
     }
 
     static SerializationException NotHere(PayloadTypes types, string manifest) =>

@@ -28,7 +28,7 @@ internal sealed class KeyedForm<TCollection, T>(
 {
     public override void Write(JsonOutput output, TCollection value)
     {
-        var codes = comparers(value);
+        var codes = output.IsCanonical ? new ComparerCodes(Comparers.Default) : comparers(value);
         if (codes.AreDefault)
         {
             WriteElements(output, value);
@@ -47,6 +47,7 @@ internal sealed class KeyedForm<TCollection, T>(
         var elements = Elements.Read(ref reader, input, element, typeof(TCollection));
         wrapped.Close(ref reader, typeof(TCollection));
         var value = build(elements, wrapped.Codes);
+        if (input.Identities is { HasCycle: true } identities) identities.CheckLater((ICollection<T>)value, elements);
         return value.Count == elements.Count
             ? value
             : throw new SerializationException($"the data of a \"{typeof(TCollection)}\" has a key twice");
@@ -55,13 +56,22 @@ internal sealed class KeyedForm<TCollection, T>(
     void WriteElements(JsonOutput output, TCollection value)
     {
         output.Writer.WriteStartArray();
-        if (isOrdered)
+
+        // Shared objects must be read in the order of writing: another path to them may exceed the depth limit.
+        if ((isOrdered && !output.IsCanonical) || output.Identities is { IsSecondPass: true })
         {
             foreach (var item in value) element.Write(output, item);
         }
         else
         {
-            var written = value.Select(item => output.WriteApart(element, item)).ToArray();
+            var written = new byte[value.Count][];
+            var count = 0;
+            foreach (var item in value)
+            {
+                written[count++] = output.WriteApart(
+                    (element, item), static (apart, one) => one.element.Write(apart, one.item));
+            }
+
             Array.Sort(written, static (one, other) => one.AsSpan().SequenceCompareTo(other));
             foreach (var item in written) output.Writer.WriteRawValue(item, skipInputValidation: true);
         }

@@ -21,15 +21,25 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     // Lazy: a type may have members of its own type.
     FieldForm<T>[]? _fields;
 
+    FieldForm<T>[]? _byName;
+
     SharedObjectForm<T>? _shared;
 
     FieldForm<T>[] Fields => _fields ??= [.. contract.Members.Select(member => FieldForm<T>.Of(member.Field, forms))];
+
+    // Versions of a type that differ only in the order of their members have the same contract.
+    FieldForm<T>[] ByName => _byName ??= [.. Fields.Index()
+        .OrderBy(one => contract.Members[one.Index].Name, StringComparer.Ordinal).Select(one => one.Item)];
 
     public override void Write(JsonOutput output, T value)
     {
         output.Enter();
         output.Writer.WriteStartArray();
-        if (output.Readers is { } readers)
+        if (output.IsCanonical)
+        {
+            foreach (var field in ByName) field.Write(output, ref value);
+        }
+        else if (output.Readers is { } readers)
         {
             _shared ??= new SharedObjectForm<T>(contract, Fields);
             _shared.Write(output, ref value, readers.ShapeOf(typeof(T), output.Types.Contracts));
@@ -46,6 +56,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
     {
+        // This struct was a class in the version that wrote it.
+        if (input.IsAtReference(ref reader)) return (T)input.ReadExact(ref reader, this, typeof(T))!;
         if (reader.TokenType != JsonTokenType.StartArray || !reader.Read()
             || reader.TokenType != JsonTokenType.StartArray
             || !reader.Read() || reader.TokenType != JsonTokenType.String)
@@ -63,6 +75,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     T ReadThisVersion(ref Utf8JsonReader reader, JsonInput input)
     {
         var value = typeof(T).IsValueType ? default! : (T)RuntimeHelpers.GetUninitializedObject(typeof(T));
+        if (!typeof(T).IsValueType) input.Identities?.Announce(value!);
         var fields = Fields;
         var place = 0;
         try
@@ -87,6 +100,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     {
         var version = Find(names);
         input.IsOfOtherVersion = true;
+        var announced = Announced(input);
         var values = new object?[contract.Members.Count];
         var given = new bool[values.Length];
         for (var i = 0; i < version.Places.Length; i++)
@@ -115,8 +129,14 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         }
 
         reader.Read();
-        return (T)contract.Make(values, given);
+        var made = contract.Make(values, given);
+        return (T)(announced is null ? made : contract.Copy(made, announced));
     }
+
+    // Members may refer to a shared object before a constructor can make it.
+    static object? Announced(JsonInput input) =>
+        !typeof(T).IsValueType && input.Identities is { } identities
+        && RuntimeHelpers.GetUninitializedObject(typeof(T)) is var empty && identities.Announce(empty) ? empty : null;
 
     OtherVersion Find(string names)
     {

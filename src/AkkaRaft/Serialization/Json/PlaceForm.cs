@@ -26,7 +26,7 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
     public override void Write(JsonOutput output, T? value)
     {
         if (value is null) output.Writer.WriteNullValue();
-        else if (value.GetType() == _usual) UsualForm.WriteObject(output, value);
+        else if (value.GetType() == _usual) output.WriteExact(UsualForm, value);
         else WriteWithName(output, value);
     }
 
@@ -39,28 +39,36 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
             if (TypeNamed(ref inside, input) is { } type)
             {
                 reader = inside;
-                var value = _forms.Exact(type).ReadObject(ref reader, input);
+                var value = input.ReadExact(ref reader, _forms.Exact(type), type);
                 Wrapped.End(ref reader, typeof(T));
                 return (T?)value;
             }
         }
 
         if (_usual is null) throw new UnfitValueException(ref reader, typeof(T));
-        return (T?)UsualForm.ReadObject(ref reader, input);
+        return (T?)input.ReadExact(ref reader, UsualForm, _usual);
     }
 
     void WriteWithName(JsonOutput output, T value)
     {
         object written = value;
         if (!output.Types.Data.Admits(value.GetType()))
-            written = ReadOnly(value) ?? throw output.Refused(value.GetType());
+            written = ReadOnly(value) ?? throw output.Types.Refusal(value.GetType());
         var (name, form) = _others.GetOrAdd(written.GetType(), Other);
+        if (output.IsCanonical)
+        {
+            // Which collection holds the elements depends on how the value was made or restored.
+            if (_isCollection) form.WriteObject(output, written);
+            else output.WriteNamed(TypeNames.Of(written.GetType()), form, written);
+            return;
+        }
+
         if (!_isCollection && output.Readers is { } readers)
             name = JsonEncodedText.Encode(readers.NameOf(written.GetType(), output.Types.Contracts),
                 JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
         output.Writer.WriteStartObject();
         output.Writer.WritePropertyName(name);
-        form.WriteObject(output, written);
+        output.WriteExact(form, written);
         output.Writer.WriteEndObject();
     }
 
@@ -79,11 +87,11 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
         return same.IsAssignableTo(typeof(T)) ? Activator.CreateInstance(same, value) : null;
     }
 
-    // Null: the name is a comparer's, or a collection's that the place held in another version.
+    // Null: the name is a comparer's or a reference, or a collection's that the place held in another version.
     Type? TypeNamed(ref Utf8JsonReader reader, JsonInput input)
     {
         var name = Wrapped.Name(ref reader, typeof(T));
-        if (name is [Wrapped.ComparerMark, ..]) return null;
+        if (name is [Wrapped.ComparerMark, ..] or IdentityReader.Reference) return null;
         var type = CollectionNames.Find(name, typeof(T)) ?? input.Types.Data.Find(name)
             ?? throw input.Types.Data.Unknown(name);
         if (type.IsAssignableTo(typeof(T))) return type;

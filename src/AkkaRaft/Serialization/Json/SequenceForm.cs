@@ -18,6 +18,9 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     public override TSequence Read(ref Utf8JsonReader reader, JsonInput input)
     {
         if (reader.TokenType == JsonTokenType.False && typeof(TSequence) == typeof(ImmutableArray<T>)) return default!;
+
+        // It was a shared list in the version that wrote it.
+        if (input.IsAtReference(ref reader)) return (TSequence)input.ReadExact(ref reader, this, typeof(TSequence))!;
         var wrapped = Wrapped.Open(ref reader, typeof(TSequence));
         var value = build(ReadElements(ref reader, input));
         wrapped.Close(ref reader, typeof(TSequence));

@@ -53,8 +53,7 @@ internal sealed class SharedObjectForm<T>(TypeContract contract, IReadOnlyList<F
         for (var place = 0; place < given.Length; place++)
         {
             if (given[place]) continue;
-            var (here, there) = (output.WriteApart(fields[place], ref value),
-                output.WriteApart(fields[place], ref read));
+            var (here, there) = (output.BytesOf(fields[place], ref value), output.BytesOf(fields[place], ref read));
             if (!here.AsSpan().SequenceEqual(there))
                 throw Unread(place);
         }

@@ -36,6 +36,16 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
         for (var i = 0; i < count; i++) End(ref reader, wanted);
     }
 
+    /// <summary>Moves to the value if the reader is at an object with this name.</summary>
+    public static bool TryOpen(ref Utf8JsonReader reader, string name)
+    {
+        var inside = reader;
+        if (inside.TokenType != JsonTokenType.StartObject || !inside.Read()
+            || inside.TokenType != JsonTokenType.PropertyName || !inside.ValueTextEquals(name)) return false;
+        reader = inside;
+        return reader.Read();
+    }
+
     public static string Name(ref Utf8JsonReader reader, Type wanted)
     {
         if (!reader.Read() || reader.TokenType != JsonTokenType.PropertyName)

@@ -41,8 +41,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         var serializer = BoundTo(type) ?? (format >= Formats.Upgrades ? _json : _hyperion);
         try
         {
-            if (serializer == _json)
-                return new Payload(JsonPayloadSerializer.Id, _json.Manifest(value), _json.ToBinary(value));
+            if (serializer == _json) return _json.Write(value, new JsonWriting(types, format));
             // A copy: a serializer may return an array that the application goes on using, as Akka's for byte[] does.
             return Akka.Serialization.Serialization.WithTransport(system, (serializer, value), static written =>
                 new Payload(
@@ -59,19 +58,54 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public Payload Encode(object value, Abilities readers)
     {
         var type = Admitted(value);
-        if (AreAlike(type, readers)) return Encode(value, Formats.Newest);
+        if (AreAlike(type, readers)) return Encode(value, Formats.Upgrades);
         if (BoundTo(type) is { } own)
             throw Unwritable(type, own,
                 JsonReaders.Unreadable($"\"{type}\" is not bound to serializer {own.Identifier} everywhere"));
         try
         {
-            return _json.Write(value, Of(readers));
+            return _json.Write(value, new JsonWriting(types, Formats.Upgrades) { Readers = Of(readers) });
         }
         catch (Exception e)
         {
             throw Unwritable(type, _json, e);
         }
     }
+
+    public Payload EncodeState(object state, int format, Abilities? readers)
+    {
+        var type = Admitted(state);
+        if (format < ExtendedJson.Format || BoundTo(type) is not null)
+            return readers is null ? Encode(state, format) : Encode(state, readers);
+        try
+        {
+            var others = readers is null || AreAlike(type, readers) ? null : Of(readers);
+            return _json.WriteGraph(state, new JsonWriting(types, format) { Readers = others });
+        }
+        catch (Exception e)
+        {
+            throw Unwritable(type, _json, e);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Canonical(object value)
+    {
+        var type = Admitted(value);
+
+        // Whether Akka binds strings and numbers depends on the configuration of a node.
+        if (BoundTo(type) is not (null or HyperionPayloadSerializer or JsonPayloadSerializer)
+            && !(PlainTypes.IsPlain(type) && types.Data.Admits(type))) return Encode(value, Formats.Newest).Bytes;
+        try
+        {
+            return _json.WriteCanonical(value);
+        }
+        catch (Exception e)
+        {
+            throw Unwritable(type, _json, e);
+        }
+    }
+
+    public bool IsImmutable(Type type) => types.All.Mutability.IsImmutable(type);
 
     public bool AreAlike(Type type, Abilities readers)
     {

@@ -65,7 +65,7 @@ internal sealed class PayloadTypeClosure(IReadOnlySet<Type> known)
             : null;
     }
 
-    static bool IsOfFramework(Type type) =>
+    public static bool IsOfFramework(Type type) =>
         type.Assembly == typeof(object).Assembly || type.Namespace is "System"
         || (type.Namespace?.StartsWith("System.", StringComparison.Ordinal) ?? false);
 

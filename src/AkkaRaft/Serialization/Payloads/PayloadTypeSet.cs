@@ -23,6 +23,7 @@ internal sealed class PayloadTypeSet
     public PayloadTypeSet(IEnumerable<Type> types, TypeChanges changes)
     {
         Types = types.ToFrozenSet();
+        Mutability = new Mutability(Types);
         var named = new Dictionary<string, Type>();
         foreach (var type in Types)
         {
@@ -46,6 +47,8 @@ internal sealed class PayloadTypeSet
 
     /// <summary>The registered types, without <see cref="PlainTypes"/>.</summary>
     public FrozenSet<Type> Types { get; }
+
+    public Mutability Mutability { get; }
 
     /// <summary>Why a former name is ambiguous; null if none is.</summary>
     public string? Contradiction { get; }

@@ -1,0 +1,73 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaRaft.Serialization.Json;
+
+/// <summary>Writes an object that is reachable twice only once: {"graph":[{"@":0},{"@":0}],"shared":[...]}.</summary>
+/// <remarks>The first pass finds such objects; if there are none, its bytes are the result. The objects are in a table,
+/// not at their first reference: a later version of the types may skip that member.</remarks>
+internal sealed class IdentityWriter(Mutability mutability)
+{
+    const int SeenOnce = -2;
+    const int SeenTwice = -1;
+
+    // In the second pass also the index in the table.
+    readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);
+
+    // Null while the object is being written.
+    readonly List<byte[]?> _table = [];
+
+    public bool HasShared { get; private set; }
+
+    public bool HasCycle { get; private set; }
+
+    public bool IsSecondPass { get; private set; }
+
+    /// <summary>The second pass.</summary>
+    public void WriteGraph(JsonOutput output, JsonForm form, object root)
+    {
+        IsSecondPass = true;
+        output.Extend(root.GetType());
+        output.Writer.WriteStartObject();
+        output.Writer.WritePropertyName(IdentityReader.Graph);
+        Write(output, form, root);
+        output.Writer.WriteStartArray(IdentityReader.Shared);
+        foreach (var shared in _table) output.Writer.WriteRawValue(shared, skipInputValidation: true);
+        output.Writer.WriteEndArray();
+        output.Writer.WriteEndObject();
+    }
+
+    public void Write(JsonOutput output, JsonForm form, object value)
+    {
+        if (!IsShared(value)) form.WriteObject(output, value);
+        else if (IsSecondPass) WriteReference(output, form, value);
+        else output.Writer.WriteNullValue();
+    }
+
+    /// <summary>In the first pass each call counts as a reference to the object.</summary>
+    public bool IsShared(object value)
+    {
+        if (!mutability.HasIdentity(value)) return false;
+        if (IsSecondPass) return _objects.GetValueOrDefault(value, SeenOnce) != SeenOnce;
+        ref var seen = ref CollectionsMarshal.GetValueRefOrAddDefault(_objects, value, out var isKnown);
+        seen = isKnown ? SeenTwice : SeenOnce;
+        HasShared |= isKnown;
+        return isKnown;
+    }
+
+    void WriteReference(JsonOutput output, JsonForm form, object value)
+    {
+        var index = _objects[value];
+        if (index == SeenTwice)
+        {
+            _objects[value] = index = _table.Count;
+            _table.Add(null);
+            _table[index] = output.WriteApart(
+                (form, value), static (apart, written) => written.form.WriteObject(apart, written.value));
+        }
+
+        HasCycle |= _table[index] is null;
+        output.Writer.WriteStartObject();
+        output.Writer.WriteNumber(IdentityReader.Reference, index);
+        output.Writer.WriteEndObject();
+    }
+}

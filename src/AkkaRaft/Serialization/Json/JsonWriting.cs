@@ -1,0 +1,16 @@
+namespace AkkaRaft.Serialization.Json;
+
+/// <summary>For whom and for what one object is written.</summary>
+/// <param name="Types">The registry of this process.</param>
+/// <param name="Format">The format that every reader reads.</param>
+internal readonly record struct JsonWriting(PayloadTypes Types, int Format)
+{
+    /// <summary>Null if all readers have this node's types.</summary>
+    public JsonReaders? Readers { get; init; }
+
+    /// <summary>The bytes are only hashed: they omit all that may differ between equal values.</summary>
+    public bool IsCanonical { get; init; }
+
+    /// <summary>Null if an object that is reachable twice is written twice.</summary>
+    public IdentityWriter? Identities { get; init; }
+}

@@ -1,0 +1,34 @@
+using System.Reflection;
+using System.Text.Json;
+
+namespace AkkaRaft.Serialization.Json;
+
+/// <summary>A collection that wraps a list. If a state holds that list too, the view is restored as a view.</summary>
+internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TView> wrap) : JsonForm<TView>
+    where TView : class, IEnumerable<T>
+{
+    const string Of = "=view";
+
+    static readonly Func<TView, IList<T>> ListOf = typeof(TView)
+        .GetProperty("Items", BindingFlags.Instance | BindingFlags.NonPublic)!.GetMethod!
+        .CreateDelegate<Func<TView, IList<T>>>();
+
+    readonly SequenceForm<TView, T> _elements = new(forms.Declared<T>(), items => wrap(items));
+
+    public override void Write(JsonOutput output, TView value)
+    {
+        if (output.Identities is { } identities && ListOf(value) is var list && output.Types.Data.Admits(list.GetType())
+            && identities.IsShared(list)) output.WriteNamed(Of, forms.Declared<IList<T>>(), list);
+        else _elements.Write(output, value);
+    }
+
+    public override TView Read(ref Utf8JsonReader reader, JsonInput input)
+    {
+        if (input.Identities is null || !Wrapped.TryOpen(ref reader, Of)) return _elements.Read(ref reader, input);
+        input.Enter();
+        var view = wrap(forms.Declared<IList<T>>().Read(ref reader, input));
+        input.Leave();
+        Wrapped.End(ref reader, typeof(TView));
+        return view;
+    }
+}

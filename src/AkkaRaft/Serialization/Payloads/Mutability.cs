@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using AkkaRaft.Serialization.Contracts;
+
+namespace AkkaRaft.Serialization;
+
+/// <summary>What can change in the objects of a type, given the registered types that may derive from it.</summary>
+internal sealed class Mutability(IReadOnlySet<Type> registered)
+{
+    static readonly FrozenSet<string> ImmutableElsewhere =
+    [
+        "System.Uri", "System.Collections.Frozen.FrozenSet`1", "System.Collections.Frozen.FrozenDictionary`2",
+        "Google.Protobuf.ByteString", "Microsoft.FSharp.Collections.FSharpList`1",
+        "Microsoft.FSharp.Collections.FSharpSet`1", "Microsoft.FSharp.Collections.FSharpMap`2",
+    ];
+
+    readonly ConcurrentDictionary<Type, bool> _immutable = new();
+    readonly ConcurrentDictionary<Type, bool> _identity = new();
+
+    /// <summary>Whether nothing can change that is reachable from a value of this declared type.</summary>
+    public bool IsImmutable(Type type) =>
+        _immutable.GetOrAdd(type, static (type, self) => self.IsImmutable(type, []), this);
+
+    /// <summary>Whether a program can tell this object from a copy: it changes, or is compared by reference.</summary>
+    public bool HasIdentity(object value) => value is Array array
+        ? array.Length > 0
+        : _identity.GetOrAdd(value.GetType(), static (type, self) => self.HasIdentity(type), this);
+
+    public static bool ComparesByReference(Type type) =>
+        type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType == typeof(object);
+
+    bool HasIdentity(Type type) =>
+        !type.IsValueType && !IsFixed(type) && (ComparesByReference(type) || !IsImmutable(type));
+
+    // A type that was met before counts as immutable: if it is not, the whole answer is false anyway.
+    bool IsImmutable(Type type, HashSet<Type> met)
+    {
+        if (type.IsEnum || !met.Add(type)) return true;
+        if (IsFixed(type)) return type.GetGenericArguments().All(argument => IsImmutable(argument, met));
+        if (type.HasElementType || type.IsFunctionPointer || type.ContainsGenericParameters) return false;
+
+        // Nothing can assign to the fields of a struct that a readonly field holds, but a boxed one can change.
+        if (type.IsValueType) return HasOnlyImmutableFields(type, mustBeReadOnly: false, met);
+        var concrete = registered.Where(type.IsAssignableFrom).Append(type).Where(one => !one.IsAbstract).ToList();
+        return !PayloadTypeClosure.IsOfFramework(type) && concrete.Count > 0
+            && concrete.TrueForAll(one => HasOnlyImmutableFields(one, mustBeReadOnly: true, met));
+    }
+
+    bool HasOnlyImmutableFields(Type type, bool mustBeReadOnly, HashSet<Type> met)
+    {
+        if (type.IsEnum) return true;
+        for (var owner = type; owner != typeof(object) && owner != typeof(ValueType); owner = owner.BaseType!)
+        {
+            if (PayloadTypeClosure.IsOfFramework(owner) || !owner.GetFields(ContractMember.Own).All(IsConstant))
+                return false;
+        }
+
+        return true;
+
+        bool IsConstant(FieldInfo field) => (field.IsInitOnly || !mustBeReadOnly) && IsImmutable(field.FieldType, met);
+    }
+
+    // The object itself never changes; its elements may.
+    static bool IsFixed(Type type)
+    {
+        var definition = type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
+        if (PlainTypes.Values.Contains(type) || ImmutableElsewhere.Contains(definition.FullName ?? "")) return true;
+        return (PlainTypes.IsContainer(type) || PlainTypes.IsContainerInterface(type))
+            && (type.IsValueType || type.IsAssignableTo(typeof(ITuple))
+                || type.Namespace == typeof(ImmutableList).Namespace);
+    }
+}
