@@ -4,6 +4,7 @@ using AkkaRaft.Serialization.Contracts;
 using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 
 namespace AkkaRaft;
 
@@ -12,14 +13,15 @@ namespace AkkaRaft;
 /// <para>Bytes from the network or a journal never create an object of another type.</para>
 /// <para>Register the same types on every node and client, before the node starts: with <see cref="Register{T}"/>, or
 /// in <c>akka.raft.payload-types = ["Shop.PlaceOrder, Shop", ...]</c>. This includes the declared types of their
-/// fields, elements and generic arguments, but not types derived from these.</para>
+/// fields, elements and generic arguments. From format 5 on it includes the types that derive from an abstract class or
+/// interface in its assembly, the cases of F# unions, and the types that <c>[JsonDerivedType]</c> names.</para>
 /// <para>Always admitted are the primitives, string, decimal, Guid, dates and times, Half, Int128, UInt128, BigInteger,
 /// Version; and arrays, nullables, tuples, key-value pairs and the usual generic and immutable collections of admitted
-/// types.</para>
+/// types. docs/serializers.md lists those that format 5 adds. For any other type register an
+/// <see cref="IPayloadConverter{T, TStored}"/>.</para>
 /// <para>A serializer of the application writes the types that <c>akka.actor.serialization-bindings</c> binds to it.
-/// All others are written as JSON, or by Hyperion in groups whose format is below 3: as values, not graphs, at most 100
-/// objects deep. Members are read by name, so types may change: docs/changing-types.md, also for the comparers of
-/// dictionaries and sets. Hyperion restores only default comparers.</para>
+/// All others are written as JSON, or by Hyperion in groups whose format is below 3, at most 100 objects deep. Members
+/// are read by name, so types may change: docs/changing-types.md.</para>
 /// <para>Thread-safe.</para>
 /// </remarks>
 public sealed class PayloadTypes : IExtension, IAdmittedTypes
@@ -29,12 +31,12 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     readonly Lock _registering = new();
     readonly Lazy<PayloadCodec> _codec;
     readonly Lazy<PayloadBindings> _bindings;
-    volatile PayloadTypeSet _all = new([]);
-    volatile PayloadTypeSet _data = new([]);
-    volatile TypeContracts _contracts = TypeContracts.Shared;
+    readonly ExtendedActorSystem _system;
+    volatile RegisteredTypes _registered = RegisteredTypes.None;
 
     internal PayloadTypes(ExtendedActorSystem system)
     {
+        _system = system;
         _bindings = new Lazy<PayloadBindings>(() => new PayloadBindings(system));
         _codec = new Lazy<PayloadCodec>(() => new PayloadCodec(system, this, _bindings.Value));
         var config = system.Settings.Config;
@@ -56,21 +58,28 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
 
     internal PayloadCodec Codec => _codec.Value;
 
-    internal PayloadTypeSet All => _all;
+    /// <inheritdoc cref="RegisteredTypes.All"/>
+    internal PayloadTypeSet All => _registered.All;
 
-    /// <summary>The types that AkkaRaft's own serializers may write and read.</summary>
-    internal PayloadTypeSet Data => _data;
+    /// <inheritdoc cref="RegisteredTypes.Data"/>
+    internal PayloadTypeSet Data => _registered.Data;
+
+    /// <inheritdoc cref="RegisteredTypes.Compatible"/>
+    internal PayloadTypeSet Compatible => _registered.Compatible;
 
     /// <summary>The members of the registered types, now and in older versions.</summary>
-    internal TypeContracts Contracts => _contracts;
+    internal TypeContracts Contracts => _registered.Contracts;
 
-    PayloadTypeSet IAdmittedTypes.Data => _data;
+    PayloadTypeSet IAdmittedTypes.Compatible => Compatible;
 
     /// <summary>Registers a type and the declared types of its fields. Registering it again changes nothing.</summary>
     /// <exception cref="ArgumentException">See <see cref="Register(Type[])"/>.</exception>
     public PayloadTypes Register<T>() => Register(typeof(T));
 
     /// <summary>Registers types and the declared types of their fields. Repeating it changes nothing.</summary>
+    /// <remarks>A class that implements <see cref="IPayloadConverter{T, TStored}"/> is registered as a converter; it
+    /// must come before the types that need it, or in the same call. A member that would not come back as it was is
+    /// logged as a warning.</remarks>
     /// <returns>This registry.</returns>
     /// <exception cref="ArgumentException">A type, or the declared type of a field inside it, is not plain data:
     /// object, a delegate, an exception, an actor reference ... The message names the field. Nothing was
@@ -78,22 +87,8 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     public PayloadTypes Register(params Type[] types)
     {
         ArgumentNullException.ThrowIfNull(types);
-        lock (_registering)
-        {
-            var closure = new PayloadTypeClosure(_data.Types);
-            var bound = new List<Type>();
-            foreach (var type in types)
-            {
-                if (type is null) throw new ArgumentException("One of the types is null.", nameof(types));
-
-                // The application's serializer decides what it writes of such a type.
-                if (IsBoundByUser(type)) bound.Add(type);
-                else closure.Add(type);
-            }
-
-            Take(_contracts, [.. _data.Types, .. closure.Found], [.. _all.Types, .. closure.Found, .. bound]);
-        }
-
+        if (types.Contains(null)) throw new ArgumentException("One of the types is null.", nameof(types));
+        lock (_registering) Take(_registered.With(types, IsBoundByUser));
         return this;
     }
 
@@ -109,44 +104,54 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         ArgumentNullException.ThrowIfNull(type);
         ArgumentNullException.ThrowIfNull(changes);
-        lock (_registering) Take(_contracts.With(type, member, changes), _data.Types, _all.Types);
+        lock (_registering) Take(_registered.With(Contracts.With(type, member, changes)));
         return this;
     }
 
-    void Take(TypeContracts contracts, IEnumerable<Type> data, IEnumerable<Type> all)
+    void Take(RegisteredTypes registered)
     {
-        var newData = new PayloadTypeSet(data, contracts.Changes);
-        var newAll = new PayloadTypeSet(all, contracts.Changes);
-        if (newAll.Contradiction is { } reason) throw new ArgumentException($"{reason}. Nothing was registered.");
-
-        // Wrong attributes must fail now, not when the first old data is read.
-        foreach (var type in newData.Types)
-        {
-            if (type.IsEnum) JsonForms.Of(contracts).Exact(type);
-            else contracts.Of(type);
-        }
-
-        _contracts = contracts;
-        _data = newData;
-        _all = newAll;
+        var (before, contracts) = (Data.Types, registered.Contracts);
+        _registered = registered;
+        var warnings =
+            from type in registered.Data.Types
+            where !before.Contains(type) && !type.IsEnum && contracts.Converters.Find(type) is null
+            from warning in contracts.Of(type).Warnings
+            select warning;
+        foreach (var warning in warnings) Logging.GetLogger(_system, typeof(PayloadTypes)).Warning("{0}", warning);
     }
 
     /// <summary>Whether objects of exactly this type may be payloads.</summary>
     public bool Admits(Type type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        return _all.Admits(type);
+        return All.Admits(type);
     }
+
+    /// <summary>Whether registering the type would change nothing.</summary>
+    internal bool IsRegistered(Type type) => _registered.Has(type);
 
     internal static SerializationException NotRegistered(string typeName) =>
         new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}");
 
-    /// <summary>Why AkkaRaft's own serializers do not write a type.</summary>
-    internal SerializationException Refusal(Type type) => _all.Admits(type)
-        ? new(
-            $"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so it "
-            + "cannot be inside an object that is written as JSON")
-        : NotRegistered(TypeNames.Of(type));
+    /// <summary>Why AkkaRaft's own serializers do not write a type that is not <see cref="Compatible"/>.</summary>
+    internal SerializationException Refusal(Type type)
+    {
+        if (Data.Admits(type)) return TooEarly(type);
+        return All.Admits(type)
+            ? new($"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so "
+                + "it cannot be inside another object. Register an IPayloadConverter for it")
+            : NotRegistered(TypeNames.Of(type));
+    }
+
+    SerializationException IAdmittedTypes.Refusal(Type type) =>
+        StandIn.ExistsFor(type, this) ? TooEarly(type) : Refusal(type);
+
+    /// <summary>For a type that needs format 5. One that only derives from a registered type need not wait.</summary>
+    internal SerializationException TooEarly(Type type) =>
+        Data.Types.Contains(type) && Contracts.Converters.Find(type) is null
+            ? new($"{NotRegistered(TypeNames.Of(type)).Message}; from format {ExtendedJson.Format} on its base type is "
+                + "enough")
+            : ExtendedJson.TooEarly(type);
 
     internal static string HowToRegister(string type) =>
         $"Register {type} with PayloadTypes.Get(system).Register(...) or in {ConfigKey}, the same on every node and "

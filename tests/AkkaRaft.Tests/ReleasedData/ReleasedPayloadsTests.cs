@@ -152,11 +152,14 @@ public sealed class ReleasedPayloadsTests : IDisposable
     public void Type_that_is_not_registered_is_named_with_both_ways_out()
     {
         PayloadTypes.Get(_system).Register<Everyday>();
+        var written = Written["Store.Everyday, Store"];
+        var bytes = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(written.Bytes.Span).Replace("Circle", "Sphere"));
 
-        var error = Refused<Everyday>();
+        var error = Should.Throw<PayloadUnreadableException>(
+            () => PayloadCodec.Get(_system).Decode(new Payload(written.SerializerId, written.Manifest, bytes))).Message;
 
-        error.ShouldContain("\"Store.Circle, Store\" of \"Store.Everyday.Shape\" is not registered");
-        error.ShouldContain("[Formerly(\"Store.Circle, Store\")]");
+        error.ShouldContain("\"Store.Sphere, Store\" of \"Store.Everyday.Shape\" is not registered");
+        error.ShouldContain("[Formerly(\"Store.Sphere, Store\")]");
     }
 
     [Fact]

@@ -26,6 +26,6 @@ public abstract class CodecTest(string config = "") : IDisposable
     private protected T Restored<T>(T state, int format = Formats.Newest) where T : notnull
     {
         Codec.Admit([typeof(T)]);
-        return (T)Codec.Decode(Codec.EncodeState(state, format, null));
+        return (T)Codec.DecodeState(Codec.EncodeState(state, format, null));
     }
 }

@@ -20,6 +20,10 @@ public readonly record struct Price(decimal Amount);
 
 public sealed record Page<T>(T Item, Page<T>? Next);
 
+public record Guest;
+
+public sealed record Intruder : Guest;
+
 public abstract record Shape;
 
 public sealed record Circle(double Radius) : Shape;

@@ -54,7 +54,7 @@ public sealed class PayloadTests : IDisposable
     [InlineData(typeof(Exception), "ISerializable")]
     [InlineData(typeof(FileInfo), "ISerializable")]
     [InlineData(typeof(MemoryStream), "not known to be plain data")]
-    [InlineData(typeof(ReadOnlyMemory<byte>), "not known to be plain data")]
+    [InlineData(typeof(System.Net.IPAddress), "not known to be plain data")]
     [InlineData(typeof(IEnumerable), "not known to be plain data")]
     [InlineData(typeof(List<>), "open generic")]
     [InlineData(typeof(IActorRef), "actor system")]
@@ -138,7 +138,7 @@ public sealed class PayloadTests : IDisposable
     public void Bytes_need_no_registration() => RoundTrip(new byte[] { 1, 2, 3 }).ShouldBe(new byte[] { 1, 2, 3 });
 
     [Fact]
-    public void Derived_type_must_be_registered_by_itself()
+    public void Derived_type_must_be_registered_by_itself_in_the_first_format()
     {
         _types.Register<Drawing>();
         var drawing = new Drawing(new Circle(1), new Shape[] { new Square(2) });
@@ -168,14 +168,14 @@ public sealed class PayloadTests : IDisposable
     public void Unregistered_type_is_refused_when_read_even_if_another_system_reads_it()
     {
         var other = TestSystems.Start();
-        PayloadTypes.Get(other).Register(typeof(Stranger), typeof(Drawing), typeof(Circle));
+        PayloadTypes.Get(other).Register(typeof(Stranger), typeof(Guest), typeof(Intruder));
         var codec = PayloadCodec.Get(other);
         var stranger = codec.Encode(new Stranger("x"));
-        var inside = codec.Encode(new Drawing(new Circle(1), Array.Empty<Shape>()));
+        var inside = codec.Encode(new List<Guest> { new Intruder() });
         codec.Decode(stranger).ShouldBe(new Stranger("x"));
-        codec.Decode(inside).ShouldBeOfType<Drawing>();
+        codec.Decode(inside).ShouldBeOfType<List<Guest>>();
         TestSystems.Stop(other);
-        _types.Register<Drawing>();
+        _types.Register<Guest>();
 
         var atTheTop = Should.Throw<PayloadUnreadableException>(() => _codec.Decode(stranger));
         var nested = Should.Throw<PayloadUnreadableException>(() => _codec.Decode(inside));
@@ -183,7 +183,7 @@ public sealed class PayloadTests : IDisposable
         atTheTop.PayloadManifest.ShouldBe("AkkaRaft.Tests.Serialization.Stranger, AkkaRaft.Tests");
         atTheTop.SerializerId.ShouldBe(7462);
         atTheTop.Message.ShouldContain("akka.raft.payload-types");
-        nested.Message.ShouldContain("AkkaRaft.Tests.Serialization.Circle, AkkaRaft.Tests");
+        nested.Message.ShouldContain("AkkaRaft.Tests.Serialization.Intruder, AkkaRaft.Tests");
     }
 
     [Fact]

@@ -12,6 +12,7 @@ internal sealed class TypeContract
     readonly FrozenSet<string> _removed;
     readonly FrozenSet<string> _known;
     readonly Lazy<IReadOnlyList<ContractConstructor>> _constructors;
+    readonly Lazy<IReadOnlyList<string>> _warnings;
 
     public TypeContract(Type type, TypeChanges changes)
     {
@@ -22,6 +23,7 @@ internal sealed class TypeContract
         _removed = changes.Removed(type).Select(removed => removed.Name).ToFrozenSet();
         _known = Members.SelectMany(member => member.FormerNames.Prepend(member.Name)).Concat(_removed).ToFrozenSet();
         _constructors = new(() => ContractConstructor.Of(type, Members));
+        _warnings = new(() => [.. TypeWarnings.Of(this)]);
         RefuseContradictions();
     }
 
@@ -31,6 +33,8 @@ internal sealed class TypeContract
     public IReadOnlyList<ContractMember> Members { get; }
 
     public IReadOnlyCollection<string> Removed => _removed;
+
+    public IReadOnlyList<string> Warnings => _warnings.Value;
 
     /// <summary>Whether the type has or had a member of this name.</summary>
     public bool Knows(string storedName) => _known.Contains(storedName);
@@ -58,10 +62,11 @@ internal sealed class TypeContract
     }
 
     /// <summary>The values have the order and the types of <see cref="Members"/>.</summary>
-    public object Make(object?[] values, bool[] given)
+    public object Make(object?[] values, bool[] given, Action<object>? beforeMembers = null)
     {
         var isComplete = !given.AsSpan().Contains(false);
         var made = isComplete ? RuntimeHelpers.GetUninitializedObject(Type) : Constructed(values, given);
+        beforeMembers?.Invoke(made);
         for (var i = 0; i < values.Length; i++)
         {
             if (given[i]) Members[i].Field.SetValue(made, values[i]);

@@ -1,19 +1,22 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization.Contracts;
 
-/// <summary>The contracts of all types; registries without changes share one.</summary>
+/// <summary>The contracts of all types; registries without changes and converters share one.</summary>
 internal sealed class TypeContracts
 {
-    public static readonly TypeContracts Shared = new(TypeChanges.InSourceOnly);
+    public static readonly TypeContracts Shared = new(TypeChanges.InSourceOnly, PayloadConverters.BuiltIn);
 
     readonly ConcurrentDictionary<Type, TypeContract> _contracts = new();
     readonly ConcurrentDictionary<Type, string> _names = new();
 
-    TypeContracts(TypeChanges changes) => Changes = changes;
+    TypeContracts(TypeChanges changes, PayloadConverters converters) => (Changes, Converters) = (changes, converters);
 
     public TypeChanges Changes { get; }
+
+    public PayloadConverters Converters { get; }
 
     public TypeContract Of(Type type) =>
         _contracts.GetOrAdd(type, static (type, changes) => new TypeContract(type, changes), Changes);
@@ -35,8 +38,10 @@ internal sealed class TypeContracts
             throw new ArgumentException(
                 $"{type} has no member \"{member}\" of its own. Name a property, field or enum member that it has "
                 + "now.", nameof(member));
-        return new TypeContracts(Changes.With(type, member, changes));
+        return new TypeContracts(Changes.With(type, member, changes), Converters);
     }
+
+    public TypeContracts With(Converter converter) => new(Changes, Converters.With(converter));
 
     static bool HasMember(Type type, string member) => type.IsEnum
         ? type.GetField(member, BindingFlags.Public | BindingFlags.Static) is not null

@@ -60,6 +60,8 @@ internal sealed class JsonForms
         if (type.IsSZArray) return Call(nameof(CollectionForms.Array), [type.GetElementType()!], this)!;
         if (type.IsArray)
             return New(typeof(GridForm<,>), [type, type.GetElementType()!], Declared(type.GetElementType()!));
+        if (Contracts.Converters.Find(type) is { } converter)
+            return New(typeof(ConvertedForm<,>), [type, converter.Stored], converter, this);
         if (!PlainTypes.IsContainer(type)) return New(typeof(ObjectForm<>), [type], Contracts.Of(type), this);
 
         var arguments = type.GetGenericArguments();

@@ -21,6 +21,9 @@ internal sealed class JsonInput
 
     public PayloadTypes Types { get; private set; } = null!;
 
+    /// <summary>Only in <see cref="ExtendedJson"/>: all replicas must read a payload alike, in any release.</summary>
+    public bool RunsCallbacks { get; private set; }
+
     /// <summary>Null if the payload has no shared objects.</summary>
     public IdentityReader? Identities { get; private set; }
 
@@ -28,12 +31,14 @@ internal sealed class JsonInput
         bool isExtended)
     {
         if (bytes.IsEmpty) throw new SerializationException("there are no bytes");
+        if (isExtended) bytes = PackedJson.Unpack(bytes);
         var identities = isExtended ? IdentityReader.Of(bytes) : null;
         bytes = identities?.Root ?? bytes;
         var reader = ReaderOf(bytes.Span);
         var input = _spare ?? new JsonInput();
         _spare = null;
         (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
+        input.RunsCallbacks = isExtended;
         var read = input.ReadExact(ref reader, form, type);
         identities?.Finish();
         (input.Types, input.Identities) = (null!, null);

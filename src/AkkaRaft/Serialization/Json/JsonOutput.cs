@@ -83,7 +83,7 @@ internal sealed class JsonOutput
     /// <summary>Notes that a value of this type needs <see cref="ExtendedJson"/>, or refuses it.</summary>
     public void Extend(Type type)
     {
-        if (!CanExtend) throw ExtendedJson.TooEarly(type);
+        if (!CanExtend) throw Types.TooEarly(type);
         _isExtended = true;
     }
 

@@ -29,9 +29,12 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     public override byte[] ToBinary(object obj) =>
         Write(obj, new JsonWriting(_types.Value, Formats.Upgrades)).Bytes.ToArray();
 
-    public Payload Write(object value, in JsonWriting writing) =>
-        PayloadOf(value.GetType(), writing, JsonOutput.Write(writing, (Form: FormOf(value.GetType()), value),
-            static (output, root) => output.WriteExact(root.Form, root.value)));
+    public Payload Write(object value, in JsonWriting writing)
+    {
+        var root = RootOf(value);
+        return PayloadOf(root, writing,
+            JsonOutput.Write(writing, root, static (output, root) => output.WriteExact(root.Form, root.Value)));
+    }
 
     /// <summary>Like <see cref="Write"/>, but an object that is reachable twice is read as one.</summary>
     public Payload WriteGraph(object value, JsonWriting writing)
@@ -40,8 +43,9 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         writing = writing with { Identities = identities };
         var payload = Write(value, writing);
         if (!identities.HasShared) return payload;
-        payload = PayloadOf(value.GetType(), writing, JsonOutput.Write(writing, FormOf(value.GetType()),
-            (output, form) => identities.WriteGraph(output, form, value)));
+        var root = RootOf(value);
+        payload = PayloadOf(root, writing,
+            JsonOutput.Write(writing, root, (output, root) => identities.WriteGraph(output, root.Form, root.Value)));
 
         // Not every cycle can be restored, and a snapshot that cannot must not replace the log.
         if (identities.HasCycle) Read(payload.Bytes, payload.Manifest);
@@ -50,12 +54,11 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     /// <summary>See <see cref="IPayloadCodec.Canonical"/>.</summary>
     public byte[] WriteCanonical(object value) => JsonOutput.Write(
-        new JsonWriting(_types.Value, Formats.Newest) { IsCanonical = true }, (Form: FormOf(value.GetType()), value),
+        new JsonWriting(_types.Value, Formats.Newest) { IsCanonical = true }, RootOf(value),
         static (output, root) =>
         {
-            var type = root.value.GetType();
-            if (PlainTypes.IsPlain(type)) root.Form.WriteObject(output, root.value);
-            else output.WriteNamed(TypeNames.Of(type), root.Form, root.value);
+            if (PlainTypes.IsPlain(root.Type)) root.Form.WriteObject(output, root.Value);
+            else output.WriteNamed(TypeNames.Of(root.Type), root.Form, root.Value);
         }).Bytes;
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
@@ -69,17 +72,21 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
     }
 
-    static Payload PayloadOf(Type type, in JsonWriting writing, (byte[] Bytes, bool IsExtended) written)
+    static Payload PayloadOf(Root root, in JsonWriting writing, (byte[] Bytes, bool IsExtended) written)
     {
+        if (root.ExtendedFor is { } type && writing.Format < ExtendedJson.Format) throw writing.Types.TooEarly(type);
         var contracts = writing.Types.Contracts;
-        var name = writing.Readers?.ManifestOf(type, contracts) ?? contracts.NameOf(type);
-        return new Payload(Id, written.IsExtended ? ExtendedJson.Marked(name) : name, written.Bytes);
+        var name = writing.Readers?.ManifestOf(root.Type, contracts) ?? contracts.NameOf(root.Type);
+        var isExtended = written.IsExtended || root.ExtendedFor is not null;
+        return new Payload(Id, isExtended ? ExtendedJson.Marked(name) : name, written.Bytes);
     }
 
-    JsonForm FormOf(Type type)
+    Root RootOf(object value)
     {
-        var types = _types.Value;
-        return types.Data.Admits(type) ? Forms(types).Exact(type) : throw types.Refusal(type);
+        var (type, types) = (value.GetType(), _types.Value);
+        if (types.Compatible.Admits(type)) return new Root(value, type, Forms(types).Exact(type), null);
+        var standIn = StandIn.Of(value, typeof(object), types) ?? throw types.Refusal(type);
+        return new Root(standIn.Value, standIn.Type, Forms(types).Exact(standIn.Type), type);
     }
 
     static SerializationException NotHere(PayloadTypes types, string manifest) =>
@@ -93,4 +100,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         var forms = _forms;
         return forms?.Contracts == types.Contracts ? forms : _forms = JsonForms.Of(types.Contracts);
     }
+
+    // ExtendedFor is the object's own type, if formats before 5 do not hold that.
+    readonly record struct Root(object Value, Type Type, JsonForm Form, Type? ExtendedFor);
 }

@@ -10,14 +10,14 @@ namespace AkkaRaft.Serialization.Json;
 internal sealed class JsonReaders(Abilities common)
 {
     readonly ConcurrentDictionary<string, TypeShape> _shapes = new();
-    readonly ConcurrentDictionary<Type, bool> _alike = new();
+    readonly ConcurrentDictionary<(Type Type, bool IsExtended), bool> _alike = new();
 
     public static SerializationException Unreadable(string what) =>
         new($"{what}, as not all nodes have the same version of the application");
 
     /// <summary>Whether all have this node's version of a type and of the types inside it.</summary>
-    public bool AreAlike(Type type, PayloadCodec here) => _alike.GetOrAdd(
-        type, static (type, state) => state.here.ShapesOf([type])
+    public bool AreAlike(Type type, bool isExtended, PayloadCodec here) => _alike.GetOrAdd(
+        (type, isExtended), static (key, state) => state.here.ShapesOf([key.Type], key.IsExtended)
             .All(inside => state.common.Members.TryGetValue(inside.Key, out var shape)
                 && shape.SetEquals(inside.Value)),
         (here, common));
@@ -26,8 +26,7 @@ internal sealed class JsonReaders(Abilities common)
     public string ManifestOf(Type type, TypeContracts contracts)
     {
         if (!PlainTypes.IsPlain(type)) return NameOf(type, contracts);
-        var closure = new PayloadTypeClosure(new HashSet<Type>());
-        closure.Add(type);
+        var closure = new PayloadTypeClosure(contracts, TypeReach.Converters).Add([type]);
         return closure.Found.FirstOrDefault(inside => NameOf(inside, contracts) != TypeNames.Of(inside)) is { } renamed
             ? throw Unreadable($"the type \"{renamed}\" cannot be read everywhere") : TypeNames.Of(type);
     }

@@ -1,5 +1,5 @@
-using System.Reflection;
 using System.Text.Json;
+using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization.Json;
 
@@ -7,11 +7,9 @@ namespace AkkaRaft.Serialization.Json;
 internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TView> wrap) : JsonForm<TView>
     where TView : class, IEnumerable<T>
 {
-    const string Of = "=view";
+    const string Of = "~view";
 
-    static readonly Func<TView, IList<T>> ListOf = typeof(TView)
-        .GetProperty("Items", BindingFlags.Instance | BindingFlags.NonPublic)!.GetMethod!
-        .CreateDelegate<Func<TView, IList<T>>>();
+    static readonly Func<TView, IList<T>> ListOf = StandardConverters.Inner<TView, IList<T>>("Items");
 
     readonly SequenceForm<TView, T> _elements = new(forms.Declared<T>(), items => wrap(items));
 

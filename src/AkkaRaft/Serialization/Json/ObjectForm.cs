@@ -18,6 +18,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
     readonly ConcurrentDictionary<string, OtherVersion> _otherVersions = new();
 
+    readonly SerializationCallbacks? _callbacks = SerializationCallbacks.Of(typeof(T));
+
     // Lazy: a type may have members of its own type.
     FieldForm<T>[]? _fields;
 
@@ -32,6 +34,20 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         .OrderBy(one => contract.Members[one.Index].Name, StringComparer.Ordinal).Select(one => one.Item)];
 
     public override void Write(JsonOutput output, T value)
+    {
+        if (_callbacks is null || !output.CanExtend)
+        {
+            WriteMembers(output, value);
+            return;
+        }
+
+        output.Extend(typeof(T));
+        value = SerializationCallbacks.Run(_callbacks.Serializing, value);
+        WriteMembers(output, value);
+        SerializationCallbacks.Run(_callbacks.Serialized, value);
+    }
+
+    void WriteMembers(JsonOutput output, T value)
     {
         output.Enter();
         output.Writer.WriteStartArray();
@@ -69,13 +85,16 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         var value = others is null ? ReadThisVersion(ref reader, input) : ReadOther(ref reader, input, others);
         if (reader.TokenType != JsonTokenType.EndArray) throw new UnfitValueException(ref reader, typeof(T));
         input.Leave();
-        return value;
+        return SerializationCallbacks.Run(CallbacksFor(input)?.Deserialized, value);
     }
+
+    SerializationCallbacks? CallbacksFor(JsonInput input) => input.RunsCallbacks ? _callbacks : null;
 
     T ReadThisVersion(ref Utf8JsonReader reader, JsonInput input)
     {
         var value = typeof(T).IsValueType ? default! : (T)RuntimeHelpers.GetUninitializedObject(typeof(T));
         if (!typeof(T).IsValueType) input.Identities?.Announce(value!);
+        value = SerializationCallbacks.Run(CallbacksFor(input)?.Deserializing, value);
         var fields = Fields;
         var place = 0;
         try
@@ -129,7 +148,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         }
 
         reader.Read();
-        var made = contract.Make(values, given);
+        var made = contract.Make(values, given, CallbacksFor(input)?.Deserializing);
         return (T)(announced is null ? made : contract.Copy(made, announced));
     }
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.ObjectModel;
-using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -12,14 +10,18 @@ namespace AkkaRaft.Serialization.Json;
 internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
 {
     readonly JsonForms _forms;
-    readonly Type? _usual = CollectionNames.UsualFor(typeof(T));
+    readonly Type? _usual;
     readonly bool _isCollection = PlainTypes.IsPlain(typeof(T));
     readonly ConcurrentDictionary<Type, (JsonEncodedText Name, JsonForm Form)> _others = new();
 
     // Lazy: a type may have members of its own type.
     JsonForm? _usualForm;
 
-    public PlaceForm(JsonForms forms) => _forms = forms;
+    public PlaceForm(JsonForms forms)
+    {
+        _forms = forms;
+        _usual = forms.Contracts.Converters.Find(typeof(T)) is null ? CollectionNames.UsualFor(typeof(T)) : typeof(T);
+    }
 
     JsonForm UsualForm => _usualForm ??= _forms.Exact(_usual!);
 
@@ -51,25 +53,39 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
 
     void WriteWithName(JsonOutput output, T value)
     {
-        object written = value;
-        if (!output.Types.Data.Admits(value.GetType()))
-            written = ReadOnly(value) ?? throw output.Types.Refusal(value.GetType());
-        var (name, form) = _others.GetOrAdd(written.GetType(), Other);
+        var (written, type) = StandInFor(output, value);
+        var (name, form) = _others.GetOrAdd(type, Other);
+
+        // Which collection holds the elements depends on how the value was made or restored.
+        if (type == _usual || (output.IsCanonical && _isCollection))
+        {
+            output.WriteExact(form, written);
+            return;
+        }
+
         if (output.IsCanonical)
         {
-            // Which collection holds the elements depends on how the value was made or restored.
-            if (_isCollection) form.WriteObject(output, written);
-            else output.WriteNamed(TypeNames.Of(written.GetType()), form, written);
+            output.WriteNamed(TypeNames.Of(type), form, written);
             return;
         }
 
         if (!_isCollection && output.Readers is { } readers)
-            name = JsonEncodedText.Encode(readers.NameOf(written.GetType(), output.Types.Contracts),
+            name = JsonEncodedText.Encode(readers.NameOf(type, output.Types.Contracts),
                 JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
         output.Writer.WriteStartObject();
         output.Writer.WritePropertyName(name);
         output.WriteExact(form, written);
         output.Writer.WriteEndObject();
+    }
+
+    static StandIn StandInFor(JsonOutput output, T value)
+    {
+        var (type, types) = (value.GetType(), output.Types);
+        if (types.Compatible.Admits(type)) return new StandIn(value, type);
+        if (StandIn.OfCollectionExpression(value, typeof(T)) is { } list) return list;
+        var standIn = StandIn.Of(value, typeof(T), types) ?? throw types.Refusal(type);
+        output.Extend(type);
+        return standIn;
     }
 
     (JsonEncodedText, JsonForm) Other(Type type)
@@ -78,20 +94,11 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
         return (JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping), _forms.Exact(type));
     }
 
-    // The compiler generates a type for "IReadOnlyList<int> list = [1, 2]".
-    static object? ReadOnly(T value)
-    {
-        var type = value.GetType();
-        if (!type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) || !type.IsGenericType) return null;
-        var same = typeof(ReadOnlyCollection<>).MakeGenericType(type.GetGenericArguments()[0]);
-        return same.IsAssignableTo(typeof(T)) ? Activator.CreateInstance(same, value) : null;
-    }
-
-    // Null: the name is a comparer's or a reference, or a collection's that the place held in another version.
+    // Null: the name is none of a type, or is that of a collection that the place held in another version.
     Type? TypeNamed(ref Utf8JsonReader reader, JsonInput input)
     {
         var name = Wrapped.Name(ref reader, typeof(T));
-        if (name is [Wrapped.ComparerMark, ..] or IdentityReader.Reference) return null;
+        if (name is [Wrapped.ComparerMark or Wrapped.StandInMark, ..] or IdentityReader.Reference) return null;
         var type = CollectionNames.Find(name, typeof(T)) ?? input.Types.Data.Find(name)
             ?? throw input.Types.Data.Unknown(name);
         if (type.IsAssignableTo(typeof(T))) return type;

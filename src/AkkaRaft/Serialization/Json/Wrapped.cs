@@ -8,6 +8,9 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
 {
     public const char ComparerMark = '=';
 
+    /// <summary>Begins the name around a value that stands for another, such as what a converter returned.</summary>
+    public const char StandInMark = '~';
+
     const int MostWrappings = 2;
 
     // A full name means elements of another type.

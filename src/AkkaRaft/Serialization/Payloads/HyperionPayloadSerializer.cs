@@ -42,7 +42,7 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
         using var stream = new NestingStream();
         stream.WriteByte(FormatVersion);
         var (types, hyperion) = _inner.Value;
-        _shared?.Include(types.Data);
+        _shared?.Include(types.Compatible);
         hyperion.Serialize(obj, stream);
         return stream.ToArray();
     }
@@ -70,6 +70,6 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
     {
         var (data, contracts) = (types.Data, types.Contracts);
         if (_storedTypes is { } known && known.IsOf(data, contracts)) return known;
-        return _storedTypes = new HyperionTypes(data, contracts);
+        return _storedTypes = new HyperionTypes(data, types.Compatible, contracts);
     }
 }

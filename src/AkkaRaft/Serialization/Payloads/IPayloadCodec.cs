@@ -12,12 +12,12 @@ internal interface IPayloadCodec
 
     /// <summary>Serializes for nodes that may have other versions of the types.</summary>
     /// <exception cref="PayloadUnwritableException">As above, or the readers would read it differently.</exception>
-    Payload Encode(object value, Abilities readers) => Encode(value, Formats.Newest);
+    Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) => Encode(value, format);
 
     /// <summary>Serializes the state of a machine with fields, for a snapshot that the group's nodes may get.</summary>
     /// <exception cref="PayloadUnwritableException">As above.</exception>
     Payload EncodeState(object state, int format, Abilities? readers) =>
-        readers is null ? Encode(state, format) : Encode(state, readers);
+        readers is null ? Encode(state, format) : Encode(state, readers, format);
 
     /// <summary>
     /// Bytes to compare replicas by, never to read: equal for equal values under the same contracts, whatever the
@@ -29,11 +29,15 @@ internal interface IPayloadCodec
     /// <summary>Whether nothing can change that is reachable from a value of this declared type.</summary>
     bool IsImmutable(Type type) => false;
 
-    /// <summary>Whether these nodes have this node's version of a type and of all types inside it.</summary>
-    bool AreAlike(Type type, Abilities readers) => true;
+    /// <summary>Whether these nodes have this node's version of a type, and of all it holds in the format.</summary>
+    bool AreAlike(Type type, Abilities readers, int format = Formats.Newest) => true;
 
-    /// <summary>The payload in another format.</summary>
-    Payload Rewrite(Payload payload, int format) => payload;
+    /// <summary>
+    /// The payload for readers of this format, in a shorter form if it exceeds the size and has one; the caller checks
+    /// the size. The same instance if nothing needs to change.
+    /// </summary>
+    /// <exception cref="PayloadUnwritableException">The format cannot hold the object.</exception>
+    Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) => payload;
 
     /// <summary>The type's names in payloads, the present one first.</summary>
     IEnumerable<string> NamesOf(Type type) => [TypeNames.Of(type)];
@@ -45,6 +49,12 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnreadableException">The payload is damaged, or its type cannot be read
     /// here.</exception>
     object Decode(Payload payload);
+
+    /// <summary>
+    /// Like <see cref="Decode"/>, for a snapshot. One from before format 5 that cannot be read without the callbacks of
+    /// its types is read with them.
+    /// </summary>
+    object DecodeState(Payload payload) => Decode(payload);
 
     /// <summary>Like <see cref="Decode"/>, and reports how the writer's version of the types differs.</summary>
     DecodedPayload Inspect(Payload payload) => new(Decode(payload));

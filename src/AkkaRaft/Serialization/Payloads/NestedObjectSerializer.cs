@@ -1,4 +1,6 @@
 using System.Runtime.Serialization;
+using AkkaRaft.Serialization.Converters;
+using AkkaRaft.Serialization.Json;
 using Hyperion;
 using Hyperion.ValueSerializers;
 
@@ -11,6 +13,8 @@ internal sealed class NestedObjectSerializer(ObjectSerializer fields) : ValueSer
     /// <summary>Includes the outermost object.</summary>
     public const int MaxDepth = 100;
 
+    readonly InlineArrays.IElements? _inlineArray = InlineArrays.ElementsOf(fields.Type);
+
     public override int PreallocatedByteBufferSize => fields.PreallocatedByteBufferSize;
 
     public override Type GetElementType() => fields.GetElementType();
@@ -20,6 +24,7 @@ internal sealed class NestedObjectSerializer(ObjectSerializer fields) : ValueSer
 
     public override void WriteValue(Stream stream, object value, SerializerSession session)
     {
+        if (_inlineArray?.HasOnlyFirst(value) == false) throw ExtendedJson.TooEarly(fields.Type);
         Enter(stream);
         fields.WriteValue(stream, value, session);
         Leave(stream);

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization.Converters;
 using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Serialization;
@@ -29,19 +30,40 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         List<Type>? unknown = null;
         foreach (var type in admitted)
         {
-            if (!types.Admits(type)) (unknown ??= []).Add(type);
+            if (!types.IsRegistered(type)) (unknown ??= []).Add(type);
         }
 
         if (unknown is not null) types.Register([.. unknown]);
     }
 
-    public Payload Encode(object value, int format)
+    public Payload Encode(object value, int format) => Write(value, format, readers: null);
+
+    public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
+        Readable(Write(value, format, readers), value.GetType(), format);
+
+    public Payload EncodeState(object state, int format, Abilities? readers) => Write(
+        state, readers is null ? format : Math.Max(format, Formats.Upgrades), readers,
+        keepsIdentity: format >= ExtendedJson.Format);
+
+    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false)
     {
         var type = Admitted(value);
-        var serializer = BoundTo(type) ?? (format >= Formats.Upgrades ? _json : _hyperion);
+        var own = types.Admits(type) ? BoundTo(type) : null;
+        var serializer = own ?? (format >= Formats.Upgrades ? _json : _hyperion);
         try
         {
-            if (serializer == _json) return _json.Write(value, new JsonWriting(types, format));
+            var others = readers is null || (types.Admits(type) && AreAlike(type, readers, format))
+                ? null : Of(readers);
+            if (own is not null && others is not null)
+                throw JsonReaders.Unreadable($"\"{type}\" is not bound to serializer {own.Identifier} everywhere");
+            if (serializer == _json)
+            {
+                var writing = new JsonWriting(types, format) { Readers = others };
+                return keepsIdentity ? _json.WriteGraph(value, writing) : _json.Write(value, writing);
+            }
+
+            if (own is null && !types.Admits(type)) throw ExtendedJson.TooEarly(type);
+
             // A copy: a serializer may return an array that the application goes on using, as Akka's for byte[] does.
             return Akka.Serialization.Serialization.WithTransport(system, (serializer, value), static written =>
                 new Payload(
@@ -55,36 +77,17 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    public Payload Encode(object value, Abilities readers)
+    // Before format 5 no callbacks run. A command that cannot be read without them would stop every replica.
+    Payload Readable(Payload payload, Type type, int format)
     {
-        var type = Admitted(value);
-        if (AreAlike(type, readers)) return Encode(value, Formats.Upgrades);
-        if (BoundTo(type) is { } own)
-            throw Unwritable(type, own,
-                JsonReaders.Unreadable($"\"{type}\" is not bound to serializer {own.Identifier} everywhere"));
         try
         {
-            return _json.Write(value, new JsonWriting(types, Formats.Upgrades) { Readers = Of(readers) });
+            if (format < ExtendedJson.Format) Decode(payload);
+            return payload;
         }
-        catch (Exception e)
+        catch (PayloadUnreadableException)
         {
-            throw Unwritable(type, _json, e);
-        }
-    }
-
-    public Payload EncodeState(object state, int format, Abilities? readers)
-    {
-        var type = Admitted(state);
-        if (format < ExtendedJson.Format || BoundTo(type) is not null)
-            return readers is null ? Encode(state, format) : Encode(state, readers);
-        try
-        {
-            var others = readers is null || AreAlike(type, readers) ? null : Of(readers);
-            return _json.WriteGraph(state, new JsonWriting(types, format) { Readers = others });
-        }
-        catch (Exception e)
-        {
-            throw Unwritable(type, _json, e);
+            throw Unwritable(type, _json, ExtendedJson.TooEarly(type));
         }
     }
 
@@ -107,9 +110,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool IsImmutable(Type type) => types.All.Mutability.IsImmutable(type);
 
-    public bool AreAlike(Type type, Abilities readers)
+    public bool AreAlike(Type type, Abilities readers, int format = Formats.Newest)
     {
-        if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, this);
+        if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, format >= ExtendedJson.Format, this);
         if (_lastAlike is { } last && last.Type == type && ReferenceEquals(last.Readers, readers)) return true;
         if (!readers.MembersOf(TypeNames.Of(type)).Contains(ShapeOf(own))) return false;
         _lastAlike = new Alike(type, readers);
@@ -120,38 +123,71 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     JsonReaders Of(Abilities readers) => _readers.GetValue(readers, static readers => new JsonReaders(readers));
 
-    public Payload Rewrite(Payload payload, int format)
+    public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue)
     {
-        var mine = format >= Formats.Upgrades ? JsonPayloadSerializer.Id : HyperionPayloadSerializer.Id;
-        if (payload.SerializerId == mine
-            || payload.SerializerId is not (JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id)) return payload;
-        return Encode(Decode(payload), format);
+        if (payload.SerializerId is not (JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id)) return payload;
+        var json = InFormat(payload, format);
+        if (json.Size <= maxSize || json.SerializerId != JsonPayloadSerializer.Id) return json;
+        if (payload.SerializerId == HyperionPayloadSerializer.Id) return payload;
+
+        // JSON takes more space for bytes and numbers.
+        var first = EncodedRequest.InFirstFormat(this, () => Decode(json));
+        return first?.Size <= maxSize && format >= ExtendedJson.Format && PackedJson.IsNeededFor(json)
+            ? PackedJson.Pack(json) : first ?? json;
     }
 
-    public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots)
+    Payload InFormat(Payload payload, int format)
     {
-        var closure = new PayloadTypeClosure(new HashSet<Type>());
+        var isOlder = format < ExtendedJson.Format;
+        var isTooNew = isOlder && ExtendedJson.IsMarked(payload.Manifest);
+        var serializer = format >= Formats.Upgrades ? JsonPayloadSerializer.Id : HyperionPayloadSerializer.Id;
+        var isRight = payload.SerializerId == serializer && !isTooNew;
+
+        // Only writing it shows whether it holds a type that its writer registered and an older node would not know.
+        if (isRight && !(isOlder && types.Data.Types.Count > types.Compatible.Types.Count)) return payload;
+        var value = Decode(payload);
+        var rewritten = Encode(value, format);
+        if (isRight) return payload;
+        return isTooNew ? Readable(rewritten, value.GetType(), format) : rewritten;
+    }
+
+    public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>
+        ShapesOf(roots, isExtended: true);
+
+    /// <summary>Without what format 5 adds, the shapes are those that release 0.2 has for the same types.</summary>
+    public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(
+        IEnumerable<Type> roots, bool isExtended)
+    {
+        var closure = new PayloadTypeClosure(types.Contracts, isExtended ? TypeReach.Converters : TypeReach.Fields);
+        var registered = isExtended ? types.Data : types.Compatible;
         var bound = new List<(Type Type, Serializer To)>();
         foreach (var type in roots)
         {
             if (BoundTo(type) is { } own) bound.Add((type, own));
-            else closure.Add(type);
+            else closure.Add([type]);
         }
 
         // A field of a base type may hold an object of a derived type.
         List<Type> derived;
-        while ((derived = [.. types.Data.Types.Where(type => !closure.Found.Contains(type)
+        while ((derived = [.. registered.Types.Where(type => !closure.Found.Contains(type)
             && closure.Found.Any(found => found.IsAssignableFrom(type)))]).Count > 0)
-            derived.ForEach(closure.Add);
+            closure.Add(derived);
 
-        var contracts = types.Contracts;
         return Abilities.None.Members
             .SetItems(
                 from type in closure.Found
                 from name in NamesOf(type)
-                select KeyValuePair.Create(name, TypeShape.Of(type, contracts)))
+                select KeyValuePair.Create(name, isExtended ? ShapeOf(type) : TypeShape.Of(type, types.Contracts)))
             .SetItems(bound.Select(one => KeyValuePair.Create(TypeNames.Of(one.Type),
                 Abilities.None.Commands.Add(ShapeOf(one.To)))));
+    }
+
+    ImmutableSortedSet<string> ShapeOf(Type type)
+    {
+        var isConverted = types.Contracts.Converters.Find(type) is not null;
+        var members = isConverted && !types.Compatible.Admits(type)
+            ? Abilities.None.Commands : TypeShape.Of(type, types.Contracts);
+        return isConverted ? members.Add(Converter.Shape) : members;
     }
 
     public IEnumerable<string> NamesOf(Type type) =>
@@ -161,7 +197,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     {
         ArgumentNullException.ThrowIfNull(value);
         var type = value.GetType();
-        return types.Admits(type) ? type : throw new PayloadUnwritableException(
+        return types.Admits(type) || StandIn.ExistsFor(type, types) ? type : throw new PayloadUnwritableException(
             type, $"An object of type \"{TypeNames.Of(type)}\" cannot be sent or stored: the type is not registered, "
                 + $"so no node could read it. Nothing was sent. {PayloadTypes.HowToRegister("it")}.");
     }
@@ -171,6 +207,20 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             + $"{serializer.Identifier}) cannot write it: {Innermost(e).Message}. Nothing was sent.", e);
 
     public object Decode(Payload payload) => Inspect(payload).Value;
+
+    public object DecodeState(Payload payload)
+    {
+        try
+        {
+            return Decode(payload);
+        }
+        catch (PayloadUnreadableException) when (
+            payload.SerializerId == JsonPayloadSerializer.Id && !ExtendedJson.IsMarked(payload.Manifest))
+        {
+            return Decode(new Payload(
+                payload.SerializerId, ExtendedJson.Marked(payload.Manifest), payload.Bytes, payload.Checksum));
+        }
+    }
 
     public DecodedPayload Inspect(Payload payload)
     {

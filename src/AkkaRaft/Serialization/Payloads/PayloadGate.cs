@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Runtime.Serialization;
 using Hyperion;
 using Hyperion.SerializerFactories;
 using Hyperion.ValueSerializers;
@@ -39,13 +38,13 @@ internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
     // Hyperion's own factories write .NET's values and containers, which cannot contain themselves.
     bool IsOurs(Type type)
     {
-        var data = types.Data;
+        var data = types.Compatible;
         if (data.Types.Contains(type)) return !type.IsEnum && !type.IsInterface;
 
         // A bare object has no data; the entries of a dictionary are declared so.
         if (data.AdmitsAsDeclared(type) || type == typeof(DictionaryEntry) || type == typeof(DictionaryEntry[])
             || type == typeof(object)) return false;
-        throw Refused(TypeNames.Of(type), types.Admits(type));
+        throw types.Refusal(type);
     }
 
     /// <summary>It writes values, not graphs: equal commands must have equal bytes.</summary>
@@ -55,9 +54,4 @@ internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
         versionTolerance: true, preserveObjectReferences: false, surrogates: null,
         serializerFactories: [new PayloadGate(types)], knownTypes: null, ignoreISerializable: false,
         packageNameOverrides: null, disallowUnsafeTypes: true, typeFilter: DisabledTypeFilter.Instance));
-
-    static SerializationException Refused(string type, bool boundElsewhere) => boundElsewhere
-        ? new($"the type \"{type}\" is, or holds, one that is bound to a serializer of its own, so it cannot be "
-        + "inside an object that Hyperion writes")
-        : PayloadTypes.NotRegistered(type);
 }

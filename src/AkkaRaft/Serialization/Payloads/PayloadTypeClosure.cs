@@ -1,41 +1,105 @@
 using System.Collections;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Util;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>How far a <see cref="PayloadTypeClosure"/> goes; each includes the one before.</summary>
+internal enum TypeReach
+{
+    /// <summary>The declared types of fields, without those that need a converter: what formats 1 to 4 hold.</summary>
+    Fields,
+
+    /// <summary>Types with a converter, and what they are stored as.</summary>
+    Converters,
+
+    /// <summary><see cref="Serialization.DerivedTypes"/> that are plain data.</summary>
+    DerivedTypes,
+}
+
 /// <summary>Collects a type and the declared types of its fields, and theirs.</summary>
 /// <remarks>It refuses all that may hold more than data: bytes can create any admitted type.</remarks>
-internal sealed class PayloadTypeClosure(IReadOnlySet<Type> known)
+internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reach)
 {
-    public HashSet<Type> Found { get; } = [];
+    // A generic type may hold itself with ever longer type arguments.
+    const int DeepestArguments = 32;
+    const int DeepestWithDerived = 4;
 
-    public void Add(Type type) => Walk(type, TypeNames.Readable(type));
+    readonly OrderedDictionary<Type, bool> _found = [];
+
+    public IReadOnlyCollection<Type> Found => _found.Keys;
+
+    /// <exception cref="ArgumentException">It is not plain data, or its attributes contradict each other.</exception>
+    public PayloadTypeClosure Add(IEnumerable<Type> types)
+    {
+        foreach (var type in types) Walk(type, TypeNames.Readable(type));
+        return this;
+    }
 
     void Walk(Type type, string path)
     {
-        if (PlainTypes.Values.Contains(type) || known.Contains(type) || Found.Contains(type)) return;
-        if (type.IsArray)
+        if (_found.ContainsKey(type)) return;
+        if (PlainTypes.IsPlain(type))
         {
-            Walk(type.GetElementType()!, path);
+            foreach (var part in PartsOf(type)) Walk(part, path);
             return;
         }
 
-        if (PlainTypes.IsContainer(type) || PlainTypes.IsContainerInterface(type))
+        if (DepthOf(type) > DeepestArguments) throw Refused(path, type, "its type arguments are nested without end");
+        if (contracts.Converters.Find(type) is { } converter)
         {
-            foreach (var argument in type.GetGenericArguments()) Walk(argument, path);
+            if (converter.MayUseFields) Try(() => WalkFields(type, path));
+            if (reach == TypeReach.Fields) return;
+            _found.TryAdd(type, true);
+            Walk(converter.Stored, path);
             return;
         }
 
-        if (WhyNotData(type) is { } reason) throw Refused(path, type, reason);
-        Found.Add(type);
-        if (type.IsEnum) return;
-        foreach (var argument in type.GetGenericArguments()) Walk(argument, path);
-        foreach (var field in ContractMember.FieldsOf(type))
-            Walk(field.FieldType, $"{path}.{ContractMember.NameOf(field.Name)}");
+        WalkFields(type, path);
+        if (reach < TypeReach.DerivedTypes || DepthOf(type) > DeepestWithDerived) return;
+        Try(() =>
+        {
+            foreach (var derived in DerivedTypes.Of(type)) Try(() => Walk(derived, path));
+        });
     }
+
+    void WalkFields(Type type, string path)
+    {
+        if (WhyNotData(type) is { } reason) throw Refused(path, type, reason);
+        _found.Add(type, true);
+
+        // Wrong attributes must fail now, not when the first old data is read.
+        if (type.IsEnum)
+        {
+            JsonForms.Of(contracts).Exact(type);
+            return;
+        }
+
+        foreach (var argument in type.GetGenericArguments()) Walk(argument, path);
+        foreach (var member in contracts.Of(type).Members)
+            Walk(member.Type, $"{path}.{ContractMember.NameOf(member.Field.Name)}");
+    }
+
+    // For types that the application did not ask for: one that cannot be stored, or loaded, is left out.
+    void Try(Action walk)
+    {
+        var before = _found.Count;
+        try
+        {
+            walk();
+        }
+        catch (Exception e) when (e is ArgumentException or TypeLoadException or IOException)
+        {
+            while (_found.Count > before) _found.RemoveAt(_found.Count - 1);
+        }
+    }
+
+    static Type[] PartsOf(Type type) => type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
+
+    static int DepthOf(Type type) => PartsOf(type).Select(part => 1 + DepthOf(part)).DefaultIfEmpty().Max();
 
     static string? WhyNotData(Type type)
     {
@@ -49,19 +113,19 @@ internal sealed class PayloadTypeClosure(IReadOnlySet<Type> known)
             || typeof(ActorBase).IsAssignableFrom(type))
             return "it belongs to one actor system. Put a name into the payload instead";
         if (typeof(ISerializable).IsAssignableFrom(type))
-            return "it runs code of its own when it is read (ISerializable). Register a record that holds the data";
+            return "it runs code of its own when it is read (ISerializable). Register an IPayloadConverter for it";
         for (var ancestor = type; ancestor is not null; ancestor = ancestor.BaseType)
         {
             if (IsOfFramework(ancestor) && !type.IsEnum && ancestor != typeof(object) && ancestor != typeof(ValueType))
             {
                 return $"{TypeNames.Readable(ancestor)} is a type of .NET that is not known to be plain data. "
-                    + "Declare a type of your own, or one that PayloadTypes lists";
+                    + "Declare a type of your own, or register an IPayloadConverter for it";
             }
         }
 
         // Hyperion would write its elements without its fields.
         return typeof(IEnumerable).IsAssignableFrom(type)
-            ? "it is a collection of its own kind. Hold one that PayloadTypes lists in a field instead"
+            ? "it is a collection of its own kind. Hold a standard one in a field, or register an IPayloadConverter"
             : null;
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using System.Reflection.Metadata;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization;
 
@@ -16,12 +17,15 @@ internal sealed class PayloadTypeSet
     // Only names as this library writes them: the number of others is unlimited.
     readonly ConcurrentDictionary<string, Type> _found = new();
 
-    public PayloadTypeSet(IEnumerable<Type> types) : this(types, TypeChanges.InSourceOnly)
+    readonly bool _hasStandardConverters;
+
+    public PayloadTypeSet(IEnumerable<Type> types) : this(types, TypeChanges.InSourceOnly, false)
     {
     }
 
-    public PayloadTypeSet(IEnumerable<Type> types, TypeChanges changes)
+    public PayloadTypeSet(IEnumerable<Type> types, TypeChanges changes, bool hasStandardConverters)
     {
+        _hasStandardConverters = hasStandardConverters;
         Types = types.ToFrozenSet();
         Mutability = new Mutability(Types);
         var named = new Dictionary<string, Type>();
@@ -56,7 +60,8 @@ internal sealed class PayloadTypeSet
     public bool Admits(Type type) =>
         Types.Contains(type) || PlainTypes.Values.Contains(type)
         || (type.IsArray && AdmitsAsDeclared(type.GetElementType()!))
-        || (PlainTypes.IsContainer(type) && type.GetGenericArguments().All(AdmitsAsDeclared));
+        || ((PlainTypes.IsContainer(type) || (_hasStandardConverters && StandardConverters.Has(type)))
+            && type.GetGenericArguments().All(AdmitsAsDeclared));
 
     /// <summary>Whether a field may be declared as this type, such as IReadOnlyList{Order}.</summary>
     public bool AdmitsAsDeclared(Type type) =>
@@ -116,7 +121,8 @@ internal sealed class PayloadTypeSet
             : Closed(definition, arguments!);
     }
 
-    Type? Named(string comparable) => _named.GetValueOrDefault(comparable) ?? PlainTypes.Named(comparable);
+    Type? Named(string comparable) =>
+        _named.GetValueOrDefault(comparable) ?? PlainTypes.Named(comparable) ?? StandardConverters.Named(comparable);
 
     static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
 

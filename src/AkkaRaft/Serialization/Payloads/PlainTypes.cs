@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.ObjectModel;
 using System.Numerics;
+using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization;
 
@@ -53,7 +54,8 @@ internal static class PlainTypes
 
     /// <summary>Ignores the type's arguments.</summary>
     public static bool IsPlain(Type type) =>
-        type.IsArray || Values.Contains(type) || IsContainer(type) || IsContainerInterface(type);
+        type.IsArray || Values.Contains(type) || IsContainer(type) || IsContainerInterface(type)
+        || StandardConverters.Has(type);
 
     public static Type? Named(string comparableName) => ByName.GetValueOrDefault(comparableName);
 }

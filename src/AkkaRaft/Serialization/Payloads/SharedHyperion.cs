@@ -1,12 +1,13 @@
+using System.Runtime.Serialization;
 using Akka.Actor.Setup;
 
 namespace AkkaRaft.Serialization;
 
 internal interface IAdmittedTypes
 {
-    PayloadTypeSet Data { get; }
+    PayloadTypeSet Compatible { get; }
 
-    bool Admits(Type type);
+    SerializationException Refusal(Type type);
 }
 
 /// <summary>One Hyperion for all systems of a simulation: it compiles code per type and serializer.</summary>
@@ -20,9 +21,9 @@ internal sealed class SharedHyperion : Setup, IAdmittedTypes
 
     public Hyperion.Serializer Hyperion { get; }
 
-    public PayloadTypeSet Data => _data;
+    public PayloadTypeSet Compatible => _data;
 
-    public bool Admits(Type type) => _data.Admits(type);
+    public SerializationException Refusal(Type type) => PayloadTypes.NotRegistered(TypeNames.Of(type));
 
     public void Include(PayloadTypeSet data)
     {

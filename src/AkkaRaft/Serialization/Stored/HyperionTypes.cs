@@ -5,7 +5,7 @@ using AkkaRaft.Serialization.Contracts;
 
 namespace AkkaRaft.Serialization.Stored;
 
-internal sealed class HyperionTypes(PayloadTypeSet registered, TypeContracts contracts)
+internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet compatible, TypeContracts contracts)
 {
     // An application has hundreds; hostile manifests must not fill the memory.
     const int MostRemembered = 10_000;
@@ -52,6 +52,9 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, TypeContracts con
         var type = TypeFor(stored, container, manifest.Rank, wanted);
         if (type is null && IsOfDefinition(manifest, wanted)) type = wanted;
         if (type is null) return null;
+
+        // Nothing checked the fields of a type that only its converter can make.
+        if (contracts.Converters.Find(type) is not null && !compatible.Admits(type)) return null;
         return manifest.Rank > 0
             ? HyperionContainers.For(type)
             : new HyperionObject(manifest, contracts.Of(type), isUsers: registered.Types.Contains(type));

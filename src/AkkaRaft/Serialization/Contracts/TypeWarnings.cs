@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
+
+namespace AkkaRaft.Serialization.Contracts;
+
+/// <summary>Members of a type that can be stored, but does not come back as its author probably expects.</summary>
+/// <remarks>These are guesses, and release 0.2 ran such types: they are never refused.</remarks>
+internal static class TypeWarnings
+{
+    const string Converter = "register an IPayloadConverter for the type";
+
+    public static IEnumerable<string> Of(TypeContract contract)
+    {
+        var type = contract.Type;
+        foreach (var member in contract.Members)
+        {
+            if (CachesHash(type, member))
+            {
+                yield return $"{type}.{member.Name} seems to cache a hash code, and is stored. Hash codes differ "
+                    + "between processes, so sets and dictionaries would not find such a key after a restart or on "
+                    + $"another node. Mark the field [NonSerialized] and compute it on demand, or {Converter}.";
+            }
+
+            if (IgnoringAttribute(member) is { } attribute)
+            {
+                yield return $"{type}.{member.Name} is stored and sent although it has [{attribute}]: AkkaRaft writes "
+                    + "fields. To leave it out, mark it [NonSerialized], or a property [field: NonSerialized].";
+            }
+        }
+
+        if (StaticInstance(type) is { } instance)
+        {
+            yield return $"{instance.DeclaringType}.{ContractMember.NameOf(instance.Name)} is a static instance of a "
+                + "class that compares by reference. It is read as a new object, which is not equal to it. Make the "
+                + $"type a record or an enum, or {Converter}.";
+        }
+    }
+
+    static bool CachesHash(Type type, ContractMember member)
+    {
+        var number = Nullable.GetUnderlyingType(member.Type) ?? member.Type;
+        if (number != typeof(int) && number != typeof(uint) && number != typeof(long)) return false;
+        var method = type.GetMethod(nameof(GetHashCode), []);
+        if (method is null || PayloadTypeClosure.IsOfFramework(method.DeclaringType!)
+            || method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false)) return false;
+        return member.Name.Contains("hash", StringComparison.OrdinalIgnoreCase) || Assigns(method, member.Field);
+    }
+
+    static bool Assigns(MethodInfo method, FieldInfo field)
+    {
+        Span<byte> store = [(byte)OpCodes.Stfld.Value, 0, 0, 0, 0];
+        BinaryPrimitives.WriteInt32LittleEndian(store[1..], field.MetadataToken);
+        return method.Module == field.Module && method.GetMethodBody()?.GetILAsByteArray().AsSpan().IndexOf(store) >= 0;
+    }
+
+    static string? IgnoringAttribute(ContractMember member) =>
+        ((MemberInfo?)ContractMember.PropertyOf(member.Field) ?? member.Field).CustomAttributes
+        .FirstOrDefault(attribute => attribute.AttributeType.Name
+                is nameof(JsonIgnoreAttribute) or nameof(IgnoreDataMemberAttribute)
+            && attribute.NamedArguments.All(condition => condition.TypedValue.Value is (int)JsonIgnoreCondition.Always))
+        ?.AttributeType.Name[..^nameof(Attribute).Length];
+
+    static FieldInfo? StaticInstance(Type type) => type.IsClass && Mutability.ComparesByReference(type)
+        ? type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+            .FirstOrDefault(field => field.FieldType.IsAssignableTo(type))
+        : null;
+}

@@ -1,0 +1,68 @@
+using System.Collections.ObjectModel;
+using System.Runtime.CompilerServices;
+
+namespace AkkaRaft.Serialization.Json;
+
+/// <summary>What is written for an object, and as which admitted type.</summary>
+internal readonly record struct StandIn(object Value, Type Type)
+{
+    // A list in their place would lose the comparer.
+    static readonly Type[] Keyed =
+        [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
+
+    /// <summary>For the type that the compiler generates for "IReadOnlyList{int} list = [1, 2]"; else null.</summary>
+    /// <remarks>Unlike the others, this one is of format 3.</remarks>
+    public static StandIn? OfCollectionExpression(object value, Type declared)
+    {
+        var type = value.GetType();
+        if (!type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false)
+            || type.GenericTypeArguments is not [var element]
+            || !type.IsAssignableTo(typeof(IList<>).MakeGenericType(element))) return null;
+        var same = typeof(ReadOnlyCollection<>).MakeGenericType(element);
+        return same.IsAssignableTo(declared) ? new StandIn(Activator.CreateInstance(same, value)!, same) : null;
+    }
+
+    /// <summary>Whether a whole payload of this type can be written in format 5.</summary>
+    public static bool ExistsFor(Type type, PayloadTypes types) => TypeFor(type, typeof(object), types) is not null;
+
+    /// <summary>For an object that only <see cref="ExtendedJson"/> may hold; null if that cannot either.</summary>
+    /// <param name="value">Its type is admitted, or has a base type with a converter, or is a sequence.</param>
+    /// <param name="declared">The type of its member; object for a whole payload.</param>
+    /// <param name="types">The registry.</param>
+    public static StandIn? Of(object value, Type declared, PayloadTypes types) =>
+        TypeFor(value.GetType(), declared, types) is { } type
+            ? new StandIn(type.IsInstanceOfType(value) ? value : Activator.CreateInstance(type, value)!, type)
+            : null;
+
+    static Type? TypeFor(Type type, Type declared, PayloadTypes types)
+    {
+        var itself = types.Data.Admits(type) ? type : null;
+
+        // Behind a collection interface only plain types keep their name: a reader need not have registered others.
+        if (itself is not null && (PlainTypes.IsPlain(type) || !PlainTypes.IsContainerInterface(declared))) return type;
+        return ConvertedBaseOf(type, declared, types) ?? ListFor(type, declared, types) ?? itself;
+    }
+
+    // A standard converter knows nothing of what an application's class adds.
+    static Type? ConvertedBaseOf(Type type, Type declared, PayloadTypes types) =>
+        BaseTypesOf(type).Concat(type.GetInterfaces()).FirstOrDefault(parent =>
+            parent.IsAssignableTo(declared) && types.Data.Admits(parent)
+            && types.Contracts.Converters.Find(parent) is not null
+            && (!PlainTypes.IsPlain(parent) || parent.Assembly == type.Assembly));
+
+    // The result of a LINQ query, an iterator, the keys of a dictionary ...
+    static Type? ListFor(Type type, Type declared, PayloadTypes types)
+    {
+        var interfaces = type.GetInterfaces().Where(one => one.IsGenericType)
+            .ToLookup(one => one.GetGenericTypeDefinition());
+        if (declared == typeof(object) && Keyed.Any(interfaces.Contains)) return null;
+        return interfaces[typeof(IEnumerable<>)]
+            .Select(sequence => typeof(List<>).MakeGenericType(sequence.GenericTypeArguments))
+            .FirstOrDefault(list => list.IsAssignableTo(declared) && types.Data.Admits(list));
+    }
+
+    static IEnumerable<Type> BaseTypesOf(Type type)
+    {
+        for (var parent = type.BaseType; parent is not null; parent = parent.BaseType) yield return parent;
+    }
+}

@@ -1,0 +1,68 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
+
+namespace AkkaRaft.Serialization;
+
+/// <summary>The types that a declared type stands for without being named: the cases of a union.</summary>
+internal static class DerivedTypes
+{
+    // Members send each other a description of every type in one message.
+    const int MostCases = 100;
+
+    static readonly ConditionalWeakTable<Type, Type[]> Found = [];
+
+    /// <summary>
+    /// The concrete types in the assembly of an abstract class or interface that derive from it; those nested in any
+    /// other class, as in F# unions; and those that [JsonDerivedType] names.
+    /// </summary>
+    public static IReadOnlyList<Type> Of(Type type) => type.IsSealed ? [] : Found.GetValue(type, Search);
+
+    static Type[] Search(Type type)
+    {
+        var candidates = type.IsAbstract
+            ? TypesIn(type.Assembly) : type.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic);
+        var cases = candidates.Where(candidate => !candidate.IsAbstract && DerivesFrom(candidate, type))
+            .Select(candidate => Closed(candidate, type)).OfType<Type>().ToList();
+        var named = type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false).Select(one => one.DerivedType);
+        return
+        [
+            .. named.Union(cases.Count <= MostCases ? cases : [])
+                .Where(derived => derived != type && derived.IsAssignableTo(type))
+                .OrderBy(derived => derived.FullName, StringComparer.Ordinal),
+        ];
+    }
+
+    // Ignores type arguments.
+    static bool DerivesFrom(Type? candidate, Type type)
+    {
+        if (candidate is null) return false;
+        return type.IsInterface ? candidate.GetInterfaces().Any(type.HasSameMetadataDefinitionAs)
+            : candidate.HasSameMetadataDefinitionAs(type) || DerivesFrom(candidate.BaseType, type);
+    }
+
+    static Type? Closed(Type candidate, Type type)
+    {
+        try
+        {
+            return candidate.IsGenericTypeDefinition ? candidate.MakeGenericType(type.GenericTypeArguments) : candidate;
+        }
+        catch (ArgumentException)
+        {
+            // Another number of type parameters, or a constraint.
+            return null;
+        }
+    }
+
+    static IEnumerable<Type> TypesIn(Assembly assembly)
+    {
+        try
+        {
+            return assembly.GetTypes();
+        }
+        catch (ReflectionTypeLoadException partly)
+        {
+            return partly.Types.OfType<Type>();
+        }
+    }
+}

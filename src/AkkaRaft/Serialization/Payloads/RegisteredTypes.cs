@@ -1,0 +1,73 @@
+using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization.Converters;
+
+namespace AkkaRaft.Serialization;
+
+/// <summary>What an application has registered, and all types that follow from it. Immutable.</summary>
+/// <remarks>The order of registrations does not matter: each one computes the sets anew.</remarks>
+internal sealed class RegisteredTypes
+{
+    public static readonly RegisteredTypes None = new(TypeContracts.Shared, [], [], []);
+
+    // All that were named; those that AkkaRaft's serializers write; those with a serializer of the application.
+    readonly ImmutableHashSet<Type> _named;
+    readonly ImmutableList<Type> _roots;
+    readonly ImmutableList<Type> _bound;
+
+    RegisteredTypes(
+        TypeContracts contracts, ImmutableHashSet<Type> named, ImmutableList<Type> roots, ImmutableList<Type> bound)
+    {
+        (Contracts, _named, _roots, _bound) = (contracts, named, roots, bound);
+        (Data, All) = SetsOf(TypeReach.DerivedTypes);
+
+        // A derived type that nobody named must not make the registration fail.
+        if (All.Contradiction is not null) (Data, All) = SetsOf(TypeReach.Converters);
+        if (All.Contradiction is { } reason) throw new ArgumentException($"{reason}. Nothing was registered.");
+        Compatible = new PayloadTypeSet(Closure(TypeReach.Fields), contracts.Changes, hasStandardConverters: false);
+    }
+
+    public TypeContracts Contracts { get; }
+
+    /// <summary>Those of <see cref="Data"/> that formats before 5 hold.</summary>
+    public PayloadTypeSet Compatible { get; }
+
+    /// <summary>The types that AkkaRaft's own serializers may write and read.</summary>
+    public PayloadTypeSet Data { get; }
+
+    /// <summary>Also the types that have a serializer of the application.</summary>
+    public PayloadTypeSet All { get; }
+
+    /// <summary>False for a type that is only admitted as derived from another: older formats need its name.</summary>
+    public bool Has(Type type) =>
+        Compatible.Admits(type) || _named.Contains(type) || (All.Admits(type) && !Data.Admits(type));
+
+    /// <exception cref="ArgumentException">A type cannot be stored.</exception>
+    public RegisteredTypes With(IEnumerable<Type> types, Func<Type, bool> isBound)
+    {
+        var added = types.Distinct().Where(type => !_named.Contains(type)).ToList();
+        if (added.Count == 0) return this;
+        var contracts = added.SelectMany(Converter.In).Aggregate(Contracts, (all, converter) => all.With(converter));
+        var (roots, bound) = (_roots, _bound);
+        foreach (var type in added.Where(type => !Converter.In(type).Any()))
+        {
+            // The application's serializer decides what it writes. With a converter the type can be in others too.
+            var hasSerializer = isBound(type);
+            if (hasSerializer) bound = bound.Add(type);
+            if (!hasSerializer || contracts.Converters.Find(type) is not null) roots = roots.Add(type);
+        }
+
+        return new RegisteredTypes(contracts, _named.Union(added), roots, bound);
+    }
+
+    /// <exception cref="ArgumentException">The changes contradict each other.</exception>
+    public RegisteredTypes With(TypeContracts contracts) => new(contracts, _named, _roots, _bound);
+
+    (PayloadTypeSet Data, PayloadTypeSet All) SetsOf(TypeReach reach)
+    {
+        var data = new PayloadTypeSet(Closure(reach), Contracts.Changes, hasStandardConverters: true);
+        return (data, _bound.IsEmpty
+            ? data : new PayloadTypeSet(data.Types.Concat(_bound), Contracts.Changes, hasStandardConverters: true));
+    }
+
+    IEnumerable<Type> Closure(TypeReach reach) => new PayloadTypeClosure(Contracts, reach).Add(_roots).Found;
+}
