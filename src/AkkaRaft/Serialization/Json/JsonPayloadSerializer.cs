@@ -25,29 +25,68 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override string Manifest(object o) => _types.Value.Contracts.NameOf(o.GetType());
 
-    public override byte[] ToBinary(object obj)
+    // Akka asks for the manifest separately, so it cannot have the mark of ExtendedJson.
+    public override byte[] ToBinary(object obj) =>
+        Write(obj, new JsonWriting(_types.Value, Formats.Upgrades)).Bytes.ToArray();
+
+    public Payload Write(object value, in JsonWriting writing)
     {
-        var types = _types.Value;
-        return JsonOutput.Write(Forms(types).Exact(obj.GetType()), obj, types);
+        var root = RootOf(value);
+        return PayloadOf(root, writing,
+            JsonOutput.Write(writing, root, static (output, root) => output.WriteExact(root.Form, root.Value)));
     }
 
-    /// <summary>For nodes with other versions of the types.</summary>
-    public Payload Write(object obj, JsonReaders readers)
+    /// <summary>Like <see cref="Write"/>, but an object that is reachable twice is read as one.</summary>
+    public Payload WriteGraph(object value, JsonWriting writing)
     {
-        var types = _types.Value;
-        return new Payload(
-            Id, readers.ManifestOf(obj.GetType(), types.Contracts),
-            JsonOutput.Write(JsonForms.Of(types.Contracts).Exact(obj.GetType()), obj, types, readers));
+        var identities = new IdentityWriter(writing.Types.Data.Mutability);
+        writing = writing with { Identities = identities };
+        var payload = Write(value, writing);
+        if (!identities.HasShared) return payload;
+        var root = RootOf(value);
+        payload = PayloadOf(root, writing,
+            JsonOutput.Write(writing, root, (output, root) => identities.WriteGraph(output, root.Form, root.Value)));
+
+        // Not every cycle can be restored, and a snapshot that cannot must not replace the log.
+        if (identities.HasCycle) Read(payload.Bytes, payload.Manifest);
+        return payload;
     }
+
+    /// <summary>See <see cref="IPayloadCodec.Canonical"/>.</summary>
+    public byte[] WriteCanonical(object value) => JsonOutput.Write(
+        new JsonWriting(_types.Value, Formats.Newest) { IsCanonical = true }, RootOf(value),
+        static (output, root) =>
+        {
+            if (PlainTypes.IsPlain(root.Type)) root.Form.WriteObject(output, root.Value);
+            else output.WriteNamed(TypeNames.Of(root.Type), root.Form, root.Value);
+        }).Bytes;
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
 
     public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest)
     {
         var types = _types.Value;
-        var type = types.Data.Find(manifest) ?? throw NotHere(types, manifest);
-        var read = JsonInput.Read(Forms(types).Exact(type), bytes.Span, types);
-        return manifest == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
+        var name = ExtendedJson.Unmarked(manifest);
+        var type = types.Data.Find(name) ?? throw NotHere(types, name);
+        var read = JsonInput.Read(Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest));
+        return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
+    }
+
+    static Payload PayloadOf(Root root, in JsonWriting writing, (byte[] Bytes, bool IsExtended) written)
+    {
+        if (root.ExtendedFor is { } type && writing.Format < ExtendedJson.Format) throw writing.Types.TooEarly(type);
+        var contracts = writing.Types.Contracts;
+        var name = writing.Readers?.ManifestOf(root.Type, contracts) ?? contracts.NameOf(root.Type);
+        var isExtended = written.IsExtended || root.ExtendedFor is not null;
+        return new Payload(Id, isExtended ? ExtendedJson.Marked(name) : name, written.Bytes);
+    }
+
+    Root RootOf(object value)
+    {
+        var (type, types) = (value.GetType(), _types.Value);
+        if (types.Compatible.Admits(type)) return new Root(value, type, Forms(types).Exact(type), null);
+        var standIn = StandIn.Of(value, typeof(object), types) ?? throw types.Refusal(type);
+        return new Root(standIn.Value, standIn.Type, Forms(types).Exact(standIn.Type), type);
     }
 
     static SerializationException NotHere(PayloadTypes types, string manifest) =>
@@ -61,4 +100,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         var forms = _forms;
         return forms?.Contracts == types.Contracts ? forms : _forms = JsonForms.Of(types.Contracts);
     }
+
+    // ExtendedFor is the object's own type, if formats before 5 do not hold that.
+    readonly record struct Root(object Value, Type Type, JsonForm Form, Type? ExtendedFor);
 }

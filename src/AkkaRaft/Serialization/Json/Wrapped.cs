@@ -8,6 +8,9 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
 {
     public const char ComparerMark = '=';
 
+    /// <summary>Begins the name around a value that stands for another, such as what a converter returned.</summary>
+    public const char StandInMark = '~';
+
     const int MostWrappings = 2;
 
     // A full name means elements of another type.
@@ -34,6 +37,16 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
     public void Close(ref Utf8JsonReader reader, Type wanted)
     {
         for (var i = 0; i < count; i++) End(ref reader, wanted);
+    }
+
+    /// <summary>Moves to the value if the reader is at an object with this name.</summary>
+    public static bool TryOpen(ref Utf8JsonReader reader, string name)
+    {
+        var inside = reader;
+        if (inside.TokenType != JsonTokenType.StartObject || !inside.Read()
+            || inside.TokenType != JsonTokenType.PropertyName || !inside.ValueTextEquals(name)) return false;
+        reader = inside;
+        return reader.Read();
     }
 
     public static string Name(ref Utf8JsonReader reader, Type wanted)
