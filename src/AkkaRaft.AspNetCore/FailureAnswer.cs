@@ -13,7 +13,13 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
 
     public static FailureAnswer Of(Exception error) => error switch
     {
-        CommandRejectedException or QueryFailedException => new(StatusCodes.Status500InternalServerError,
+        CommandRejectedException { IsTooLarge: true } or QueryFailedException { IsTooLarge: true } =>
+            new(StatusCodes.Status413PayloadTooLarge, "The request is too large. Nothing was changed. Send less."),
+        QueryFailedException { AwaitsUpgrade: true } => NotNow(ShortestWait),
+        CommandFailedException { Outcome: RaftOutcome.Unknown } => new(StatusCodes.Status500InternalServerError,
+            "This failed, and a part of it may have been done. Look before you send it again."),
+        CommandRejectedException or CommandFailedException or QueryFailedException =>
+            new(StatusCodes.Status500InternalServerError,
             "The service cannot do this. Nothing was changed."),
         OverloadedException { RetryAfter: { } wait } => NotNow(wait),
         IRaftFailure { Outcome: RaftOutcome.NotApplied } or OutcomeUnknownException { IsQuery: true } =>

@@ -8,14 +8,14 @@ namespace AkkaRaft.Hosting;
 /// <typeparam name="T">The type that <c>WithRaft</c> or <c>WithRaftClient</c> was called with.</typeparam>
 public interface IRaft<T>
 {
-    /// <inheritdoc cref="RaftClient.Propose{T}" />
+    /// <inheritdoc cref="RaftClient.Propose{T}(object, TimeSpan?, CancellationToken)" />
     Task<TResult> Propose<TResult>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="RaftClient.Propose(object, TimeSpan?, CancellationToken)" />
     Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="RaftClient.ProposeDetailed{T}" />
+    /// <inheritdoc cref="RaftClient.ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
     Task<RaftResult<TResult>> ProposeDetailed<TResult>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
@@ -32,6 +32,32 @@ public interface IRaft<T>
     /// <remarks>Local reads are answered by this process's node, if it has one.</remarks>
     Task<RaftResult<TResult>> QueryDetailed<TResult>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RaftClient.Propose{T}(IRaftCommand{T}, TimeSpan?, CancellationToken)" />
+    Task<TResult> Propose<TResult>(IRaftCommand<TResult> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Propose<TResult>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="RaftClient.ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
+    Task<RaftResult<TResult>> ProposeDetailed<TResult>(IRaftCommand<TResult> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        ProposeDetailed<TResult>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
+    Task<TResult> Query<TResult>(IRaftQuery<TResult> query,
+        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Query<TResult>((object)query, consistency, timeout, cancellationToken);
+
+    /// <inheritdoc cref="Query{TResult}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    Task<TResult> Query<TResult>(IRaftQuery<TResult> query, ReadOptions options, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Query<TResult>((object)query, options, timeout, cancellationToken);
+
+    /// <inheritdoc cref="QueryDetailed{TResult}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    Task<RaftResult<TResult>> QueryDetailed<TResult>(IRaftQuery<TResult> query, ReadOptions options,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        QueryDetailed<TResult>((object)query, options, timeout, cancellationToken);
 
     /// <summary>The group's client, for members, backups and all else.</summary>
     /// <param name="timeout">How long to wait for the start. Default 5 s.</param>

@@ -44,6 +44,9 @@ public sealed class RaftClientOptions
     /// <inheritdoc cref="RaftClientSettings.MaxBatchBytes" />
     public int? MaxBatchBytes { get; set; }
 
+    /// <inheritdoc cref="RaftClientSettings.MaxPayloadSize" />
+    public int? MaxPayloadSize { get; set; }
+
     /// <inheritdoc cref="RaftClientSettings.MaxCommandSize" />
     public int? MaxCommandSize { get; set; }
 }

@@ -40,7 +40,8 @@ public static class RaftHostingExtensions
     /// <remarks>
     /// <para>The node starts with the ActorSystem. The host's start does not wait until it is ready, and fails if the
     /// settings cannot work.</para>
-    /// <para>Two health checks, with the tags <c>live</c> and <c>ready</c>, tell how the node is.</para>
+    /// <para>Three health checks, with the tags <c>live</c>, <c>ready</c> and <c>state</c>, tell how the node
+    /// is.</para>
     /// <para>Akka.Remote is set up as nodes need it, where nothing else is said before this call.</para>
     /// </remarks>
     /// <typeparam name="TMachine">The state machine. Dependency injection makes it, anew whenever the node starts it

@@ -43,6 +43,18 @@ public sealed class RaftOptions
     /// <inheritdoc cref="RaftSettings.ScrubInterval" />
     public TimeSpan? ScrubInterval { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.OnHandlerError" />
+    public RaftHandlerError? OnHandlerError { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.StateCheck" />
+    public RaftStateCheckMode? StateCheck { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.StateCheckInterval" />
+    public TimeSpan? StateCheckInterval { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.MaxPayloadSize" />
+    public int? MaxPayloadSize { get; set; }
+
     /// <inheritdoc cref="RaftSettings.MaxCommandSize" />
     public int? MaxCommandSize { get; set; }
 

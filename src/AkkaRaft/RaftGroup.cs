@@ -24,6 +24,7 @@ public sealed class RaftGroup
             .WithGroupId(settings.GroupId)
             .WithSystemName(system.Name)
             .WithMaxCommandSize(settings.MaxCommandSize)
+            .WithMaxPayloadSize(settings.MaxPayloadSize)
             .WithMaxBatchBytes(Math.Max(client.MaxBatchBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
             .WithMaxPendingBytes(Math.Max(client.MaxPendingBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
             .WithContactPoints([new RaftMember(settings.NodeId, address),
@@ -48,7 +49,7 @@ public sealed class RaftGroup
     /// <summary>Completes when the node has stopped; the result says why. Never fails.</summary>
     public Task<RaftNodeStopped> WhenStopped { get; }
 
-    /// <inheritdoc cref="RaftClient.Propose{T}" />
+    /// <inheritdoc cref="RaftClient.Propose{T}(object, TimeSpan?, CancellationToken)" />
     public Task<T> Propose<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         Client.Propose<T>(command, timeout, cancellationToken);
@@ -77,6 +78,31 @@ public sealed class RaftGroup
         return Client.QueryDetailed<T>(query, here ? options with { From = ReadFrom.Node(Settings.NodeId) } : options,
             timeout, cancellationToken);
     }
+
+    /// <inheritdoc cref="RaftClient.Propose(object, TimeSpan?, CancellationToken)" />
+    public Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Client.Propose(command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="RaftClient.Propose{T}(IRaftCommand{T}, TimeSpan?, CancellationToken)" />
+    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Propose<T>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
+    public Task<T> Query<T>(IRaftQuery<T> query,
+        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Query<T>((object)query, consistency, timeout, cancellationToken);
+
+    /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    public Task<T> Query<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Query<T>((object)query, options, timeout, cancellationToken);
+
+    /// <inheritdoc cref="QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query, ReadOptions options,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        QueryDetailed<T>((object)query, options, timeout, cancellationToken);
 
     /// <summary>The status of this node.</summary>
     /// <param name="timeout">How long to wait for its answer; null for <c>akka.raft.client.request-timeout</c>.</param>

@@ -16,10 +16,17 @@ internal static class NodeChecks
     {
         Add("live", new NodeCheck(declared, Liveness.WhyNot));
         Add("ready", new NodeCheck(declared, Readiness.WhyNot) { EndsWithHost = true });
+        // Neither a restart nor less traffic would help.
+        Add("state", new NodeCheck(declared, WhyDiverged), HealthStatus.Degraded);
 
-        void Add(string kind, NodeCheck check) =>
-            akka.WithHealthCheck($"raft-{group}-{kind}", check, HealthStatus.Unhealthy, ["raft", kind], Patience);
+        void Add(string kind, NodeCheck check, HealthStatus onFailure = HealthStatus.Unhealthy) =>
+            akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Patience);
     }
+
+    static async Task<string?> WhyDiverged(RaftGroup? node, CancellationToken cancellationToken) =>
+        node is not null && (await node.GetProgress(cancellationToken)).Status.StateCheck.Divergence is { } found
+            ? $"In group {node.Settings.GroupId} {found}. {found.Advice}"
+            : null;
 }
 
 /// <summary>Gives the reason why a node is not well, if there is one.</summary>

@@ -134,16 +134,17 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// </returns>
     public async Task<T> Propose<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Read<T>(await Run(command, timeout, cancellationToken)).Value;
+        (await Read<T>(await Run(command, timeout, cancellationToken), cancellationToken)).Value;
 
     /// <summary>Proposes a command, and ignores its result.</summary>
-    /// <inheritdoc cref="Propose{T}" path="/param"/>
-    /// <returns>Fails as <see cref="Propose{T}"/>, but never with <see cref="ResultUnavailableException"/>.</returns>
+    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/param"/>
+    /// <returns>Fails as <c>Propose&lt;T&gt;</c>, but never with <see cref="ResultUnavailableException"/>.</returns>
     public async Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         try
         {
-            await Run(command, timeout, cancellationToken);
+            var answer = await Run(command, timeout, cancellationToken);
+            if (answer.Large is not null) LargeAnswers.Release(answer, Begin);
         }
         catch (ResultUnavailableException)
         {
@@ -151,11 +152,11 @@ public sealed partial class RaftClient : IAsyncDisposable
         }
     }
 
-    /// <summary>As <see cref="Propose{T}"/>, with the command's index and the node that answered.</summary>
-    /// <inheritdoc cref="Propose{T}" path="/*[not(self::summary)]"/>
+    /// <summary>As <c>Propose&lt;T&gt;</c>, with the command's index and the node that answered.</summary>
+    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
     public async Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Read<T>(await Run(command, timeout, cancellationToken));
+        await Read<T>(await Run(command, timeout, cancellationToken), cancellationToken);
 
     /// <summary>Asks the state machine a query, which changes nothing.</summary>
     /// <typeparam name="T">The type of the answer.</typeparam>
@@ -171,7 +172,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     public async Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken)).Value;
+        (await Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken), cancellationToken)).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"
@@ -192,13 +193,43 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Read<T>(await Ask(query, options, timeout, cancellationToken)).Value;
+        (await Read<T>(await Ask(query, options, timeout, cancellationToken), cancellationToken)).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
     public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Read<T>(await Ask(query, options, timeout, cancellationToken));
+        await Read<T>(await Ask(query, options, timeout, cancellationToken), cancellationToken);
+
+    /// <summary>Proposes a command that names its result type, and completes when it is applied.</summary>
+    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
+    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Propose<T>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="ProposeDetailed{T}(object, TimeSpan?, CancellationToken)"/>
+    public Task<RaftResult<T>> ProposeDetailed<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        ProposeDetailed<T>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"/>
+    public Task<T> Query<T>(IRaftQuery<T> query, ReadConsistency consistency = ReadConsistency.Linearizable,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Query<T>((object)query, consistency, timeout, cancellationToken);
+
+    /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)"/>
+    public Task<T> Query<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Query<T>((object)query, options, timeout, cancellationToken);
+
+    /// <inheritdoc cref="QueryDetailed{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"/>
+    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query,
+        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        QueryDetailed<T>((object)query, consistency, timeout, cancellationToken);
+
+    /// <inheritdoc cref="QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)"/>
+    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        QueryDetailed<T>((object)query, options, timeout, cancellationToken);
 
     /// <summary>Finds the leader. Completes when a node says, after this call, that it leads.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
@@ -224,6 +255,54 @@ public sealed partial class RaftClient : IAsyncDisposable
     public Task<LeaderInfo> TransferLeadership(NodeId? to = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         Begin((limit, deadline) => new TransferOperation(to, limit, deadline), timeout, cancellationToken);
+
+    /// <summary>Has all members compare their states at one index (docs/divergence.md). Writes continue.</summary>
+    /// <param name="timeout">Default 10 minutes: each member reads its whole state.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>
+    /// What was found. The task fails with <see cref="NotLeaderException"/>, or with
+    /// <see cref="OutcomeUnknownException"/> if the check takes too long.
+    /// </returns>
+    public async Task<RaftStateCheck> Verify(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        // Without a leader it fails as early as other operations do.
+        if (timeout is null) await FindLeader(null, cancellationToken);
+        return await Begin((limit, deadline) => new VerifyOperation(limit, deadline),
+            timeout ?? TimeSpan.FromMinutes(10), cancellationToken);
+    }
+
+    /// <summary>
+    /// Replaces a member's state by that of another one, after they have diverged. The member keeps its log, term and
+    /// vote, and takes no part for as long as it needs to restore the state. A leader transfers its leadership first.
+    /// </summary>
+    /// <param name="node">The member whose state is wrong.</param>
+    /// <param name="from">The member whose state is right.</param>
+    /// <param name="saveTo">A file that does not exist. The wrong state is written there first, as a backup.</param>
+    /// <param name="timeout">Default <see cref="DefaultBackupTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait; the state may still be replaced.</param>
+    /// <returns>
+    /// The backup of the old state. The task fails as <c>Backup</c> does, with <see cref="ResyncFailedException"/>, or
+    /// with <see cref="OutcomeUnknownException"/>.
+    /// </returns>
+    /// <exception cref="ArgumentException">The two are not different members.</exception>
+    public async Task<RaftBackup> Resync(NodeId node, NodeId from, string saveTo, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        if (node == from) throw new ArgumentException($"Node {node} cannot be its own source. Nothing was changed.");
+        var until = UntilOf(timeout ?? DefaultBackupTimeout);
+        var leader = await GetLeaderStatus(UntilOfStep(until), cancellationToken);
+        var address = NodeAddress.Parse(Known(leader.Configuration!, node).Address);
+        Known(leader.Configuration!, from);
+        var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken);
+        if (leader.Node == node && leader.Configuration!.Members.Any(
+            member => member.Id != node && member.Role == RaftMemberRole.Voter))
+            await TransferLeadership(null, Left(UntilOfStep(until)), cancellationToken);
+        var ended = await Begin((limit, deadline) =>
+            new ResyncOperation(node, address, from, _time.GetUtcNow().UtcTicks,
+            limit, deadline), Left(until), cancellationToken);
+        return ended.Outcome == ResyncOutcome.Done ? saved : throw new ResyncFailedException(
+            $"Node {node} has not replaced its state: {ended.Why}. Nothing was changed. Try again when that is over.");
+    }
 
     /// <summary>Closes the client. Completes when all operations have ended: as not applied, or as unknown.</summary>
     public async ValueTask DisposeAsync()
@@ -267,6 +346,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     WrittenObject Encode(bool isCommand, object body)
     {
         WrittenObject payload;
+        var most = Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize);
         try
         {
             Admit(body.GetType(), ref _lastSent);
@@ -274,7 +354,7 @@ public sealed partial class RaftClient : IAsyncDisposable
                 ? new WrittenObject(_codec.Encode(body, Formats.Newest)) : EncodeTwice(body);
 
             // JSON takes more room for bytes and numbers. What fits in the form of release 0.1 is still accepted.
-            if (payload.Newest.Size > Settings.MaxCommandSize)
+            if (payload.Newest.Size > most)
                 payload = new WrittenObject(payload.Older ?? _codec.Encode(body, Formats.First));
         }
         catch (Exception cause)
@@ -282,9 +362,10 @@ public sealed partial class RaftClient : IAsyncDisposable
             throw ClientErrors.NotSerializable(isCommand, body.GetType(), cause);
         }
 
-        if (payload.Size > Settings.MaxCommandSize)
-            throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings.MaxCommandSize);
-        return payload;
+        if (payload.Size <= Settings.MaxCommandSize) return payload;
+        if (payload.Newest.Bytes.Length > Settings.MaxPayloadSize)
+            throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings);
+        return new WrittenObject(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
     }
 
     void Admit(Type type, ref Type? last)
@@ -350,6 +431,12 @@ public sealed partial class RaftClient : IAsyncDisposable
             (_, token) => _actor.Tell(new CancelOperation(operation, token), ActorRefs.NoSender), null);
         return await operation.Answer;
     }
+
+    ValueTask<RaftResult<T>> Read<T>(StateAnswer answer, CancellationToken cancellationToken) =>
+        answer.Large is null ? new(Read<T>(answer)) : ReadLarge<T>(answer, cancellationToken);
+
+    async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellationToken) =>
+        Read<T>(answer with { Value = await LargeAnswers.Fetch(answer, Begin, cancellationToken) });
 
     RaftResult<T> Read<T>(StateAnswer answer)
     {

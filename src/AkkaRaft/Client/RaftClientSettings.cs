@@ -74,6 +74,12 @@ public sealed record RaftClientSettings
     /// <summary>Serialized bytes of a command or query. The nodes have a limit too. Default 64 KiB.</summary>
     public int MaxCommandSize { get; private init; } = 64 * 1024;
 
+    /// <summary>
+    /// Serialized bytes of a command or query that travels in fragments, up to 16 MiB. The nodes have a limit too. In
+    /// HOCON, 0 for <c>akka.raft.max-payload-size</c>. Default 0: none does.
+    /// </summary>
+    public int MaxPayloadSize { get; private init; }
+
     // Values in the HOCON that cannot be read.
     ImmutableArray<string> Unreadable { get; init; } = [];
 
@@ -136,6 +142,9 @@ public sealed record RaftClientSettings
             MaxBatchRequests = read.Count("max-batch-requests"),
             MaxBatchBytes = read.Bytes("max-batch-bytes"),
             MaxCommandSize = read.Bytes("max-command-size"),
+            MaxPayloadSize = read.Bytes(SettingKeys.MaxPayloadSize) is var most and not 0
+                ? most
+                : outer.Bytes(SettingKeys.MaxPayloadSize),
         };
         read.RefuseUnknownKeys(own, ClientSection);
         return settings with
@@ -188,6 +197,9 @@ public sealed record RaftClientSettings
 
     /// <inheritdoc cref="MaxCommandSize"/>
     public RaftClientSettings WithMaxCommandSize(int value) => this with { MaxCommandSize = value };
+
+    /// <inheritdoc cref="MaxPayloadSize"/>
+    public RaftClientSettings WithMaxPayloadSize(int value) => this with { MaxPayloadSize = value };
 
     /// <summary>For a line of a log.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
@@ -256,6 +268,8 @@ public sealed record RaftClientSettings
         AtLeastOne("max-batch-requests", MaxBatchRequests);
         AtLeastOne("max-batch-bytes", MaxBatchBytes);
         AtLeastOne("max-command-size", MaxCommandSize);
+        if (MaxPayloadSize is < 0 or > RaftSettings.LargestPayload)
+            errors.Add(Error(SettingKeys.MaxPayloadSize, MaxPayloadSize, "must be from 0 to 16MiB"));
         if (MaxBatchBytes < (long)MaxCommandSize + CommandOverhead)
             errors.Add(Error("max-batch-bytes", MaxBatchBytes,
                 $"must be at least max-command-size ({MaxCommandSize}) plus 4 KiB, or a large one never fits"));

@@ -75,6 +75,49 @@ public sealed class CommandRejectedException : RaftException
         : base(RaftOutcome.NotApplied, message, cause)
     {
     }
+
+    /// <summary>Whether its size was the reason.</summary>
+    public bool IsTooLarge { get; init; }
+}
+
+/// <summary>
+/// The command's handler threw. With tables the command is rolled back on every node, for good: the outcome is
+/// <see cref="RaftOutcome.NotApplied"/>. With fields what the handler changed stays, and it is
+/// <see cref="RaftOutcome.Unknown"/>.
+/// </summary>
+public sealed class CommandFailedException : RaftException
+{
+    /// <summary>Makes the exception.</summary>
+    /// <param name="outcome">What is known of the command's changes.</param>
+    /// <param name="message">What happened, what is known, what to do.</param>
+    /// <param name="index">The command's place in the log.</param>
+    /// <param name="exceptionType">The full name of what the handler threw.</param>
+    /// <param name="exceptionMessage">Its message.</param>
+    /// <param name="cause">The exception itself, where it was thrown in this process.</param>
+    public CommandFailedException(RaftOutcome outcome, string message, LogIndex index, string exceptionType,
+        string exceptionMessage, Exception? cause = null) : base(outcome, message, cause) =>
+        (Index, ExceptionType, ExceptionMessage) = (index, exceptionType, exceptionMessage);
+
+    /// <summary>The command's place in the log.</summary>
+    public LogIndex Index { get; }
+
+    /// <summary>The full name of what the handler threw, such as <c>System.InvalidOperationException</c>.</summary>
+    public string ExceptionType { get; }
+
+    /// <summary>Its message, cut after 500 characters. The nodes log the stack trace.</summary>
+    public string ExceptionMessage { get; }
+
+    internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) => new(
+        failure.Effect == FailureEffect.RolledBack ? RaftOutcome.NotApplied : RaftOutcome.Unknown,
+        $"The command's handler threw {failure.Type} at index {index}: {failure.Message.TrimEnd('.')}. "
+        + failure.Effect switch
+        {
+            FailureEffect.RolledBack => "The command was rolled back, and changed nothing. Correct the command, or "
+                + "the handler.",
+            FailureEffect.Partial => "What it changed before it threw stays (akka.raft.on-handler-error = "
+                + "fail-command). Read the state before you propose the command again.",
+            _ => "It was rolled back on the node that answered.",
+        }, index, failure.Type, failure.Message, cause);
 }
 
 /// <summary>
@@ -142,6 +185,21 @@ public sealed class QueryFailedException : RaftException
 {
     /// <summary>Makes the exception.</summary>
     public QueryFailedException(string message, Exception? cause = null) : base(RaftOutcome.NotApplied, message, cause)
+    {
+    }
+
+    /// <summary>Whether its size was the reason.</summary>
+    public bool IsTooLarge { get; init; }
+
+    /// <summary>Whether the node has an older version of its type. Ask again when the nodes are upgraded.</summary>
+    public bool AwaitsUpgrade { get; init; }
+}
+
+/// <summary>A node could not replace its state, which is as it was.</summary>
+public sealed class ResyncFailedException : RaftException
+{
+    /// <summary>Makes the exception.</summary>
+    public ResyncFailedException(string message) : base(RaftOutcome.NotApplied, message)
     {
     }
 }

@@ -26,6 +26,8 @@ internal readonly record struct Proposal(long ProposalId, Payload? Command)
     public SessionRequest? Session { get; init; }
 
     public Abilities? Agreement { get; init; }
+
+    public MachineNote? Note { get; init; }
 }
 
 /// <summary>

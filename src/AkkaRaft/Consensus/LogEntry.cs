@@ -25,7 +25,13 @@ internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
 /// </summary>
 internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id, Time)
 {
-    protected override int OwnSize => 0;
+    /// <summary>
+    /// From format 5, in a leader's first entry of it: what <c>Entry.Random</c> draws from; else 0. Each start of a
+    /// node has another one, so two restores of one backup do not repeat each other.
+    /// </summary>
+    public UInt128 Seed { get; init; }
+
+    protected override int OwnSize => Seed == 0 ? 0 : 20;
 }
 
 internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Command) : LogEntry(Id, Time)

@@ -20,6 +20,11 @@ internal static class Formats
     /// <summary>Nodes store their vote twice, and repair corrupt data from their peers.</summary>
     public const int SelfRepair = 5;
 
+    /// <summary>
+    /// The same format, for state machines: tables, seeds, records of failed commands, state checks and fragments.
+    /// </summary>
+    public const int Tables = SelfRepair;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = SelfRepair;
 }

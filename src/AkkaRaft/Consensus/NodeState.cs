@@ -11,6 +11,7 @@ internal sealed class NodeState
         Self = self;
         Storage = recovered.Storage;
         Options = options;
+        Seed = recovered.Seed;
         Random = new ElectionRandom(seed);
         Pauses = new Pauses(options.ElectionTimeoutMin);
         TermAndVote = new TermAndVote(recovered.Term, recovered.VotedFor);
@@ -51,6 +52,9 @@ internal sealed class NodeState
     public CoreOptions Options { get; }
 
     public ElectionRandom Random { get; }
+
+    /// <summary>See <see cref="NoOpEntry.Seed"/>.</summary>
+    public UInt128 Seed { get; }
 
     public Instant Now { get; set; }
 
@@ -258,6 +262,9 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
     public StoredSnapshot? Snapshot { get; init; }
 
     public VoteFloor? Floor { get; init; }
+
+    /// <summary>See <see cref="NoOpEntry.Seed"/>. It is drawn anew even where elections have a fixed seed.</summary>
+    public UInt128 Seed { get; init; }
 
     /// <summary>See <see cref="RepairState"/>.</summary>
     public ulong RepairId { get; init; } = 1;

@@ -34,6 +34,10 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public IEnumerable<Measurement<long>> Corruptions => [new(CorruptionsFound(), _node)];
 
+    public Func<bool> HasDiverged { get; init; } = () => false;
+
+    public IEnumerable<Measurement<int>> Diverged => [new(HasDiverged() ? 1 : 0, _node)];
+
     public IEnumerable<Measurement<int>> IsRepairing => _seen is { } seen ? [new(seen.IsRepairing ? 1 : 0, _node)] : [];
 
     public IEnumerable<Measurement<int>> Roles
@@ -94,6 +98,11 @@ internal sealed class NodeMetrics(RaftSettings settings)
     public void Applied(long entries)
     {
         if (RaftMeter.Applied.Enabled) RaftMeter.Applied.Add(entries, _node);
+    }
+
+    public void Failed(int commands)
+    {
+        if (RaftMeter.Failed.Enabled) RaftMeter.Failed.Add(commands, _node);
     }
 
     /// <summary>A leader that was silent and is heard again is no new one.</summary>

@@ -39,6 +39,14 @@ internal static class RaftMeter
     public static readonly Counter<long> Refused = Meter.CreateCounter<long>("akkaraft.proposals.refused",
         "{proposal}", "Commands that a leader has refused.");
 
+    public static readonly Counter<long> Failed = Meter.CreateCounter<long>("akkaraft.commands.failed",
+        "{command}", "Commands whose handler threw on a node.");
+
+    // Not among the gauges that need a look at each tick: it changes seldom.
+    public static readonly ObservableGauge<int> Diverged = Meter.CreateObservableGauge<int>("akkaraft.state.diverged",
+        () => OfAll(node => node.Diverged), "{node}",
+        "1 while a node knows that replicas of its group differ, else 0.");
+
     static readonly ObservableGauge<int> Role = Meter.CreateObservableGauge<int>("akkaraft.node.role",
         () => OfAll(node => node.Roles), "{node}", "1 for the role that a node has, 0 for each other one.");
 

@@ -16,6 +16,8 @@ internal sealed class ActiveNode
     readonly NodeContext _context;
     readonly RaftCore _core;
     readonly Effects _effects = new();
+    readonly LogLookahead _lookahead;
+    readonly LargeRequests _large;
 
     // When the current step began. Reads that it refuses then wait here.
     bool _wasTransferring;
@@ -31,7 +33,10 @@ internal sealed class ActiveNode
                 RestAfter = options.Pulses is null ? null : settings.RestAfter,
                 MaxFormat = Math.Min(settings.MaxFormat, options.Reads),
             },
-            ready.Recovered with { OthersSpeakFor = options.Claim.OthersSpeakFor },
+            ready.Recovered with
+            {
+                OthersSpeakFor = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
+            },
             settings.ElectionSeed(options.Entropy), context.Now);
         (ReadySince, OpenedWith) = (State.Now.Monotonic, State.Log.Durable);
         Agreement = new Agreement(context.Id, ready.Admitted) { Agreed = ready.Agreed };
@@ -48,8 +53,22 @@ internal sealed class ActiveNode
         };
         Latency = new JournalLatency { Metrics = context.Metrics };
         Upgrades = new GroupUpgrades(context, this);
+        _lookahead = new LogLookahead(context.KnownCommitted);
+        _large = new LargeRequests(context, this);
         Requests = new ClientRequests(context.Id, settings, options.Codec, ready.Admitted, context.Connections)
-            { WhyNotYet = Upgrades.WhyNotYet, Metrics = context.Metrics, Traced = context.Traced };
+        {
+            WhyNotYet = Upgrades.WhyNotYet,
+            OnLarge = _large.Begin,
+            Lent = new LentAnswers(settings.MaxInflightAnswerBytes, (long)(State.Seed >> 66), () => Now),
+            Metrics = context.Metrics,
+            Traced = context.Traced,
+        };
+        Fragments = new FragmentFeed(context, this);
+        Failures = new CommandFailures(context, this);
+        ExtraSnapshots = new ExtraSnapshots(context, this);
+        Checks = new StateChecks(context, this, ready.Admitted.Machine);
+        Digests = new ReplicaDigests(context, this);
+        Resync = new Resync(context, this);
         FromPeers = new PeerTraffic(context, this, ready);
         Clients = new ClientTraffic(context, this);
         Snapshots = new SnapshotTraffic(context, this);
@@ -94,6 +113,21 @@ internal sealed class ActiveNode
 
     public Quiescence Quiescence { get; }
 
+    public FragmentFeed Fragments { get; }
+
+    public CommandFailures Failures { get; }
+
+    public ExtraSnapshots ExtraSnapshots { get; }
+
+    public StateChecks Checks { get; }
+
+    public ReplicaDigests Digests { get; }
+
+    public Resync Resync { get; }
+
+    /// <summary>Whether it leads, knows all that earlier leaders committed, and its log may grow.</summary>
+    public bool MayPropose => State.Leadership is { Transfer: null } leader && State.Applied >= leader.FirstIndex;
+
     public LeaderHint Leader => State.Leader is { } leader
         ? new LeaderHint(State.Term, leader, Peers.AddressOf(leader)) { Format = Upgrades.SharedFormat }
         : Nobody;
@@ -131,6 +165,7 @@ internal sealed class ActiveNode
         Transfers.End(why);
         Members.End(why);
         Backups.End($"node {_context.Id} leaves its group: {QuotedError.Short(why)}");
+        Checks.OnLeadershipLost();
         Requests.OnStopping(why);
         Clients.SendLastReplies();
         _context.Connections.Clear();
@@ -148,6 +183,12 @@ internal sealed class ActiveNode
         _context.News.TellFormat(State);
         _context.Repairs.KeepBasis(State, Admission.OwnHistory ?? 0);
         Upgrades.Agree();
+        _large.OnTick();
+        Requests.Lent.OnTick();
+        Failures.OnTick();
+        ExtraSnapshots.OnTick();
+        Checks.OnTick();
+        Resync.OnTick();
     }
 
     /// <summary>Takes a message that cannot end the node's part in its group.</summary>
@@ -166,10 +207,7 @@ internal sealed class ActiveNode
                 FromPeers.KeptHistory = kept.History;
                 break;
             case EntriesApplied applied when sender.Equals(Children.Machine):
-                Agreement.Agreed = applied.Agreed;
-                Requests.OnApplied(applied, Now);
-                _context.Metrics.Applied(applied.UpTo - State.Applied);
-                Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
+                OnApplied(applied);
                 break;
             case QueriesAnswered answered when sender.Equals(Children.Machine):
                 Clients.OnAnswered(answered);
@@ -183,6 +221,8 @@ internal sealed class ActiveNode
             case StopNode { MayTransfer: true } when Transfers.CanTransferBeforeStop:
                 Transfers.OnTransferBeforeStop(null);
                 break;
+            case StopNode:
+                return ExtraSnapshots.TryDelayStop();
             case TransferBeforeStop { Done: var done } when Transfers.CanTransferBeforeStop:
                 Transfers.OnTransferBeforeStop(done);
                 break;
@@ -200,6 +240,33 @@ internal sealed class ActiveNode
                 break;
             case BackupChunkRequest request:
                 Backups.OnRequest(request, sender);
+                break;
+            case Piece piece:
+                _large.OnPiece(piece, sender);
+                break;
+            case PieceRequest request:
+                sender.Tell(Requests.Lent.Read(request));
+                break;
+            case VerifyRequest request:
+                Checks.OnRequest(request, sender);
+                break;
+            case DigestRequest request:
+                Digests.OnRequest(request.Range, sender);
+                break;
+            case DigestMade made:
+                Digests.OnMade(made);
+                break;
+            case DigestReply digest:
+                Checks.OnDigest(digest);
+                break;
+            case ResyncRequest request:
+                Resync.OnRequest(request, sender);
+                break;
+            case BackupReply reply:
+                Resync.OnReply(reply);
+                break;
+            case BackupChunk chunk:
+                Resync.OnChunk(chunk);
                 break;
             case ActorIdentity answer:
                 if (!Peers.IsAnswered(answer.MessageId)) Clients.OnTaken(answer);
@@ -224,6 +291,9 @@ internal sealed class ActiveNode
     {
         Backups.Settle();
         Transfers.Settle();
+        Failures.Settle();
+        Fragments.Settle();
+        Checks.Settle();
         Clients.FlushSoon();
         // Another process may have gone on as this node: a read could be stale.
         if (_context.Options.Claim.IsCurrent) Clients.SendReplies(Leader);
@@ -259,8 +329,20 @@ internal sealed class ActiveNode
         if (_context.Options.Claim.IsCurrent) Peers.Send(to, message, Now, _context.Self);
     }
 
+    void OnApplied(EntriesApplied applied)
+    {
+        Agreement.Agreed = applied.Agreed;
+        Requests.OnApplied(Failures.OnApplied(applied), Now);
+        _context.Metrics.Applied(applied.UpTo - State.Applied);
+        Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
+        ExtraSnapshots.OnApplied(applied);
+        Checks.OnApplied(applied);
+        Digests.OnApplied(applied);
+    }
+
     void OnWritten(Written written)
     {
+        if (Resync.OnStore(written.Input)) return;
         if (written.Event is { } stored) _context.Options.Observer?.Stored(stored);
         Snapshots.TellOfSnapshot(written.Input);
         if (written.Input is EntriesPersisted persisted)
@@ -291,7 +373,9 @@ internal sealed class ActiveNode
                 Children.LogJournal.Tell(new Write(append));
                 break;
             case ApplyCommitted apply:
-                _context.Machine.Apply(Requests.WithWaiting(apply));
+                var entries = Requests.WithWaiting(apply);
+                _lookahead.Annotate(entries, State);
+                _context.Machine.Apply(new ApplyEntries(entries));
                 break;
             case ProposalAppended appended:
                 Requests.OnAppended(appended);
@@ -339,7 +423,11 @@ internal sealed class ActiveNode
         _context.Log.Info("node {0}: {1} -> {2} in term {3}: {4}", _context.Id, changed.From, changed.To, changed.Term,
             changed.Reason);
         _context.Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
-        if (changed.From == RaftRole.Leader) Requests.OnLeadershipLost(changed.Reason);
         if (changed.To == RaftRole.Leader) Peers.ExpectAnswers(Now);
+        if (changed.From != RaftRole.Leader) return;
+        Requests.OnLeadershipLost(changed.Reason);
+        Failures.OnLeadershipLost();
+        Fragments.OnLeadershipLost();
+        Checks.OnLeadershipLost();
     }
 }

@@ -16,12 +16,20 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
     public int Version { get; set; }
 
+    /// <summary>As far as the machine has applied the log. Metrics read it on other threads.</summary>
+    public RaftStateCheckStatus Check { get; set; } = RaftStateCheckStatus.None;
+
     IActorRef Machine => context.Children.Machine;
 
     IActorRef Store => context.Children.SnapshotStore;
 
     public void Start() => context.Children.OpenMachine().Tell(
-        new StartMachine(context.Options.Codec) { Observer = context.Options.Observer }, context.Self);
+        new StartMachine(context.Options.Codec)
+        {
+            Observer = context.Options.Observer,
+            Time = context.Options.Time,
+            FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
+        }, context.Self);
 
     /// <summary>Throws if the machine has a type that cannot be sent or stored.</summary>
     public void Admit(MachineStarted machine)
@@ -33,11 +41,16 @@ internal sealed class MachineDriver(NodeContext context)
         catch (ArgumentException refused)
         {
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has a handler for a type that "
+                $"Node \"{context.Id}\" refuses to start: its state machine has a type that "
                 + $"cannot be sent or stored: {QuotedError.WithoutOutcome(refused.Message)} Nothing was changed.",
                 refused);
         }
 
+        if (machine.TablesSince is not null && context.Settings.MaxFormat < Formats.Tables)
+            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
+                $"Node \"{context.Id}\" refuses to start: its state machine has tables, which need format "
+                + $"{Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
+                + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.WhyNoSnapshots is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"Node \"{context.Id}\" refuses to start: the state of its state machine cannot be stored in "

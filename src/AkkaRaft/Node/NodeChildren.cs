@@ -9,6 +9,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
     readonly List<IActorRef> _alive = [];
 
     int _generation;
+    IActorRef? _digester;
 
     public IActorRef TermJournal { get; private set; } = ActorRefs.Nobody;
 
@@ -37,6 +38,10 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         if (_alive.Contains(Machine)) context.Stop(Machine);
         _generation++;
     }
+
+    /// <summary>Started at the first check.</summary>
+    public IActorRef OpenDigester() => _digester ??=
+        Start(Dispatch.RaftDispatcher.Run(Props.Create(typeof(Digester), options.Codec, options.Time)), "digester");
 
     public void OpenLog()
     {
@@ -69,6 +74,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
             journal.Tell(FinishJournal.Instance, context.Self);
         if (_alive.Contains(Machine)) context.Stop(Machine);
         TermJournal = LogJournal = SnapshotStore = Machine = Scrubber = ActorRefs.Nobody;
+        _digester = null;
     }
 
     public string Overdue => string.Join(", ", _alive.Select(child => child.Path.Name));

@@ -17,11 +17,16 @@ internal sealed class NodeContext
         Hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
         Children = new NodeChildren(actor, options);
         Repairs = new NodeRepairs(options, Children, log);
-        Metrics = new NodeMetrics(Settings) { Activity = options.Activity, CorruptionsFound = () => Repairs.Faults };
+        Machine = new MachineDriver(this);
+        Metrics = new NodeMetrics(Settings)
+        {
+            Activity = options.Activity,
+            CorruptionsFound = () => Repairs.Faults,
+            HasDiverged = () => Machine.Check.Divergence is not null,
+        };
         Traced = new TracedCommands(Settings, () => Now);
         Connections = new ClientConnections(Settings.MaxInflightAnswerBytes, Settings.AppendMaxBytes,
             2 * Settings.MaxPendingReads);
-        Machine = new MachineDriver(this);
         News = new MembershipNews(this);
         StartedAt = Now;
     }
@@ -70,6 +75,18 @@ internal sealed class NodeContext
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
     public string? SnapshotTrouble { get; set; }
+
+    /// <summary>What was known to be committed when the node last started over to replay its log.</summary>
+    public EntryId KnownCommitted { get; set; } = EntryId.Zero;
+
+    /// <summary>How the last resync ended. One that succeeds makes the node start over.</summary>
+    public Protocol.ResyncReply? LastResync { get; set; }
+
+    /// <summary>Sends a message of a client's kind to another node.</summary>
+    public void Tell(string? address, object message)
+    {
+        if (address is not null) Options.NodeAt(address).Tell(message, Self);
+    }
 
     public void Publish(RaftEvent happened)
     {

@@ -94,6 +94,15 @@ internal sealed partial class RaftNode
         return Stay().Using(NodeData.Idle);
     }
 
+    /// <summary>The storage is sound, and the state machine's state is not: the node restores and replays it.</summary>
+    State<RaftRole, NodeData> Replay(ActiveNode node, string why)
+    {
+        _log.Warning("node {0}: starts over from its snapshot and its log: {1}", _settings.NodeId, why);
+        if (node.State.Log.TryGetId(node.State.CommitIndex, out var committed)) _context.KnownCommitted = committed;
+        LeaveProtocol(why, RaftRole.Recovering);
+        return GoTo(RaftRole.Recovering).Using(NodeData.Idle);
+    }
+
     string Limit => _settings.JournalMaxRestarts == int.MaxValue
         ? ""
         : $", at most {_settings.JournalMaxRestarts} times in a row";

@@ -63,6 +63,7 @@ internal sealed partial class RaftNode
         try
         {
             if (answer is MachineStarted machine) _context.Machine.Admit(machine);
+            if (answer is SnapshotRestored restored) _context.Machine.Check = restored.Check;
             switch (startup.On(answer))
             {
                 case StartupStep.MarkLog mark:
@@ -135,6 +136,7 @@ internal sealed partial class RaftNode
         var what = _children.OnTerminated(child);
         if (what is not null)
         {
+            if (cause is ReplayRequiredException && _active is { } node) return Replay(node, cause.Message);
             if (child.Equals(_children.Machine))
                 return _active?.Snapshots.CanRenewMachine(cause) == true
                     ? Stay()

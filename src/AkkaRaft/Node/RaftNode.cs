@@ -117,6 +117,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
                 return OnAnyTime(e.FsmEvent);
         }
 
+        if (node.Resync.IsStored) return Replay(node, "its state was replaced by another node's");
         node.Settle();
         var shown = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot

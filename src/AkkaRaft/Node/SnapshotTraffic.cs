@@ -23,6 +23,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
                 context.Children.LogJournal.Tell(new Write(compact));
                 break;
             case TakeSnapshot take:
+                if (node.Resync.HoldsBack(take.At)) break;
                 _takingSince = context.Now.Monotonic;
                 context.Machine.Capture(take.At);
                 break;
@@ -64,6 +65,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
                 return true;
             case SnapshotRestored restored when sender.Equals(context.Children.Machine):
                 node.Agreement.Agreed = restored.Agreed;
+                node.Checks.Learn(restored.Check);
                 if (node.State.Snapshot is { } installed && installed.Last == restored.Last)
                 {
                     context.Log.Info("node {0}: snapshot at {1} installed, {2} bytes", context.Id, restored.Last,

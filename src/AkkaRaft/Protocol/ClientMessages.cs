@@ -121,6 +121,14 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
 
     /// <summary>Overloaded: when another try may succeed, at least 1 ms; null if unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>
+    /// Set if the command's handler threw. The outcome is then what a client of release 0.2 can best make of it.
+    /// </summary>
+    public CommandFailure? Failure { get; init; }
+
+    /// <summary>Rejected: because of its size.</summary>
+    public bool IsTooLarge { get; init; }
 }
 
 /// <summary>

@@ -66,6 +66,10 @@ public sealed partial class RaftSettings
         TickInterval = reader.Time(SettingKeys.TickInterval);
         RestAfter = reader.Time(SettingKeys.RestAfter);
         ScrubInterval = reader.Time(SettingKeys.ScrubInterval);
+        OnHandlerError = reader.Parsed(SettingKeys.OnHandlerError, ParseWord<RaftHandlerError>, default);
+        StateCheck = reader.Parsed(SettingKeys.StateCheck, ParseWord<RaftStateCheckMode>, default);
+        StateCheckInterval = reader.Time(SettingKeys.StateCheckInterval);
+        MaxPayloadSize = reader.Bytes(SettingKeys.MaxPayloadSize);
         MaxCommandSize = reader.Bytes(SettingKeys.MaxCommandSize);
         AppendMaxEntries = reader.Count(SettingKeys.AppendMaxEntries);
         AppendMaxBytes = reader.Bytes(SettingKeys.AppendMaxBytes);
@@ -95,7 +99,7 @@ public sealed partial class RaftSettings
         TransferOnStop = reader.Switch(SettingKeys.TransferOnStop);
         TestingJournalBytesPerSecond = reader.LongBytes(SettingKeys.TestingJournalBytesPerSecond);
         JournalPluginId = reader.Text(SettingKeys.JournalPluginId);
-        JournalStore = reader.Parsed(SettingKeys.JournalStore, ParseStore, RaftJournalStore.Log);
+        JournalStore = reader.Parsed(SettingKeys.JournalStore, ParseWord<RaftJournalStore>, RaftJournalStore.Log);
         AllowInMemoryJournal = reader.Switch(SettingKeys.AllowInMemoryJournal);
         JournalMaxEventBytes = reader.Bytes(SettingKeys.JournalMaxEventBytes);
         JournalRestartBackoffMin = reader.Time(SettingKeys.JournalRestartBackoffMin);
@@ -134,12 +138,12 @@ public sealed partial class RaftSettings
         }
     }
 
-    static RaftJournalStore ParseStore(string text) => text.ToLowerInvariant() switch
-    {
-        "log" => RaftJournalStore.Log,
-        "sqlite" => RaftJournalStore.Sqlite,
-        _ => throw new FormatException("it must be log or sqlite."),
-    };
+    // As in HOCON, fail-command, or as in .NET's configuration, FailCommand.
+    static T ParseWord<T>(string text) where T : struct, Enum =>
+        Enum.GetValues<T>().Cast<T?>().FirstOrDefault(value =>
+            $"{value}".Equals(text.Replace("-", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase))
+        ?? throw new FormatException($"it must be {string.Join(" or ",
+            Enum.GetNames<T>().Select(System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName))}.");
 
     static ulong? ParseSeed(string text) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)

@@ -48,6 +48,22 @@ public sealed partial class RaftSettings
     public RaftSettings WithScrubInterval(TimeSpan value) =>
         With(SettingKeys.ScrubInterval, copy => copy.ScrubInterval = value);
 
+    /// <inheritdoc cref="OnHandlerError" />
+    public RaftSettings WithOnHandlerError(RaftHandlerError value) =>
+        With(SettingKeys.OnHandlerError, copy => copy.OnHandlerError = value);
+
+    /// <inheritdoc cref="StateCheck" />
+    public RaftSettings WithStateCheck(RaftStateCheckMode value) =>
+        With(SettingKeys.StateCheck, copy => copy.StateCheck = value);
+
+    /// <inheritdoc cref="StateCheckInterval" />
+    public RaftSettings WithStateCheckInterval(TimeSpan value) =>
+        With(SettingKeys.StateCheckInterval, copy => copy.StateCheckInterval = value);
+
+    /// <inheritdoc cref="MaxPayloadSize" />
+    public RaftSettings WithMaxPayloadSize(int value) =>
+        With(SettingKeys.MaxPayloadSize, copy => copy.MaxPayloadSize = value);
+
     /// <inheritdoc cref="MaxCommandSize" />
     public RaftSettings WithMaxCommandSize(int value) =>
         With(SettingKeys.MaxCommandSize, copy => copy.MaxCommandSize = value);

@@ -14,6 +14,9 @@ public sealed partial class RaftSettings
     /// <summary>The most bytes that an AppendEntries adds to a single command.</summary>
     internal const int EntryOverhead = 4 * 1024;
 
+    /// <summary>The limit of <see cref="MaxPayloadSize"/>.</summary>
+    internal const int LargestPayload = 16 * 1024 * 1024;
+
     static readonly Lazy<Config> Reference =
         new(() => ConfigurationFactory.FromResource<RaftSettings>("AkkaRaft.reference.conf"));
 
@@ -65,8 +68,26 @@ public sealed partial class RaftSettings
     /// <summary>How often the node verifies the checksums of its data in the data folder. Default 1 h.</summary>
     public TimeSpan ScrubInterval { get; private set; }
 
+    /// <summary>What follows when a command handler of a machine with fields throws. Default: it stops.</summary>
+    public RaftHandlerError OnHandlerError { get; private set; }
+
+    /// <summary>Whether the replicas compare their states in the background. Default: for tables.</summary>
+    public RaftStateCheckMode StateCheck { get; private set; }
+
+    /// <summary>The shortest time between two background checks. Default 10 s.</summary>
+    public TimeSpan StateCheckInterval { get; private set; }
+
+    /// <summary>
+    /// The most bytes of a serialized command, query or answer that travels in fragments: up to 16 MiB. Default 0: none
+    /// does.
+    /// </summary>
+    public int MaxPayloadSize { get; private set; }
+
     /// <summary>The most bytes of a serialized command or query. Default 64 KiB.</summary>
     public int MaxCommandSize { get; private set; }
+
+    /// <summary>The most bytes of a command or query, in fragments or not.</summary>
+    internal int LargestRequest => Math.Max(MaxCommandSize, MaxPayloadSize);
 
     /// <summary>The most entries in one AppendEntries. Default 1000.</summary>
     public int AppendMaxEntries { get; private set; }

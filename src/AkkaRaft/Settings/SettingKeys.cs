@@ -15,6 +15,10 @@ internal static class SettingKeys
     public const string TickInterval = "tick-interval";
     public const string RestAfter = "rest-after";
     public const string ScrubInterval = "scrub-interval";
+    public const string OnHandlerError = "on-handler-error";
+    public const string StateCheck = "state-check";
+    public const string StateCheckInterval = "state-check-interval";
+    public const string MaxPayloadSize = "max-payload-size";
     public const string MaxCommandSize = "max-command-size";
     public const string AppendMaxEntries = "append-max-entries";
     public const string AppendMaxBytes = "append-max-bytes";

@@ -128,6 +128,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckTime(SettingKeys.TickInterval, settings.TickInterval);
         CheckTime(SettingKeys.RestAfter, settings.RestAfter);
         CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
+        CheckTime(SettingKeys.StateCheckInterval, settings.StateCheckInterval);
         CheckTime(SettingKeys.PeerUnreachableWarningAfter, settings.PeerUnreachableWarningAfter);
         CheckTime(SettingKeys.GreetingInterval, settings.GreetingInterval);
         CheckTime(SettingKeys.StopTimeout, settings.StopTimeout);
@@ -162,6 +163,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     void CheckSizes()
     {
         CheckCount(SettingKeys.MaxCommandSize, settings.MaxCommandSize, 1, OfBytes);
+        if (settings.MaxPayloadSize is < 0 or > RaftSettings.LargestPayload)
+            Error(SettingKeys.MaxPayloadSize, OfBytes(settings.MaxPayloadSize), "it must be from 0 to 16MiB.");
         CheckCount(SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, 1, OfBytes);
         CheckCount(SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, 1, OfBytes);
         CheckCount(SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, 1, OfBytes);

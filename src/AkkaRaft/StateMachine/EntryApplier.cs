@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Node;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
@@ -16,6 +17,14 @@ internal sealed class EntryApplier(
 
     public INodeObserver? Observer { get; init; }
 
+    /// <summary>Whether a machine goes on after a handler has thrown whose changes cannot be rolled back.</summary>
+    public bool FailsCommands { get; init; }
+
+    /// <summary>Captures the state at a check's entry.</summary>
+    public required Func<EntryId, CapturedState> Capture { get; init; }
+
+    public RecentWrites Writes { get; } = new();
+
     /// <summary>After a fault the state is of no use any more.</summary>
     public ApplyOutput Apply(IReadOnlyList<CommittedEntry> entries)
     {
@@ -26,7 +35,7 @@ internal sealed class EntryApplier(
         {
             for (var i = 0; i < entries.Count; i++) Apply(entries[i]);
         }
-        catch (StateMachineFailedException fault)
+        catch (Exception fault) when (fault is StateMachineFailedException or ReplayRequiredException)
         {
             _output.Fault = fault;
         }
@@ -51,6 +60,7 @@ internal sealed class EntryApplier(
             KeepSessionEntry keep => SessionEntryResults.OfKeeping(keep,
                 state.Sessions.Keep(keep.Session, keep.LowestUnanswered, keep.Closes)),
             AgreementEntry agreement => Agree(agreement),
+            NoteEntry note => Apply(note, committed),
             _ => null,
         };
         if (ended is { } answer && committed.WantsResult) _output.Results.Add(answer);
@@ -62,58 +72,113 @@ internal sealed class EntryApplier(
     EntryResult? Apply(CommandEntry entry, CommittedEntry committed, out object? result)
     {
         result = null;
+        var payload = PayloadReference.In(entry.Command) is { } large ? state.Fragments.Take(large) : entry.Command;
         if (entry.Stamp is { } copy
             && state.Sessions.Judge(copy, out var known) is var verdict and not SessionVerdict.Apply)
             return SessionEntryResults.Of(entry.Id, verdict, known);
 
-        result = Run(entry, committed.Decoded ?? Decode(entry));
+        Writes.Note(entry.Index, hasWritten: false);
+        // The caller has heard that it failed: a build with a fixed handler must not apply it after all.
+        result = committed.Recorded ?? Run(entry, committed.Decoded ?? Decode(entry, payload));
         // A session keeps it also where no client waits: another leader may answer another copy.
         if (entry.Stamp is null && !committed.WantsResult) return null;
         // At once, because the next command may change the returned object.
         var encoded = Encode(entry, result);
-        if (entry.Stamp is not { } stamp) return new EntryResult(entry.Id, encoded.Value, encoded.Error);
-        state.Sessions.Record(stamp, encoded);
+        if (entry.Stamp is not { } stamp)
+            return new EntryResult(entry.Id, encoded.Value, encoded.Error) { Failure = encoded.Failure };
+        // A large result would push all others out of its session, and then go itself.
+        var isKept = state.Format < Formats.Tables || !state.Sessions.IsTooLarge(stamp, encoded);
+        state.Sessions.Record(stamp, isKept ? encoded : encoded.Forgotten());
         return SessionEntryResults.Of(entry.Id, SessionVerdict.Apply, encoded);
     }
 
-    object Decode(CommandEntry entry)
+    EntryResult? Apply(NoteEntry entry, CommittedEntry committed)
+    {
+        if (entry.Note is CheckBegun && !committed.IsCheckOver) _output.Captured = Capture(entry.Id);
+        if (entry.Note is not FailureRecord record) return null;
+        foreach (var failed in record.Commands)
+        {
+            // Another build may have run the command here before the record was committed. If it only refused, the
+            // state is right, and only the result in the session is not.
+            var hasWritten = Writes.HasWritten(failed.Index, entry.Index);
+            if (hasWritten == true) throw new ReplayRequiredException(failed.Index);
+            _output.IsInDoubt |= hasWritten is null;
+            state.Sessions.Fail(failed);
+        }
+
+        _output.Recorded = _output.Recorded.AddRange(record.Commands);
+        return null;
+    }
+
+    object Decode(CommandEntry entry, Payload command)
     {
         try
         {
-            return codec.Decode(entry.Command);
+            return codec.Decode(command);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            throw Fault(entry, entry.Command.Manifest,
-                $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message)}", cause);
+            throw Fault(entry, command.Manifest, $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message)}",
+                cause);
         }
     }
 
+    /// <returns>The handler's result, or a <see cref="CommandFailure"/>.</returns>
+    [SuppressMessage("Design", "CA1031", Justification = "What a handler throws is its command's outcome, or a fault.")]
     object? Run(CommandEntry entry, object command)
     {
         var handler = machine.Commands.Find(command, state.Version)
             ?? throw Fault(entry, command.GetType().ToString(), "it has no handler", null);
-        Begin(entry);
+        var form = machine.StateAt(state.Version);
+        object? result = null;
+        Exception? thrown = null;
+        _output.LastRun = entry.Index;
+        scope.Begin(entry, state);
         Observer?.HandlerRuns(entry);
         try
         {
-            return handler(command);
+            result = handler(command);
         }
         catch (Exception cause)
         {
-            throw Fault(entry, command.GetType().ToString(),
-                $"its handler threw {cause.GetType().Name}: {cause.Message}", cause);
+            thrown = cause;
         }
         finally
         {
             scope.End();
         }
+
+        // Release 0.2 let a machine with fields go on, with an error in place of the result.
+        if (form is { Form: Proto.SnapshotForm.Tables } && TypedResults.WhyAsync(result) is { } why)
+            thrown = new InvalidOperationException($"The command failed: {why}.");
+        if ((scope.Fault ?? thrown) is { } failure) return Fail(entry, command.GetType(), form, failure);
+        if (form?.Commit() == true) Writes.Note(entry.Index, hasWritten: true);
+        return result;
+    }
+
+    CommandFailure Fail(CommandEntry entry, Type type, IUserState? form, Exception cause)
+    {
+        // The other nodes do not have this error, and apply the command.
+        var isOfThisNode = scope.Fault is not null || ProcessFaults.Includes(cause);
+        var isRolledBack = !isOfThisNode && form?.TryRollBack() == true;
+        if (isOfThisNode || !(isRolledBack || FailsCommands))
+        {
+            throw Fault(entry, type.ToString(), scope.Fault is not null ? cause.Message
+                : $"its handler threw {cause.GetType().Name}: {cause.Message}", cause, isOfThisNode ? ""
+                : $" Or set akka.raft.{Settings.SettingKeys.OnHandlerError} = fail-command on all nodes: then the "
+                + "command fails, and what its handler changed before it threw stays.");
+        }
+
+        var failure = CommandFailure.Of(isRolledBack ? FailureEffect.Unrecorded : FailureEffect.Partial, cause);
+        _output.Thrown = _output.Thrown.Add(new ThrownCommand(entry, type, cause, failure));
+        return failure;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "The command was applied; only its result is lost.")]
     SessionResult Encode(CommandEntry entry, object? result)
     {
-        if (result is null) return new SessionResult(entry.Index, null, null);
+        if (result is null or CommandFailure)
+            return new SessionResult(entry.Index, null, null) { Failure = (CommandFailure?)result };
 
         try
         {
@@ -121,8 +186,8 @@ internal sealed class EntryApplier(
         }
         catch (Exception cause)
         {
-            if (entry.Stamp is not null) _output.UnwritableResults.Add((entry.Id, cause));
-            return new SessionResult(entry.Index, null, SessionEntryResults.NotSerializable(entry.Id, result.GetType(),
+            if (entry.Stamp is not null) _output.UnwritableResults = _output.UnwritableResults.Add((entry.Id, cause));
+            return new SessionResult(entry.Index, null, SessionEntryResults.NotSerializable(entry.Id, result,
                 entry.Stamp is null ? cause : null));
         }
     }
@@ -133,11 +198,12 @@ internal sealed class EntryApplier(
         if (machine.Versions.WhyTooOld(entry.Gained) is { } why) throw Fault(entry, "the group's agreement", why, null);
         state.Agree(entry.Gained);
         if (state.Version == from) return null;
-        Begin(entry);
+        _output.LastRun = entry.Index;
+        scope.Begin(entry, state);
         try
         {
             machine.Versions.Upgrade(from, state.Version);
-            return null;
+            return scope.Fault is { } fault ? throw fault : null;
         }
         catch (Exception cause)
         {
@@ -150,29 +216,11 @@ internal sealed class EntryApplier(
         }
     }
 
-    // Not the entry's own time: a leader with a compacted log may not know the last time in it, and stamp an earlier
-    // one.
-    void Begin(LogEntry entry) => scope.Begin(new EntryContext(entry.Index, entry.Term, state.WallClock)
-        { GroupClock = entry.Moment.Clock, Version = state.Version });
-
-    StateMachineFailedException Fault(LogEntry entry, string commandType, string what, Exception? cause) => new(
-        entry.Id, commandType,
+    StateMachineFailedException Fault(LogEntry entry, string commandType, string what, Exception? cause,
+        string otherWay = "") => new(entry.Id, commandType,
         $"The state machine {machine.Type} could not apply entry {entry.Index} of term {entry.Term}, "
         + $"{(entry is CommandEntry ? "command " : "")}{commandType}: {what.TrimEnd('.')}. Nothing after it was "
         + "applied, and the node stops, because an entry is never skipped. Repair the state machine so that it can "
-        + "apply this entry, or take the release of the application that could, and start the node again.",
-        cause);
-}
-
-/// <summary>What applying a batch of entries has produced.</summary>
-internal sealed class ApplyOutput
-{
-    /// <summary>For the entries that clients wait for, in log order.</summary>
-    public List<EntryResult> Results { get; } = [];
-
-    /// <summary>For the node's log: a session's result must not hold the cause, which may differ by node.</summary>
-    public List<(EntryId Entry, Exception Cause)> UnwritableResults { get; } = [];
-
-    /// <summary>Set if an entry could not be applied; the node must stop.</summary>
-    public StateMachineFailedException? Fault { get; set; }
+        + "apply this entry, or take the release of the application that could, and start the node again."
+        + otherWay, cause);
 }

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft;
 
 /// <summary>What a command handler may know of its entry: equal on every node and at every replay.</summary>
@@ -18,4 +21,25 @@ public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOf
 
     /// <summary>The version of the state machine that the group runs, from 1 (docs/upgrades.md).</summary>
     public int Version { get; init; }
+
+    /// <summary>
+    /// Random numbers that are equal on all nodes, and that no other cluster or restored backup repeats. They are no
+    /// secrets.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">This entry's handler is not running, or the group has not switched
+    /// to format 5.</exception>
+    [JsonIgnore]
+    public EntryRandom Random => ApplyScope.RandomOf(Index);
+
+    /// <summary>Another new Guid at each call, drawn from <see cref="Random"/>: equal on all nodes.</summary>
+    /// <inheritdoc cref="Random" path="/exception" />
+    public Guid NewGuid() => Random.NextGuid();
+
+    // Without Random, which may throw. Nor may it have a field: applications store this type.
+    bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.CurrentCulture,
+            $"Index = {Index}, Term = {Term}, Time = {Time}, GroupClock = {GroupClock}, Version = {Version}");
+        return true;
+    }
 }

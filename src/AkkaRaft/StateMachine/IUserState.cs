@@ -6,8 +6,13 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The user's state, in one form of snapshots. Only the state machine's actor calls it.</summary>
 internal interface IUserState
 {
-    /// <summary>The declared type of a state that is one object; else null.</summary>
-    Type? ValueType => null;
+    Proto.SnapshotForm Form { get; }
+
+    /// <summary>The declared types that the payload serializer must know.</summary>
+    IEnumerable<Type> Types => [];
+
+    /// <summary>Its serialized size; null if that is not known.</summary>
+    long? Bytes => null;
 
     /// <summary>Called once, before all else, with all types of the machine.</summary>
     /// <returns>Why no snapshot could ever be written; null if one can.</returns>
@@ -16,7 +21,17 @@ internal interface IUserState
     /// <summary>Called between two entries.</summary>
     StateContent Capture(IPayloadCodec codec, ReplicatedState group);
 
-    /// <summary>Replaces the state by what the reader has left.</summary>
+    /// <summary>Called between two entries. Null if this form cannot be compared.</summary>
+    ComparableState? Compare(IPayloadCodec codec) => null;
+
+    /// <summary>Keeps what the handler that just ran has changed.</summary>
+    /// <returns>Whether it is known to have changed something.</returns>
+    bool Commit() => false;
+
+    /// <summary>Undoes what the handler that just threw has changed, if this form can.</summary>
+    bool TryRollBack() => false;
+
+    /// <summary>Replaces the state by what the reader has left. The header is of this form.</summary>
     Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec);
 }
 

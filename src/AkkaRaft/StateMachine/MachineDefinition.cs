@@ -1,10 +1,13 @@
 using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>What a state machine's constructor registers. Nothing changes it once the machine has started.</summary>
 internal sealed class MachineDefinition(Type type)
 {
+    // By the version from which each counts.
+    readonly SortedList<int, IUserState> _states = [];
     bool _isClosed;
 
     /// <summary>The user's class, for messages.</summary>
@@ -16,8 +19,8 @@ internal sealed class MachineDefinition(Type type)
 
     public MachineVersions Versions { get; } = new();
 
-    /// <summary>Null if the machine takes no snapshots.</summary>
-    public IUserState? State { get; private set; }
+    /// <summary>What the application compares its replicas by, in place of its snapshots.</summary>
+    public Func<long>? Checksum { get; set; }
 
     /// <summary>As far as the registrations name them.</summary>
     public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
@@ -28,12 +31,23 @@ internal sealed class MachineDefinition(Type type)
         $"{what} was registered after the state machine started, so that nodes could differ. Register it in the "
         + "constructor.");
 
-    public void Add(IUserState state)
+    public void Add(IUserState state, int since = 1)
     {
-        if (State is not null)
-            throw new ArgumentException("Snapshots are registered twice. A state machine has one form of them; keep "
-                + "one of the two.");
-        State = state;
+        ArgumentOutOfRangeException.ThrowIfLessThan(since, 1);
+        if (_states.TryAdd(since, state)) return;
+        throw new ArgumentException(_states[since].Form == Proto.SnapshotForm.Tables
+            ? "A machine with tables takes its snapshots itself. Remove the Snapshot registration, and keep the state "
+            + "in tables. To move from fields to tables, call base(since: N) with the Version that copies them."
+            : "Snapshots are registered twice. Keep one of the two, or give the newer one the version from which it "
+            + "counts, with since.");
+    }
+
+    /// <summary>The form that the state has in a version of the machine; null if it takes no snapshots.</summary>
+    public IUserState? StateAt(int version)
+    {
+        var place = _states.Count - 1;
+        while (place > 0 && _states.GetKeyAtIndex(place) > version) place--;
+        return place < 0 ? null : _states.GetValueAtIndex(place);
     }
 
     /// <summary>Ends the registrations, and describes them to the node.</summary>
@@ -42,12 +56,28 @@ internal sealed class MachineDefinition(Type type)
         _isClosed = true;
         var started = new MachineStarted(Commands.Types, Queries.Types, ResultTypes)
         {
-            TakesSnapshots = State is not null,
-            SnapshotType = State?.ValueType,
+            TakesSnapshots = _states.Count > 0,
+            TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
+                .Select(state => (int?)state.Key).FirstOrDefault(),
+            HasChecksum = Checksum is not null,
+            HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
+            StateTypes = [.. _states.Values.SelectMany(state => state.Types).Distinct()],
             Since = Commands.Since,
             Retired = Commands.Retired,
             Version = Versions.Newest,
         };
-        return started with { WhyNoSnapshots = State?.Open(codec, started.Types) };
+        List<string?> obstacles = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyNoForm()];
+        return started with { WhyNoSnapshots = obstacles.Find(why => why is not null) };
     }
+
+    string? WhyNoForm() => _states.Keys switch
+    {
+        [.., var last] when last > Versions.Newest =>
+            $"a form of the state counts since version {last}, which is not declared. Add Version({last}).",
+        // Before that version the fields would be in no snapshot.
+        [> 1, ..] when _states.GetValueAtIndex(0).Form == Proto.SnapshotForm.Tables =>
+            "the state is in tables only since a later version, and the fields before it have no Snapshot "
+            + "registration. Keep the registration. Once the group runs that version, call base() instead.",
+        _ => null,
+    };
 }

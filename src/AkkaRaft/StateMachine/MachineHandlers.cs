@@ -35,6 +35,12 @@ internal sealed class MachineHandlers(string kind)
                 + "of the log is lost. Make it synchronous.");
         if (since < 1) throw new ArgumentOutOfRangeException(nameof(since), since, "Versions begin with 1.");
 
+        if (TypedResults.Of(type, isCommand: kind == "command") is { } declared)
+        {
+            call = Returning(declared, type, resultType ?? handler.Method.ReturnType, call);
+            if (!_resultTypes.Contains(declared) && declared != typeof(object)) _resultTypes.Add(declared);
+        }
+
         if (!_handlers.TryGetValue(type, out var known)) _types.Add(type);
         _handlers[type] = Insert(known, type, since, call);
         if (resultType is not null && !_resultTypes.Contains(resultType)) _resultTypes.Add(resultType);
@@ -55,6 +61,20 @@ internal sealed class MachineHandlers(string kind)
         var handler = _handlers.GetValueOrDefault(message.GetType());
         while (handler is not null && handler.Since > version) handler = handler.Older;
         return handler?.Call;
+    }
+
+    // A lambda that was registered without a result type returns object.
+    Func<object, object?> Returning(Type declared, Type type, Type returned, Func<object, object?> call)
+    {
+        var isNumber = TypedResults.IsNumber(declared);
+        if (returned == typeof(void)
+            || !(declared.IsAssignableFrom(returned) || returned.IsAssignableFrom(declared)
+                || (isNumber && TypedResults.IsNumber(returned))))
+            throw new ArgumentException($"The {kind} {type} declares a result of type {declared}, and its handler "
+                + $"returns {(returned == typeof(void) ? "nothing" : returned)}. Make the two the same.");
+        return !isNumber ? call : message => call(message) is var result && declared.IsInstanceOfType(result)
+            ? result
+            : TypedResults.Widened(result, declared) ?? result;
     }
 
     Handler Insert(Handler? known, Type type, int since, Func<object, object?> call)

@@ -13,6 +13,11 @@ namespace AkkaRaft.StateMachine;
 internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerificationNeeded
 {
     public INodeObserver? Observer { get; init; }
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <inheritdoc cref="EntryApplier.FailsCommands" />
+    public bool FailsCommands { get; init; }
 }
 
 /// <summary>Machine to node. The node refuses other commands before they enter the log.</summary>
@@ -22,14 +27,22 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 {
     public bool TakesSnapshots { get; init; }
 
-    /// <summary>Null in the streaming form.</summary>
-    public Type? SnapshotType { get; init; }
+    /// <summary>The version from which its state is in tables; null if it never is.</summary>
+    public int? TablesSince { get; init; }
+
+    public bool HasChecksum { get; init; }
+
+    /// <summary>Whether it registers snapshots in the simple form.</summary>
+    public bool HasValueState { get; init; }
+
+    /// <summary>Of snapshots in the simple form, and of the values in tables.</summary>
+    public IReadOnlyList<Type> StateTypes { get; init; } = [];
 
     /// <summary>Tried with the first state only; null if that can be written.</summary>
     public string? WhyNoSnapshots { get; init; }
 
     public IEnumerable<Type> Types =>
-        CommandTypes.Concat(QueryTypes).Concat(ResultTypes).Concat(SnapshotType is { } type ? [type] : []);
+        CommandTypes.Concat(QueryTypes).Concat(ResultTypes).Concat(StateTypes);
 
     /// <summary>The version from which on the group takes a command; 1 if it is not here.</summary>
     public IReadOnlyDictionary<Type, int> Since { get; init; } = ReadOnlyDictionary<Type, int>.Empty;
@@ -47,6 +60,12 @@ internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
 {
     /// <summary>The command, if the node has decoded it already. From now on it belongs to the machine.</summary>
     public object? Decoded { get; init; }
+
+    /// <summary>Set if a later committed entry says that the command failed.</summary>
+    public CommandFailure? Recorded { get; init; }
+
+    /// <summary>For the entry of a check: nobody will ask for the state there any more.</summary>
+    public bool IsCheckOver { get; init; }
 }
 
 internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> Results)
@@ -56,6 +75,13 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public bool HasDeadlines { get; init; }
 
     public Abilities? Agreed { get; init; }
+
+    public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
+
+    /// <inheritdoc cref="IUserState.Bytes" />
+    public long? StateBytes { get; init; }
+
+    public ApplyOutput? Output { get; init; }
 }
 
 /// <summary>With an error the command was applied, but its result cannot be serialized.</summary>
@@ -67,6 +93,9 @@ internal readonly record struct EntryResult(EntryId Entry, Payload? Value, strin
     public LogIndex? AppliedAt { get; init; }
 
     public OpenSessionEntry? Opened { get; init; }
+
+    /// <summary>Set if the handler threw.</summary>
+    public CommandFailure? Failure { get; init; }
 }
 
 internal enum EntryVerdict
@@ -118,4 +147,6 @@ internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store,
 internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerificationNeeded
 {
     public Abilities? Agreed { get; init; }
+
+    public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
 }

@@ -29,6 +29,8 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
                 + $"{cause.Message} Nothing was changed.");
         }
 
+        if (TypedResults.WhyAsync(answer) is { } why)
+            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {why}. Nothing was changed.");
         if (answer is null) return new QueryAnswered(request.ReadId, state.Applied, null, null);
 
         try

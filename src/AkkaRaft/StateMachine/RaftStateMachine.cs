@@ -11,30 +11,40 @@ namespace AkkaRaft;
 
 /// <summary>
 /// The base of a replicated state machine: an actor whose state is made by the committed commands, in log order, and so
-/// is equal on every node (Raft 2). Register handlers in the constructor with <c>Command</c> and <c>Query</c>.
+/// is equal on every node (Raft 2). Register handlers in the constructor with <c>Command</c> and <c>Query</c>. Prefer
+/// <see cref="TableStateMachine"/>, which needs no snapshot code and rolls back a command that fails.
 /// </summary>
 /// <remarks>
 /// <para>A command handler may use only the command, the state and <see cref="Entry"/>: no clock, no random numbers, no
 /// files, no answers of other actors. Otherwise the nodes' states differ. It must not keep or change the command object
 /// after it returns.</para>
-/// <para>A handler that throws stops every node: to refuse a command, return a result.</para>
+/// <para>With state in fields, a handler that throws stops every node, unless <c>akka.raft.on-handler-error</c>
+/// says otherwise. To refuse a command, return a result.</para>
 /// <para>Otherwise it is an ordinary actor, with <c>Context</c>, <c>Self</c> and children, but must not call
 /// <c>Become</c>. Its node supervises it with Stop: a restart in place would lose the state, and so fails.</para>
 /// </remarks>
 public abstract partial class RaftStateMachine : UntypedActor
 {
-    readonly ApplyScope _scope = new();
+    static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(100);
+
     readonly CancellationTokenSource _stopped = new();
     readonly HandlerWait _wait = new();
     Replica? _replica;
+    TimeProvider _time = TimeProvider.System;
+    bool _hasWarnedOfPause;
+
+    /// <summary>Makes a machine without handlers.</summary>
+    protected RaftStateMachine() => Definition = new MachineDefinition(GetType());
 
     /// <summary>The entry that is being applied.</summary>
     /// <exception cref="InvalidOperationException">No command handler is running.</exception>
-    protected EntryContext Entry => _scope.Entry ?? throw new InvalidOperationException(
+    protected EntryContext Entry => Scope.Entry ?? throw new InvalidOperationException(
         "Entry was read outside a command handler, where there is none. Keep what a query needs of it in the state, "
         + "in a command handler.");
 
-    internal MachineDefinition Definition => field ??= new MachineDefinition(GetType());
+    internal ApplyScope Scope { get; } = new();
+
+    internal MachineDefinition Definition { get; }
 
     /// <summary>Replicated like the user's state; a snapshot has both.</summary>
     internal ReplicatedState Replicated { get; } = new();
@@ -114,18 +124,27 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// </summary>
     /// <typeparam name="T">A type that the payload serializer can write; this registers it. The serialized state is in
     /// memory for a while, and at most 2 GiB: above some tens of megabytes use the streaming form.</typeparam>
-    /// <param name="take">Called between two commands; it should return quickly. Its value is serialized later, beside
-    /// further commands, and must not change any more: return an immutable value, or a copy. If it throws, no snapshot
-    /// is taken, and the node goes on.</param>
+    /// <param name="take">Returns the state, between two commands. Unless its type is deeply immutable, it is
+    /// serialized before the next command runs. If it throws, no snapshot is taken, and the node goes on.</param>
     /// <param name="restore">Replaces the state, perhaps of a machine that has applied commands, by the one that
     /// <paramref name="take"/> saw. If it throws, the node stops.</param>
     /// <exception cref="ArgumentException">Snapshots are registered already.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
-    protected void Snapshot<T>(Func<T> take, Action<T> restore) where T : notnull
+    protected void Snapshot<T>(Func<T> take, Action<T> restore) where T : notnull => Snapshot(take, restore, false);
+
+    /// <inheritdoc cref="Snapshot{T}(Func{T}, Action{T})" />
+    /// <param name="take">Returns the state, between two commands.</param>
+    /// <param name="restore">Replaces the state.</param>
+    /// <param name="takeReturnsCopy">Promises that no later command changes anything that is reachable from what
+    /// <paramref name="take"/> returns. Then it is serialized in the background, and commands do not wait.</param>
+    /// <param name="since">The <see cref="Version"/> from which this registration replaces an older one.</param>
+    protected void Snapshot<T>(Func<T> take, Action<T> restore, bool takeReturnsCopy = false, int since = 1)
+        where T : notnull
     {
         ArgumentNullException.ThrowIfNull(take);
         ArgumentNullException.ThrowIfNull(restore);
-        Definition.ToRegister("A snapshot").Add(new ValueState<T>(take, restore));
+        Definition.ToRegister("A snapshot")
+            .Add(new ValueState<T>(take, restore) { TakesCopy = takeReturnsCopy }, since);
     }
 
     /// <summary>
@@ -143,11 +162,36 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <exception cref="ArgumentException">Snapshots are registered already.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Snapshot(Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take,
-        Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore)
+        Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore) => Snapshot(take, restore, since: 1);
+
+    /// <summary>
+    /// Registers the streaming form from a version on. Until the group runs that version, the older registration takes
+    /// the snapshots, and it restores those that it took.
+    /// </summary>
+    /// <param name="take">Returns the pieces of the state of that moment.</param>
+    /// <param name="restore">Replaces the state by that of the pieces.</param>
+    /// <param name="since">The version, declared with <see cref="Version"/>.</param>
+    /// <exception cref="ArgumentException">Snapshots are registered for that version already.</exception>
+    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    protected void Snapshot(Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take,
+        Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore, int since)
     {
         ArgumentNullException.ThrowIfNull(take);
         ArgumentNullException.ThrowIfNull(restore);
-        Definition.ToRegister("A snapshot").Add(new StreamState(take, restore));
+        Definition.ToRegister("A snapshot").Add(new StreamState(take, restore), since);
+    }
+
+    /// <summary>
+    /// Registers what the replicas of a machine with fields are compared by, and turns the background check on. A
+    /// machine with streaming snapshots, or none, is compared only so.
+    /// </summary>
+    /// <param name="checksum">Called between two commands. It must be equal for equal states, in every process and
+    /// build: <c>GetHashCode</c> is not.</param>
+    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    protected void StateChecksum(Func<long> checksum)
+    {
+        ArgumentNullException.ThrowIfNull(checksum);
+        Definition.ToRegister("The state's checksum").Checksum = checksum;
     }
 
     /// <summary>
@@ -185,7 +229,8 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Sender.Tell(new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]));
                 break;
             case StartMachine start:
-                _replica = new Replica(Definition, _scope, Replicated, start.Codec, start.Observer);
+                _replica = new Replica(Definition, Scope, Replicated, start);
+                _time = start.Time;
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
@@ -230,7 +275,13 @@ public abstract partial class RaftStateMachine : UntypedActor
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
-            { Agreed = Replicated.Agreed, HasDeadlines = Replicated.Sessions.Count > 0 });
+        {
+            Agreed = Replicated.Agreed,
+            HasDeadlines = Replicated.Sessions.Count > 0,
+            Check = Replicated.Checks.Status,
+            StateBytes = Replica.Form?.Bytes,
+            Output = output,
+        });
     }
 
     [SuppressMessage("Design", "CA1031",
@@ -240,7 +291,17 @@ public abstract partial class RaftStateMachine : UntypedActor
         Invariant.Holds(at.Last.Index == Replicated.Applied);
         try
         {
-            return new WriteSnapshot(at, Replica.Capture());
+            var began = _time.GetTimestamp();
+            var content = Replica.Capture();
+            if (_time.GetElapsedTime(began) is var pause && pause > LongPause && !_hasWarnedOfPause)
+            {
+                _hasWarnedOfPause = true;
+                Context.GetLogger().Warning("a snapshot of {0} paused its commands for {1}: a mutable state is "
+                    + "serialized before the next command runs. Keep the state in tables or immutable collections, or "
+                    + "return a copy and register it with takeReturnsCopy: true.", GetType(), Diagnosis.In(pause));
+            }
+
+            return new WriteSnapshot(at, content);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
@@ -257,7 +318,13 @@ public abstract partial class RaftStateMachine : UntypedActor
                 _stopped.Token)).Pieces);
         try
         {
-            await Replica.Restore(reader, last, restore.Place);
+            await Replica.Restore(reader, last);
+        }
+        catch (IncompatibleStateException unfit)
+        {
+            throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
+                $"The snapshot at {last} in {restore.Place} cannot be restored: {unfit.Message}. Nothing was changed.",
+                unfit);
         }
         catch (Exception cause) when (cause is not (RaftInvariantException or RaftNodeException))
         {
@@ -267,6 +334,6 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
 
         restore.Store.Tell(new EndReading(self, last), self);
-        node.Tell(new SnapshotRestored(last) { Agreed = Replicated.Agreed }, self);
+        node.Tell(new SnapshotRestored(last) { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status }, self);
     }
 }

@@ -1,30 +1,77 @@
-using AkkaRaft.Node;
-using AkkaRaft.Serialization;
+using System.Diagnostics.CodeAnalysis;
+using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>A started state machine, without its actor: entries, queries and snapshots.</summary>
-internal sealed class Replica(
-    MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec, INodeObserver? observer)
+internal sealed class Replica
 {
-    public EntryApplier Entries { get; } = new(machine, scope, state, codec) { Observer = observer };
+    readonly MachineDefinition _machine;
+    readonly ReplicatedState _state;
+    readonly StartMachine _start;
 
-    public QueryRunner Queries { get; } = new(machine, state, codec);
+    public Replica(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start)
+    {
+        (_machine, _state, _start) = (machine, state, start);
+        Entries = new EntryApplier(machine, scope, state, start.Codec)
+            { Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck };
+        Queries = new QueryRunner(machine, state, start.Codec);
+    }
+
+    public EntryApplier Entries { get; }
+
+    public QueryRunner Queries { get; }
+
+    /// <summary>The form that the user's state has now; null if the machine takes no snapshots.</summary>
+    public IUserState? Form => _machine.StateAt(_state.Version);
 
     /// <summary>State and sections of this moment (B58). The bytes are made while they are read.</summary>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Capture() =>
-        SnapshotLayout.Write(state, machine.State!.Capture(codec, state));
+        SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
 
     /// <summary>After an exception the state is of no use any more.</summary>
-    public async Task Restore(SnapshotReader reader, EntryId last, string place)
+    public async Task Restore(SnapshotReader reader, EntryId last)
     {
         var header = await SnapshotLayout.ReadHeader(reader);
-        await SnapshotLayout.Restore(reader, state);
-        if (machine.Versions.WhyTooOld(state.Agreed) is { } why)
-            throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                $"The snapshot at {last} in {place} cannot be restored: {why}. Nothing was changed.");
-        await machine.State!.Restore(header, reader, codec);
-        state.Applied = last.Index;
-        observer?.Restored(last);
+        await SnapshotLayout.Restore(reader, _state);
+        if (_machine.Versions.WhyTooOld(_state.Agreed) is { } why) throw new IncompatibleStateException(why);
+        var form = Form!;
+        if (header.Form != form.Form)
+            throw new IncompatibleStateException($"it has {NameOf(header.Form)}, and for version {_state.Version} the "
+                + $"state machine registers {NameOf(form.Form)}. To change the form, keep the old registration, and "
+                + "add the new one with a new Version (docs/upgrades.md)");
+        await form.Restore(header, reader, _start.Codec);
+        _state.Applied = last.Index;
+        Entries.Writes.Forget(last.Index);
+        _start.Observer?.Restored(last);
     }
+
+    /// <summary>The user's state at this moment; null if it cannot be compared.</summary>
+    public ComparableState? Compare() => Form is not { Form: Proto.SnapshotForm.Tables } && _machine.Checksum is { } of
+        ? ComparableState.OfValue(_start.Codec, typeof(long), of())
+        : Form?.Compare(_start.Codec);
+
+    [SuppressMessage("Design", "CA1031", Justification = "What the user's code throws costs a check, not the node.")]
+    CapturedState CaptureForCheck(EntryId check)
+    {
+        var began = _start.Time.GetTimestamp();
+        try
+        {
+            return Compare() is { } state
+                ? new CapturedState(check, state, null) { Took = _start.Time.GetElapsedTime(began) }
+                : new CapturedState(check, null,
+                    "has no tables, no snapshots in the simple form, and no StateChecksum registration");
+        }
+        catch (Exception cause)
+        {
+            return new CapturedState(check, null, $"could not capture its state: {cause.Message}");
+        }
+    }
+
+    static string NameOf(Proto.SnapshotForm form) => form switch
+    {
+        Proto.SnapshotForm.Value => "the simple form",
+        Proto.SnapshotForm.Stream => "the streaming form",
+        _ => "the form of tables",
+    };
 }

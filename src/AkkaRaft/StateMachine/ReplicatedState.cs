@@ -5,9 +5,14 @@ internal sealed class ReplicatedState
 {
     readonly IStateSection[] _sections;
 
-    public ReplicatedState(params IEnumerable<IStateSection> further) => _sections = [Sessions, .. further];
+    public ReplicatedState(params IEnumerable<IStateSection> further) =>
+        _sections = [Sessions, Fragments, Checks, .. further];
 
     public SessionTable Sessions { get; } = new();
+
+    public FragmentSection Fragments { get; } = new();
+
+    public CheckSection Checks { get; } = new();
 
     /// <summary>In their order in snapshots; the sessions come first.</summary>
     public IReadOnlyList<IStateSection> Sections => _sections;
@@ -24,6 +29,9 @@ internal sealed class ReplicatedState
 
     /// <summary>What all members can do (<see cref="AgreementEntry"/>); it only grows.</summary>
     public Abilities? Agreed { get; set; }
+
+    /// <summary>The latest <see cref="NoOpEntry.Seed"/>.</summary>
+    public UInt128 Seed { get; set; }
 
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
     public int Version => Agreed?.Version ?? 1;
@@ -43,6 +51,7 @@ internal sealed class ReplicatedState
         }
 
         Format = moment.Format;
+        if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
         // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
         var now = Format < Formats.GroupClock
             ? time

@@ -21,6 +21,7 @@ internal static class SavedSessionFormat
             { Sequence = sequence, Index = result.Index.Value, Forgotten = result.IsForgotten };
         if (result.Value is { } value) written.Value = EntryFormat.Write(value);
         if (result.Error is { } error) written.Error = error;
+        if (result.Failure is { } failure) written.Failure = NoteFormat.Write(failure);
         return written;
     }
 
@@ -43,6 +44,7 @@ internal static class SavedSessionFormat
                     : EntryFormat.Read(result.Value, "result"), result.HasError ? result.Error : null)
             {
                 IsForgotten = result.Forgotten,
+                Failure = result.Failure is { } failure ? NoteFormat.Read(failure) : null,
             });
         }
 

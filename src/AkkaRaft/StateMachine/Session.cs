@@ -9,8 +9,16 @@ internal sealed record SessionResult(LogIndex Index, Payload? Value, string? Err
     /// <summary>The command was applied, but the session had no room to keep its result.</summary>
     public bool IsForgotten { get; init; }
 
+    /// <summary>Set if the handler threw. Like all results it may differ between builds.</summary>
+    public CommandFailure? Failure { get; init; }
+
+    /// <summary>Never that the command failed.</summary>
+    public SessionResult Forgotten() =>
+        new(Index, null, null) { IsForgotten = true, Failure = Failure is null ? null : Failure with { Message = "" } };
+
     /// <summary>Bytes that count against <see cref="SessionLimits.MaxResultBytes"/>.</summary>
-    public int Size => (Value?.Size ?? 0) + (Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
+    public int Size => (Value?.Size ?? 0) + (Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
+        + (Failure?.Message.Length ?? 0);
 }
 
 /// <summary>Only its <see cref="SessionTable"/> changes it.</summary>
@@ -73,7 +81,7 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
         foreach (var sequence in Results.Keys.Where(sequence => sequence < lowestUnanswered).ToList()) Forget(sequence);
     }
 
-    void Forget(long sequence)
+    public void Forget(long sequence)
     {
         if (Results.Remove(sequence, out var result)) Bytes -= result.Size;
     }
@@ -88,7 +96,7 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
             .ToList())
         {
             if (Bytes <= Limits.MaxResultBytes / 2) return;
-            Results[sequence] = result with { Value = null, Error = null, IsForgotten = true };
+            Results[sequence] = result.Forgotten();
             Bytes -= result.Size;
         }
     }

@@ -10,7 +10,7 @@ internal static class SessionEntryResults
         SessionVerdict.Answered => new EntryResult(entry, null, null) { Verdict = EntryVerdict.Answered },
         SessionVerdict.BeyondLimit => new EntryResult(entry, null, null) { Verdict = EntryVerdict.BeyondLimit },
         _ => new EntryResult(entry, result!.Value, result.IsForgotten ? Forgotten(result.Index) : result.Error)
-            { AppliedAt = result.Index },
+            { AppliedAt = result.Index, Failure = result.Failure },
     };
 
     public static EntryResult OfOpening(OpenSessionEntry entry, bool isOpened) => isOpened
@@ -21,11 +21,13 @@ internal static class SessionEntryResults
         new EntryResult(entry.Id, null, null) { Verdict = isKnown ? EntryVerdict.Done : EntryVerdict.SessionExpired };
 
     /// <summary>In a session without the cause, whose text may differ between nodes.</summary>
-    public static string NotSerializable(EntryId entry, Type result, Exception? cause) =>
-        $"The command of entry {entry} was applied, but its result, a {result}, cannot be serialized"
-        + (cause is null ? "." : $": {QuotedError.WithoutOutcome(cause.Message)}")
-        + " Do not send the command again. Register the result type with PayloadTypes, or return a type that can be "
-        + (cause is null ? "serialized; the nodes' logs say more." : "serialized.");
+    public static string NotSerializable(EntryId entry, object result, Exception? cause) =>
+        TypedResults.WhyAsync(result) is { } why
+            ? $"The command of entry {entry} was applied, but {why}. Do not send the command again."
+            : $"The command of entry {entry} was applied, but its result, a {result.GetType()}, cannot be serialized"
+            + (cause is null ? "." : $": {QuotedError.WithoutOutcome(cause.Message)}")
+            + " Do not send the command again. Register the result type with PayloadTypes, or return a type that can "
+            + (cause is null ? "be serialized; the nodes' logs say more." : "be serialized.");
 
     static string Forgotten(LogIndex index) =>
         $"The command was applied at index {index}, but its result is not kept any more: the session's results were "

@@ -107,6 +107,19 @@ internal sealed class SessionTable : IStateSection
         session.ForgetOldest();
     }
 
+    /// <summary>The command failed on its leader, whatever it did here. A retry must hear that from any node.</summary>
+    public void Fail(FailedCommand failed)
+    {
+        if (failed.Stamp is not { } stamp || !_sessions.TryGetValue(stamp.Session, out var known)
+            || !known.Results.ContainsKey(stamp.Sequence)) return;
+        Own(stamp.Session).Forget(stamp.Sequence);
+        Record(stamp, new SessionResult(failed.Index, null, null) { Failure = failed.Failure });
+    }
+
+    /// <summary>Whether a result alone is more than its session keeps.</summary>
+    public bool IsTooLarge(SessionStamp stamp, SessionResult result) =>
+        result.Size > _sessions[stamp.Session].Limits.MaxResultBytes;
+
     /// <summary>Sorted by id. No later entry changes them.</summary>
     public IReadOnlyList<Session> Copy()
     {

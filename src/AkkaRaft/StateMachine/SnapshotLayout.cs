@@ -33,6 +33,7 @@ internal static class SnapshotLayout
         };
         if (group.Format >= Formats.GroupClock) saved.WallMs = group.WallClock.ToUnixTimeMilliseconds();
         if (group.Agreed is { } agreed) saved.Agreed = EntryFormat.Write(agreed);
+        saved.Seed = EntryFormat.Write(group.Seed);
         // An empty section is left out, so that releases without it read the snapshots of their formats.
         saved.Sections.Add(group.Sections
             .Select((section, i) => new Proto.SavedSection { Name = section.Name, Messages = images[i].Count })
@@ -42,7 +43,7 @@ internal static class SnapshotLayout
 
     public static async Task<Proto.SnapshotHeader> ReadHeader(SnapshotReader reader)
     {
-        var header = Parser<Proto.SnapshotHeader>.Read((await ReadMessage(reader, "its header", LongestHeader)).Span);
+        var header = Parser<Proto.SnapshotHeader>.Read(await ReadMessage(reader, "its header", LongestHeader));
         WireChecks.Version(header.Version);
         return header;
     }
@@ -50,12 +51,13 @@ internal static class SnapshotLayout
     /// <summary>Reads what <see cref="Capture"/> made. The user's state follows.</summary>
     public static async Task Restore(SnapshotReader reader, ReplicatedState group)
     {
-        var saved = Parser<Proto.SavedSessions>.Read((await ReadMessage(reader, "its sessions")).Span);
+        var saved = Parser<Proto.SavedSessions>.Read(await ReadMessage(reader, "its sessions"));
         WireChecks.Version(saved.Version);
         group.Format = (int)saved.Version;
         group.Clock = EntryFormat.Time(saved.ClockMs);
         group.WallClock = EntryFormat.Time(saved.Version < Formats.GroupClock ? saved.ClockMs : saved.WallMs);
         group.Agreed = saved.Agreed is { } agreed ? EntryFormat.Read(agreed) : null;
+        group.Seed = EntryFormat.Seed(saved.Seed);
         foreach (var section in group.Sections) section.Reset(group);
         foreach (var (name, count) in saved.Sections.Select(section => (section.Name, section.Messages))
             .Prepend((group.Sessions.Name, saved.Sessions)))
@@ -63,7 +65,7 @@ internal static class SnapshotLayout
             if (count < 0) throw WireChecks.Bad($"its number of {name} {count} is negative");
             var section = group.Sections.FirstOrDefault(known => known.Name == name) ?? throw WireChecks.Bad(
                 $"it has a section \"{name}\", which this version of AkkaRaft does not know; update this node");
-            for (var i = 0; i < count; i++) section.Restore((await ReadMessage(reader, $"its {name}")).Span);
+            for (var i = 0; i < count; i++) section.Restore(await ReadMessage(reader, $"its {name}"));
         }
     }
 
@@ -76,10 +78,10 @@ internal static class SnapshotLayout
     }
 
     /// <summary>Reads what <see cref="Framed"/> made.</summary>
-    public static async Task<ReadOnlyMemory<byte>> ReadMessage(SnapshotReader reader, string what,
+    public static async ValueTask<byte[]> ReadMessage(SnapshotReader reader, string what,
         int longest = int.MaxValue)
     {
-        var length = BinaryPrimitives.ReadInt32LittleEndian((await reader.Read(LengthBytes, what)).Span);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(await reader.Read(LengthBytes, what));
         if (length < 0 || length > longest) throw WireChecks.Bad($"{what} claims {length} bytes");
         return await reader.Read(length, what);
     }

@@ -42,7 +42,7 @@ internal sealed class SnapshotReader(
         }
     }
 
-    public async Task<ReadOnlyMemory<byte>> Read(long length, string what)
+    public async ValueTask<byte[]> Read(long length, string what)
     {
         if (length < 0 || length > snapshot.Length) throw Bad($"{what} claims {length} bytes of {snapshot.Length}");
         var bytes = new byte[length];

@@ -1,8 +1,8 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// A committed command could not be applied: its handler threw, it has none, or it cannot be read. No entry is ever
-/// skipped, so the node stops, and fails there again until the state machine is repaired.
+/// A committed command could not be applied: it has no handler, it cannot be read, or its handler threw and cannot be
+/// rolled back. No entry is skipped, so the node stops, and fails there again until the state machine is fixed.
 /// </summary>
 public sealed class StateMachineFailedException : RaftException
 {

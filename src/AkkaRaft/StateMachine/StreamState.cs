@@ -8,6 +8,8 @@ internal sealed class StreamState(
     Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take, Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore)
     : IUserState
 {
+    public Proto.SnapshotForm Form => Proto.SnapshotForm.Stream;
+
     public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
     {
         var bytes = take() ?? throw new InvalidOperationException("the function that takes the snapshot returned null");
@@ -18,9 +20,6 @@ internal sealed class StreamState(
 
     public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
     {
-        if (header.Form != Proto.SnapshotForm.Stream)
-            throw WireChecks.Bad("it was taken in the simple form, Snapshot<T>(take, restore), and the state machine "
-                + "registers the streaming one");
         await restore(reader.ReadRest());
         // Checks what was not read.
         await reader.SkipRest();

@@ -10,7 +10,12 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
 {
     bool _hasComparers;
 
-    public Type ValueType => typeof(T);
+    /// <summary>Whether the application says that nothing changes what it returns.</summary>
+    public bool TakesCopy { get; init; }
+
+    public Proto.SnapshotForm Form => Proto.SnapshotForm.Value;
+
+    public IEnumerable<Type> Types => [typeof(T)];
 
     /// <summary>
     /// Tries to write the first state, which has the comparers of its collections already. Later only a log that grows
@@ -40,18 +45,22 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
     {
         var (state, format, readers) = (take(), group.Format, group.Agreed);
         var payload = new Lazy<Payload>(() => Encode(state, codec, format, readers));
+        // The next command may change a mutable state. The snapshot would then hold commands that replay applies again.
+        if (!IsFrozen(codec)) _ = payload.Value;
         return new StateContent(() => HeaderOf(payload.Value), () => new[] { payload.Value.Bytes }.ToAsyncEnumerable());
     }
 
+    public ComparableState? Compare(IPayloadCodec codec) => ComparableState.OfValue(codec, typeof(T),
+        IsFrozen(codec) ? take() : new CanonicalBytes(codec.Canonical(take())));
+
     public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
     {
-        if (header.Form != Proto.SnapshotForm.Value)
-            throw WireChecks.Bad("it was taken in the streaming form, and the state machine registers the simple one, "
-                + "Snapshot<T>(take, restore)");
         var bytes = await reader.Read(header.StateLength, "its state");
         await reader.RequireEnd();
         restore((T)codec.Decode(new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes)));
     }
+
+    bool IsFrozen(IPayloadCodec codec) => TakesCopy || codec.IsImmutable(typeof(T));
 
     // A node with an older version of the application may get the snapshot.
     Payload Encode(T state, IPayloadCodec codec, int format, Abilities? readers) =>

@@ -151,4 +151,7 @@ public enum RaftCause
 
     /// <summary>An initial member with an empty log has heard of an existing cluster, and bootstraps none.</summary>
     BootstrapRefused,
+
+    /// <summary>Replicas have different states after the same entries.</summary>
+    StateDiverged,
 }

@@ -55,6 +55,9 @@ public sealed record RaftStatus(
     /// <summary>Corrupt data that it has found, and the repair in progress.</summary>
     public RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;
 
+    /// <summary>Whether the replicas were found equal.</summary>
+    public RaftStateCheckStatus StateCheck { get; init; } = RaftStateCheckStatus.None;
+
     /// <summary>Its initial members, and other clusters of the same name.</summary>
     public RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
 

@@ -30,7 +30,7 @@ public sealed class EntryApplierTests
 
         var output = sum.Apply(Add(1, 1), Add(2, int.MaxValue), Add(3, 1));
 
-        output.Fault.ShouldNotBeNull().Entry.ShouldBe(Id(2, 1));
+        output.Fault.ShouldBeOfType<StateMachineFailedException>().Entry.ShouldBe(Id(2, 1));
         (sum.Value, sum.State.Applied.Value).ShouldBe((1, 1));
     }
 
@@ -44,12 +44,12 @@ public sealed class EntryApplierTests
         sum.Apply(Add(3, 4));
         byte[] bytes = [.. (await snapshot.ToListAsync()).SelectMany(piece => piece.ToArray())];
 
-        await other.Replica.Restore(ReplicatedStates.ReaderOf(bytes), Id(2, 1), "a test");
+        await other.Replica.Restore(ReplicatedStates.ReaderOf(bytes), Id(2, 1));
 
         restored.Indexes.ShouldBe([1, 2]);
         other.Value.ShouldBe(3);
         var refused = await Should.ThrowAsync<Exception>(
-            () => new Sum().Replica.Restore(ReplicatedStates.ReaderOf(bytes), Id(2, 1), "a test"));
+            () => new Sum().Replica.Restore(ReplicatedStates.ReaderOf(bytes), Id(2, 1)));
         refused.Message.ShouldContain("section \"seen\"");
     }
 
@@ -65,7 +65,7 @@ public sealed class EntryApplierTests
             machine.Commands.Add(typeof(int), typeof(int), add, add);
             machine.Add(new ValueState<int>(() => Value, value => Value = value));
             State = new ReplicatedState(sections);
-            Replica = new Replica(machine, new ApplyScope(), State, Codec, null);
+            Replica = new Replica(machine, new ApplyScope(), State, new StartMachine(Codec));
         }
 
         public int Value { get; private set; }

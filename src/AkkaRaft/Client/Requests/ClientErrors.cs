@@ -22,14 +22,33 @@ internal static class ClientErrors
         $"The client takes no more: akka.raft.client.{key} = {limit}, and {now} are under way. Nothing was sent. Wait "
         + $"for some to end, or raise the limit."));
 
-    public static RaftException TooLarge(bool isCommand, Type type, int size, int limit)
+    public static RaftException TooLarge(bool isCommand, Type type, int size, RaftClientSettings settings)
     {
+        var (key, limit) = settings.MaxPayloadSize > settings.MaxCommandSize
+            ? ("akka.raft.max-payload-size", settings.MaxPayloadSize)
+            : ("akka.raft.client.max-command-size", settings.MaxCommandSize);
         var message = string.Create(CultureInfo.InvariantCulture,
-            $"The {type} takes {size} bytes when serialized, more than akka.raft.client.max-command-size = {limit}. "
-            + $"Nothing was sent, and it would fail again. Make it smaller, split it, or raise the limit here and "
-            + $"akka.raft.max-command-size on the nodes.");
-        return isCommand ? new CommandRejectedException(message) : new QueryFailedException(message);
+            $"The {type} takes {size} bytes when serialized, more than {key} = {limit}. Nothing was sent, and it would "
+            + $"fail again. Make it smaller, split it, or raise akka.raft.max-payload-size, up to 16MiB, here and on "
+            + $"the nodes.");
+        return isCommand
+            ? new CommandRejectedException(message) { IsTooLarge = true }
+            : new QueryFailedException(message) { IsTooLarge = true };
     }
+
+    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index)
+    {
+        var failed = CommandFailedException.Of(failure, index);
+        return failure.Effect != FailureEffect.Unrecorded ? failed : new OutcomeUnknownException(
+            $"{failed.Message} Its leader was lost before it could record that, and a node with another build may "
+            + $"not have failed. {MayBeApplied}", failed);
+    }
+
+    public static RaftException AnswerNotFetched(StateAnswer answer, bool isCommand, string why) => isCommand
+        ? new ResultUnavailableException($"The command was applied (index {answer.Index}), but its large result did "
+            + $"not arrive from node \"{answer.Answerer}\": {why} Do not send it again.", answer.Index)
+        : new OutcomeUnknownException($"The large answer did not arrive from node \"{answer.Answerer}\": {why} {Query}")
+            { IsQuery = true };
 
     public static RaftException NotSerializable(bool isCommand, Type type, Exception cause)
     {

@@ -13,6 +13,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     List<Operation> _arrived = [];
     long _sequence;
     long _bytes;
+    long _largeBytes;
     bool _isClosed;
     int _format = Formats.First;
 
@@ -37,12 +38,15 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
             if (_isClosed) throw ClientErrors.Closed();
             if (_open.Count >= settings.MaxPendingRequests)
                 throw ClientErrors.TooMany("max-pending-requests", settings.MaxPendingRequests, _open.Count);
-            if (_bytes + operation.Size > settings.MaxPendingBytes)
-                throw ClientErrors.TooMany("max-pending-bytes", settings.MaxPendingBytes, _bytes);
+            // Large payloads are counted apart, so that they leave room for small ones. One of them always has room.
+            if (_bytes + operation.Size > settings.MaxPendingBytes || (operation.LargeBytes > 0 && _largeBytes > 0
+                && _largeBytes + operation.LargeBytes > settings.MaxPendingBytes))
+                throw ClientErrors.TooMany("max-pending-bytes", settings.MaxPendingBytes, _bytes + _largeBytes);
 
             operation.Sequence = ++_sequence;
             _open.Add(operation.Sequence, operation);
             _bytes += operation.Size;
+            _largeBytes += operation.LargeBytes;
             _arrived.Add(operation);
             return _arrived.Count == 1;
         }
@@ -64,7 +68,9 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     {
         lock (_gate)
         {
-            if (_open.Remove(operation.Sequence)) _bytes -= operation.Size;
+            if (!_open.Remove(operation.Sequence)) return;
+            _bytes -= operation.Size;
+            _largeBytes -= operation.LargeBytes;
         }
     }
 

@@ -19,6 +19,9 @@ internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSeri
 
     public virtual int Size => 0;
 
+    /// <summary>Bytes of a large payload, which <see cref="Size"/> does not count.</summary>
+    public virtual int LargeBytes => 0;
+
     /// <summary>The one node that is to answer; null for the leader, or any node.</summary>
     public virtual NodeId? Node => null;
 
@@ -77,7 +80,19 @@ internal abstract class Operation<TAnswer>(TimeSpan timeout, TimeSpan deadline, 
     }
 }
 
-internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, NodeId Answerer);
+internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, NodeId Answerer)
+{
+    /// <summary>Set if the value is a <see cref="PayloadReference"/>.</summary>
+    public LargeAnswer? Large { get; init; }
+}
+
+/// <summary>The address is null if the client finds the node by its id.</summary>
+internal sealed class LargeAnswer(CommandOrQuery operation, NodeAddress? address)
+{
+    public CommandOrQuery Operation => operation;
+
+    public NodeAddress? Address => address;
+}
 
 /// <summary>One sending of a request, to the node that led this term.</summary>
 internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, object Message)
@@ -91,6 +106,9 @@ internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, obje
 /// </summary>
 internal readonly record struct WrittenObject(Payload Newest, Payload? Older = null)
 {
+    /// <summary>Set if <see cref="Newest"/> is a <see cref="PayloadReference"/> to it.</summary>
+    public Payload? Large { get; init; }
+
     public int Size => Math.Max(Newest.Size, Older?.Size ?? 0);
 
     public Payload For(int format) => format >= Formats.Upgrades ? Newest : Older ?? Newest;
@@ -111,6 +129,8 @@ internal sealed class CommandOrQuery(bool isCommand, WrittenObject body, TimeSpa
     public ReadFrom From { get; init; } = ReadFrom.Leader;
 
     public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField);
+
+    public override int LargeBytes => Body.Large?.Size ?? 0;
 
     /// <summary>Null unless somebody records traces.</summary>
     public Activity? Span { get; init; }

@@ -103,6 +103,11 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 _search.Learn(reply.Members);
                 OnHint(reply.From, reply.Leader);
                 break;
+            case PieceRequest request:
+                Sender.Tell(request.AnswerFrom((_nodeReads.InFlight(request.Id)
+                    ?? _table.InFlight(request.Id))?.Body.Large));
+                OnHeard(request.Node);
+                break;
             case INodeReply reply:
                 OnReply(reply);
                 break;
@@ -248,6 +253,13 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 continue;
             }
 
+            if (reply.Failure is { } failure)
+            {
+                if (operation.IsInSession) _session.Confirmed(operation.SentAt);
+                Fail(operation, ClientErrors.HandlerThrew(failure, reply.Index));
+                continue;
+            }
+
             if (operation.IsInSession && OnCopysReply(operation, reply, batch.From)) continue;
 
             if (reply.Outcome == ClientOutcome.NotLeader
@@ -283,7 +295,10 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     {
         if (reply.Outcome == ClientOutcome.Ok)
         {
-            Answer(operation, new StateAnswer(reply.Value, reply.Index, from));
+            Answer(operation, new StateAnswer(reply.Value, reply.Index, from)
+            {
+                Large = PayloadReference.In(reply.Value) is null ? null : new LargeAnswer(operation, PlaceOf(from)),
+            });
             return;
         }
 
@@ -294,13 +309,14 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                     "It takes no more. Surely not applied. Try again later."), reply.RetryAfter),
             ClientOutcome.Rejected when operation.IsCommand =>
                 new CommandRejectedException(ClientErrors.FromNode(from, reply.Error,
-                    "It cannot take the command as it is. Surely not applied.")),
-            ClientOutcome.NotAgreed =>
+                    "It cannot take the command as it is. Surely not applied.")) { IsTooLarge = reply.IsTooLarge },
+            ClientOutcome.NotAgreed when operation.IsCommand =>
                 new CommandNotAgreedException(ClientErrors.FromNode(from, reply.Error,
                     "Not all nodes can apply it yet. Surely not applied.")),
-            ClientOutcome.Rejected or ClientOutcome.QueryFailed =>
+            ClientOutcome.Rejected or ClientOutcome.QueryFailed or ClientOutcome.NotAgreed =>
                 new QueryFailedException(ClientErrors.FromNode(from, reply.Error,
-                    "The query failed. Nothing was changed.")),
+                    "The query failed. Nothing was changed."))
+                    { IsTooLarge = reply.IsTooLarge, AwaitsUpgrade = reply.Outcome == ClientOutcome.NotAgreed },
             ClientOutcome.TooStale =>
                 new TooStaleException(ClientErrors.FromNode(from, reply.Error,
                     "It is older than the query allows. Nothing was changed."), from, reply.Index),

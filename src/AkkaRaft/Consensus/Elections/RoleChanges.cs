@@ -89,8 +89,7 @@ internal static class RoleChanges
         ChangeLeader(node, node.Self, effects);
 
         // Entries of earlier terms are committed only together with one of this term (Raft 5.4.2, 8).
-        var noOp = new NoOpEntry(new EntryId(next, node.Term), Proposals.Stamp(node))
-            { Moment = GroupClock.Next(node) };
+        var noOp = FormatSwitch.NoOp(node, FormatSwitch.OfFirstEntry(node));
         LeaderReplication.Append(node, MemberStorages.FirstEntries(node, noOp), effects);
     }
 

@@ -21,11 +21,34 @@ internal static class FormatSwitch
         if (!node.Configuration.Members.All(member => member.Id == node.Self
             || IsThereAndReads(node, leader, member.Id, next))) return;
 
-        var id = new EntryId(node.Log.Last.Index.Next, node.Term);
-        var moment = GroupClock.Next(node) with { Format = next };
         if (next == Formats.GroupClock) leader.Clock = (TimeSpan.Zero, node.Now.Monotonic);
-        LeaderReplication.Append(node, [new NoOpEntry(id, Proposals.Stamp(node)) { Moment = moment }], effects);
+        LeaderReplication.Append(node, [NoOp(node, next)], effects);
     }
+
+    /// <summary>A leader's first entry of a format.</summary>
+    public static NoOpEntry NoOp(NodeState node, int format) =>
+        new(new EntryId(node.Log.Last.Index.Next, node.Term), Proposals.Stamp(node))
+        {
+            Moment = GroupClock.Next(node) with { Format = format },
+            Seed = format >= Formats.Tables ? node.Seed : 0,
+        };
+
+    /// <summary>
+    /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one, if
+    /// all members that have spoken read it. No data can be rolled back yet, and a late member of an older release
+    /// refuses the entries by name.
+    /// </summary>
+    public static int OfFirstEntry(NodeState node) =>
+        node.Log.Last == EntryId.Zero && node.Options.MaxFormat >= Formats.Tables
+        && node.FormatsRead.Values.All(reads => reads >= node.Options.MaxFormat)
+        && node.VotesGranted.All(voter => voter == node.Self || node.FormatsRead.ContainsKey(voter))
+            ? node.Options.MaxFormat
+            : node.LastMoment.Format;
+
+    /// <summary>Whether all members read a newer format, so that the switch only waits to hear them.</summary>
+    public static bool IsPending(NodeState node) => node.LastMoment.Format < node.Options.MaxFormat
+        && node.Configuration.Members.All(member => member.Id == node.Self
+            || node.FormatsRead.GetValueOrDefault(member.Id, Formats.First) > node.LastMoment.Format);
 
     /// <summary>Why the group of this leader stays in its format; null if it has the newest, or switches now.</summary>
     public static string? HeldUp(NodeState node)

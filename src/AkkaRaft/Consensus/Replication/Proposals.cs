@@ -30,8 +30,9 @@ internal static class Proposals
         foreach (var proposal in propose.Proposals)
         {
             var entry = EntryOf(node, proposal, new EntryId(next, node.Term), time, moment);
-            // An agreement is proposed only once, and commands rely on it.
-            var isBounded = proposal.Agreement is null;
+            // The node's own entries are few, and commands that were admitted rely on them.
+            var isBounded = proposal is { Agreement: null, Note: null }
+                && PayloadReference.In(proposal.Command) is null;
             if (isBounded && (waiting >= node.Options.MaxPendingProposals
                 || bytes + entry.Size > node.Options.MaxPendingProposalBytes))
             {
@@ -58,6 +59,7 @@ internal static class Proposals
         KeepSession keep =>
             new KeepSessionEntry(id, time, keep.Session, keep.LowestUnanswered, keep.Closes) { Moment = moment },
         _ when proposal.Agreement is { } gained => new AgreementEntry(id, time, gained) { Moment = moment },
+        _ when proposal.Note is { } note => new NoteEntry(id, time, note) { Moment = moment },
         _ => new CommandEntry(id, time, proposal.Command!) { Moment = moment, Stamp = proposal.Stamp },
     };
 

@@ -42,6 +42,11 @@ internal sealed class ClientRequests
     /// <summary>For a command that this node does not know; null if no member knows it.</summary>
     public Func<Payload, string?> WhyNotYet { get; init; } = static _ => null;
 
+    /// <summary>Takes a request whose bytes the client still has.</summary>
+    public required Action<IClientBatch, ClientRequest, PayloadReference, IActorRef> OnLarge { get; init; }
+
+    public required LentAnswers Lent { get; init; }
+
     public required NodeMetrics Metrics { get; init; }
 
     public required TracedCommands Traced { get; init; }
@@ -56,6 +61,9 @@ internal sealed class ClientRequests
         _connections.Heard(client);
         foreach (var request in batch.Requests)
         {
+            if (!IsHere(batch, request, client)) continue;
+            // Large ones have a bound of their own.
+            var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
             if (RefusalOf(request.Body, "command", _admitted.IsCommand, out var decoded) is { } error)
             {
                 if (WhyNotYet(request.Body) is { } waits)
@@ -66,13 +74,13 @@ internal sealed class ClientRequests
                 Refuse(client, request.RequestId, Retired(decoded.Value.GetType()));
             else if (_appended.Count + _proposals.Count >= _settings.MaxPendingProposals)
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals);
-            else if (_gatheredBytes + request.Body.Size > _settings.MaxPendingProposalBytes)
+            else if (_gatheredBytes + bytes > _settings.MaxPendingProposalBytes)
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes);
             else if (MayWait(client, request.RequestId))
             {
                 _proposals.Add(new Proposal(Wait(client, request, decoded, reads: batch.Reads), request.Body)
                     { Stamp = StampOf(batch, request) });
-                _gatheredBytes += request.Body.Size;
+                _gatheredBytes += bytes;
             }
         }
 
@@ -123,11 +131,13 @@ internal sealed class ClientRequests
         var connection = _connections.Heard(client);
         foreach (var request in batch.Requests)
         {
+            if (!IsHere(batch, request, client)) continue;
             if (RefusalOf(request.Body, "query", _admitted.IsQuery, out var decoded) is { } error)
                 Refuse(client, request.RequestId, error, isQuery: true);
             else if (decoded.Unknown is [var unknown, ..])
                 Refuse(client, request.RequestId,
-                    $"{Agreement.WhyNot(unknown, $"node {_me}")} This query was not answered.", isQuery: true);
+                    $"{Agreement.WhyNot(unknown, $"node {_me}")} This query was not answered.",
+                    batch.Reads < Formats.Tables ? ClientOutcome.Rejected : ClientOutcome.NotAgreed, isQuery: true);
             else if (_waiting.Count - _proposals.Count - _connections.Delayed >= _settings.MaxPendingReads
                 || !_connections.MayDelay(connection))
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
@@ -156,7 +166,7 @@ internal sealed class ClientRequests
     }
 
     /// <summary>Marks the entries whose result a client here waits for, and hands over their commands.</summary>
-    public ApplyEntries WithWaiting(ApplyCommitted apply)
+    public CommittedEntry[] WithWaiting(ApplyCommitted apply)
     {
         var entries = new CommittedEntry[apply.Entries.Count];
         for (var i = 0; i < entries.Length; i++)
@@ -165,7 +175,7 @@ internal sealed class ClientRequests
             entries[i] = new CommittedEntry(apply.Entries[i], waiting is not null) { Decoded = waiting?.Decoded.Value };
         }
 
-        return new ApplyEntries(entries);
+        return entries;
     }
 
     public void OnAppended(ProposalAppended appended)
@@ -267,20 +277,24 @@ internal sealed class ClientRequests
         else ReplyOk(waiting, answered.Index, answered.Value);
     }
 
-    public void OnApplied(EntriesApplied applied, TimeSpan now)
+    public void OnApplied(IReadOnlyList<EntryResult> results, TimeSpan now)
     {
-        _drain.Count(applied.Results.Count, now);
-        foreach (var result in applied.Results)
+        _drain.Count(results.Count, now);
+        foreach (var result in results)
         {
             if (!_appended.Remove(result.Entry, out var waiting)) continue;
             if (SessionReplies.Refusal(result) is { } refusal)
                 Reply(waiting, refusal.Outcome, refusal.Error, result.Entry.Index);
+            else if (result.Failure is { } failure)
+                Reply(waiting, SessionReplies.Failed(waiting.RequestId, result.AppliedAt
+                    ?? result.Entry.Index, failure));
             else if (result.Error is { } error)
                 Reply(waiting, ClientOutcome.ResultUnavailable, error, result.AppliedAt ?? result.Entry.Index);
             else if (result.Opened is { } opened)
                 Replies.AddIfRoom(waiting.Client,
                     SessionReplies.Opened(waiting.RequestId, opened.Session, opened.Limits));
-            else if (result.Value is { } value && !_connections.HasRoomFor(_connections.Of(waiting.Client), value.Size))
+            else if (result.Value is { } value && !_connections.HasRoomFor(_connections.Of(waiting.Client),
+                Math.Min(value.Size, _settings.AppendMaxBytes)))
                 Reply(waiting, ClientOutcome.ResultUnavailable, NotTaken, result.Entry.Index);
             else ReplyOk(waiting, result.AppliedAt ?? result.Entry.Index, result.Value);
         }
@@ -314,12 +328,29 @@ internal sealed class ClientRequests
 
     public static string DoesNotLead(NodeId me) => $"Node {me} does not lead. The request was not appended.";
 
+    public void RefuseTooLarge(IActorRef client, long requestId, int bytes, bool isQuery)
+    {
+        if (!isQuery) Metrics.Refused(ClientOutcome.Rejected);
+        var limit = _settings.MaxPayloadSize > _settings.MaxCommandSize ? SettingKeys.MaxPayloadSize
+            : SettingKeys.MaxCommandSize;
+        Replies.AddIfRoom(client, new ClientReply(requestId, ClientOutcome.Rejected, LogIndex.Zero, null,
+            $"The {(isQuery ? "query" : "command")} has {bytes} bytes; {limit} allows {_settings.LargestRequest}. "
+            + $"Nothing was changed. Send less at a time, or raise akka.raft.{SettingKeys.MaxPayloadSize}, up to 16MiB, "
+            + "on all nodes and clients.") { IsTooLarge = true });
+    }
+
+    /// <summary>False for a request that is too large, or whose bytes must be fetched first.</summary>
+    bool IsHere(IClientBatch batch, ClientRequest request, IActorRef client)
+    {
+        if (PayloadReference.In(request.Body) is { } large) OnLarge(batch, request, large, client);
+        else if (request.Body.Bytes.Length <= _settings.LargestRequest) return true;
+        else RefuseTooLarge(client, request.RequestId, request.Body.Bytes.Length, batch is QueryBatch);
+        return false;
+    }
+
     string? RefusalOf(Payload body, string what, Func<Type, bool> isKnown, out DecodedPayload decoded)
     {
         decoded = default;
-        if (body.Bytes.Length > _settings.MaxCommandSize)
-            return $"The {what} has {body.Bytes.Length} bytes; max-command-size allows {_settings.MaxCommandSize}. "
-                + "Nothing was changed. Send less at a time, or raise the setting on all nodes and clients.";
         try
         {
             decoded = _codec.Inspect(body);
@@ -368,7 +399,8 @@ internal sealed class ClientRequests
     void ReplyOk(Waiting waiting, LogIndex index, Payload? value)
     {
         // Release 0.1 reads only this form, which is also shorter than JSON for bytes and numbers.
-        if (value is not null && (waiting.Reads < Formats.Upgrades || value.Size > _settings.AppendMaxBytes))
+        var most = Math.Max(_settings.AppendMaxBytes, waiting.Reads < Formats.Tables ? 0 : _settings.MaxPayloadSize);
+        if (value is not null && (waiting.Reads < Formats.Upgrades || value.Size > most))
         {
             try
             {
@@ -384,11 +416,19 @@ internal sealed class ClientRequests
             }
         }
 
-        if (value is not null && value.Size > _settings.AppendMaxBytes)
+        if (value is not null && value.Size > most)
             Reply(waiting, ClientOutcome.ResultUnavailable,
-                $"The result has {value.Size} bytes; append-max-bytes allows {_settings.AppendMaxBytes} in one "
-                + "message. The request was carried out; only its result is not sent. Make the result smaller, or "
-                + "raise append-max-bytes and Akka.Remote's maximum-frame-size.", index);
+                $"The result has {value.Size} bytes; "
+                + $"{(most > _settings.AppendMaxBytes ? SettingKeys.MaxPayloadSize : SettingKeys.AppendMaxBytes)} "
+                + $"allows "
+                + $"{most}. The request was carried out; only its result is not sent. Make the result smaller, or raise "
+                + $"akka.raft.{SettingKeys.MaxPayloadSize}, up to 16MiB.", index);
+        else if (value is not null && value.Size > _settings.AppendMaxBytes
+            && (value = Lent.Lend(value)) is null)
+        {
+            if (!waiting.IsQuery) Reply(waiting, ClientOutcome.ResultUnavailable, NotTaken, index);
+            else RefuseOverload(waiting.Client, waiting.RequestId, SettingKeys.MaxInflightAnswerBytes, isQuery: true);
+        }
         else
         {
             if (waiting.Trace is { } trace) Traced.Answered(trace, ClientOutcome.Ok);
@@ -396,7 +436,7 @@ internal sealed class ClientRequests
         }
     }
 
-    void Refuse(IActorRef client, long requestId, string error, ClientOutcome outcome = ClientOutcome.Rejected,
+    public void Refuse(IActorRef client, long requestId, string error, ClientOutcome outcome = ClientOutcome.Rejected,
         TimeSpan? retryAfter = null, bool isQuery = false)
     {
         if (!isQuery) Metrics.Refused(outcome);
@@ -407,15 +447,17 @@ internal sealed class ClientRequests
     // When half of the waiting requests are answered, there is room again.
     TimeSpan? RetryAfter => _drain.TimeFor((_appended.Count + _waiting.Count + 1) / 2);
 
-    void RefuseOverload(IActorRef client, long requestId, string limit, bool isQuery = false) => Refuse(client,
+    public void RefuseOverload(IActorRef client, long requestId, string limit, bool isQuery = false) => Refuse(client,
         requestId, $"Node {_me} has as many requests waiting as {limit} allows. Nothing was done. Try "
         + "again later, or with fewer requests at a time.", ClientOutcome.Overloaded, RetryAfter, isQuery);
 
-    void Reply(Waiting waiting, ClientOutcome outcome, string error, LogIndex index = default)
+    void Reply(Waiting waiting, ClientOutcome outcome, string error, LogIndex index = default) =>
+        Reply(waiting, new ClientReply(waiting.RequestId, outcome, index, null, QuotedError.Short(error)));
+
+    void Reply(Waiting waiting, ClientReply reply)
     {
-        if (waiting.Trace is { } trace) Traced.Answered(trace, outcome);
-        Replies.AddIfRoom(waiting.Client,
-            new ClientReply(waiting.RequestId, outcome, index, null, QuotedError.Short(error)));
+        if (waiting.Trace is { } trace) Traced.Answered(trace, reply.Outcome);
+        Replies.AddIfRoom(waiting.Client, reply);
     }
 
     // Each copy of a request has its own decoded object: the machine may be running the first when a retry arrives.

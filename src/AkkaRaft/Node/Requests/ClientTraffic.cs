@@ -52,7 +52,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
         }
 
         var (proposals, reads) = node.Requests.TakeGathered();
-        if (proposals is not null) node.Step(proposals);
+        if (proposals is not null && node.Fragments.TakeLarge(proposals) is { } small) node.Step(small);
         foreach (var read in reads) node.Step(read);
     }
 

@@ -11,8 +11,12 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     // The client that got the last reply mostly gets the next one, and the hash of its path is expensive.
     (IActorRef Client, List<ClientReply> Replies) _answered;
 
+    /// <summary>Hears the client and the request id of each reply, also of one that is dropped.</summary>
+    public Action<IActorRef, long>? OnReply { get; set; }
+
     public void Add(IActorRef client, ClientReply reply)
     {
+        OnReply?.Invoke(client, reply.RequestId);
         if (!ReferenceEquals(client, _answered.Client))
         {
             if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
@@ -26,6 +30,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     public void AddIfRoom(IActorRef client, ClientReply reply)
     {
         if (connections.HasRoomForWords(connections.Of(client))) Add(client, reply);
+        else OnReply?.Invoke(client, reply.RequestId);
     }
 
     /// <summary>Withdraws answers that were not sent: they may be stale.</summary>
@@ -75,5 +80,6 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     }
 
     static int SizeOf(ClientReply reply) =>
-        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0);
+        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
+        + (reply.Failure is { } failure ? failure.Size + 16 : 0);
 }

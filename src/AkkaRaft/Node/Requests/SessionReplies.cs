@@ -20,6 +20,14 @@ internal static class SessionReplies
         new(requestId, ClientOutcome.Ok, session, null, null)
             { Session = new SessionGrant(limits.Timeout, limits.MaxResults) };
 
+    /// <summary>
+    /// Clients of release 0.2 do not know the failure. Rejected makes them say "not applied", and only SessionExpired
+    /// makes them say "unknown" without a retry.
+    /// </summary>
+    public static ClientReply Failed(long requestId, LogIndex index, CommandFailure failure) => new(requestId,
+        failure.Effect == FailureEffect.RolledBack ? ClientOutcome.Rejected : ClientOutcome.SessionExpired, index, null,
+        $"The command's handler threw {failure.Type}: {failure.Message}") { Failure = failure };
+
     /// <summary>For a committed entry that changed nothing.</summary>
     public static (ClientOutcome Outcome, string Error)? Refusal(EntryResult result) => result.Verdict switch
     {

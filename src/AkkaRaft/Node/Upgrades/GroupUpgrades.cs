@@ -11,12 +11,15 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
     /// <summary>A new leader knows earlier agreements once it has applied its first entry.</summary>
     bool KnowsTheLog => node.State is not { Leadership: { } leader } state || state.Applied >= leader.FirstIndex;
 
+    /// <summary>New commands and versions may use what the next format brings, so the switch comes first.</summary>
+    bool AwaitsFormat => FormatSwitch.IsPending(node.State);
+
     public void Agree()
     {
         if (node.State is not { Role: RaftRole.Leader } state) return;
         foreach (var member in node.Agreement.Unheard(state.Configuration))
             node.Peers.Ask(member, context.Now.Monotonic, context.Self);
-        if (!Agrees || node.Transfers.HoldsRequests || !KnowsTheLog) return;
+        if (!Agrees || node.Transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
         if (node.Agreement.ToPropose(state.Configuration, state.Term) is { } gained)
             node.Propose(new Proposal { Agreement = gained });
     }
@@ -33,9 +36,15 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
         if (!node.Agreement.Takes(type, members))
         {
             var whyNot = Agrees ? node.Agreement.WhyNot(type, members) : node.Agreement.WhyNotYet(type, members);
+            if (whyNot is null && Agrees && AwaitsFormat)
+                whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
+                    ?? "it is switching to a newer format"}. This one was surely not applied. Try again.";
             if (whyNot is not null) return (null, whyNot);
         }
 
+        if (command.Bytes.Length > context.Settings.MaxCommandSize && node.State.LastMoment.Format < Formats.Tables)
+            return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
+                + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was surely not applied.");
         if (!Agrees) return (context.Options.Codec.Rewrite(command, node.State.LastMoment.Format), null);
         if (decoded.Unknown is [var unknown, ..]) return (null, node.Agreement.WhyNot(unknown, members));
         var readers = node.Agreement.ReadersIn(members);
@@ -61,7 +70,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
         }
     }
 
-    bool Fits(Payload command) => command.Bytes.Length <= context.Settings.MaxCommandSize;
+    bool Fits(Payload command) => command.Bytes.Length
+        <= (node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
+            : context.Settings.LargestRequest);
 
     public string? WhyNotYet(Payload command) =>
         Agrees ? node.Agreement.WhyNotYet(command, node.State.Configuration) : null;

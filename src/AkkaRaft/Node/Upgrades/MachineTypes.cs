@@ -8,13 +8,13 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
     readonly HashSet<Type> _commands = [.. machine.CommandTypes];
     readonly HashSet<Type> _queries = [.. machine.QueryTypes];
 
+    public MachineStarted Machine => machine;
+
     /// <summary>For the peers.</summary>
     public Abilities Abilities { get; } = new()
     {
         Commands = Abilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
-        Members = codec?.ShapesOf(machine.SnapshotType is { } state
-            ? machine.CommandTypes.Append(state)
-            : machine.CommandTypes) ?? Abilities.None.Members,
+        Members = codec?.ShapesOf(machine.CommandTypes.Concat(machine.StateTypes)) ?? Abilities.None.Members,
         Version = machine.Version,
     };
 

@@ -74,6 +74,14 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
 
     string? WhyNot(Payload command)
     {
+        // The bytes of a large command are in other entries, or in the snapshot.
+        if (PayloadReference.In(command) is { } large)
+        {
+            var name = TypeNames.PresentIn(command.Manifest);
+            return large.SerializerId != Serialization.Json.JsonPayloadSerializer.Id || _mine.Commands.Overlaps(
+                command.Manifest.Split(TypeNames.Former).Select(TypeNames.PresentIn)) ? null : NoHandler(name);
+        }
+
         try
         {
             var type = codec.Decode(command).GetType();

@@ -12,6 +12,8 @@ internal static class ClientFormat
     const uint RequestTrace = (Proto.ClientRequest.TraceFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
     const uint ReplyRequestId = (Proto.ClientReply.RequestIdFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyNotAgreed = (Proto.ClientReply.NotAgreedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyFailure = (Proto.ClientReply.FailureFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
+    const uint ReplyTooLarge = (Proto.ClientReply.TooLargeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyOutcome = (Proto.ClientReply.OutcomeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyIndex = (Proto.ClientReply.IndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyValue = (Proto.ClientReply.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
@@ -202,6 +204,14 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        if (reply.IsTooLarge) writer.Int64(ReplyTooLarge, 1);
+        if (reply.Failure is { } failure)
+        {
+            var end = writer.Start;
+            writer.Message(NoteFormat.Write(failure));
+            writer.Frame(ReplyFailure, end);
+        }
+
         if (reply.Outcome == ClientOutcome.NotAgreed) writer.Int64(ReplyNotAgreed, 1);
         if (reply.Session is { } grant)
         {
@@ -279,6 +289,8 @@ internal static class ClientFormat
         reply.Value is null ? null : EntryFormat.Read(reply.Value, "result"), reply.HasError ? reply.Error : null)
     {
         Session = reply.Session is { } grant ? SessionFormat.Read(grant) : null,
+        Failure = reply.Failure is { } failure ? NoteFormat.Read(failure) : null,
+        IsTooLarge = reply.TooLarge,
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };
 

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
@@ -195,14 +196,17 @@ internal static class EntryFormat
             (written.Format, written.Clock) = ((uint)entry.Moment.Format, entry.Moment.Clock.Ticks);
         switch (entry)
         {
-            case NoOpEntry:
-                written.NoOp = new Proto.NoOp();
+            case NoOpEntry noOp:
+                written.NoOp = new Proto.NoOp { Seed = Write(noOp.Seed) };
                 break;
             case ConfigurationEntry configuration:
                 written.Configuration = Write(configuration.Configuration);
                 break;
             case AgreementEntry { Gained: var gained }:
                 written.Agreement = Write(gained);
+                break;
+            case NoteEntry { Note: var note }:
+                written.Note = NoteFormat.Write(note);
                 break;
             case OpenSessionEntry open:
                 written.OpenSession = SessionFormat.Write(open);
@@ -270,7 +274,7 @@ internal static class EntryFormat
         var moment = WireChecks.Moment(entry.Format, entry.Clock);
         return entry.KindCase switch
         {
-            Proto.Entry.KindOneofCase.NoOp => new NoOpEntry(id, time) { Moment = moment },
+            Proto.Entry.KindOneofCase.NoOp => new NoOpEntry(id, time) { Moment = moment, Seed = Seed(entry.NoOp.Seed) },
             Proto.Entry.KindOneofCase.Command =>
                 new CommandEntry(id, time, Read(entry.Command, "command")) { Moment = moment },
             Proto.Entry.KindOneofCase.Configuration =>
@@ -280,6 +284,7 @@ internal static class EntryFormat
                     { Moment = moment, Stamp = SessionFormat.StampOf(entry.SessionCommand) },
             Proto.Entry.KindOneofCase.Agreement =>
                 new AgreementEntry(id, time, Read(entry.Agreement)) { Moment = moment },
+            Proto.Entry.KindOneofCase.Note => new NoteEntry(id, time, NoteFormat.Read(entry.Note)) { Moment = moment },
             Proto.Entry.KindOneofCase.OpenSession => SessionFormat.Read(entry.OpenSession, id, time, moment),
             Proto.Entry.KindOneofCase.KeepSession =>
                 SessionFormat.Read(entry.KeepSession, id, time) with { Moment = moment },
@@ -303,6 +308,21 @@ internal static class EntryFormat
         Version = abilities.Version is > 0 and <= int.MaxValue
             ? (int)abilities.Version
             : throw WireChecks.Bad($"there is no version {abilities.Version} of a state machine"),
+    };
+
+    /// <summary>Empty for 0.</summary>
+    public static ByteString Write(UInt128 seed)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        BinaryPrimitives.WriteUInt128LittleEndian(bytes, seed);
+        return seed == 0 ? ByteString.Empty : ByteString.CopyFrom(bytes);
+    }
+
+    public static UInt128 Seed(ByteString seed) => seed.Length switch
+    {
+        0 => 0,
+        16 => BinaryPrimitives.ReadUInt128LittleEndian(seed.Span),
+        _ => throw WireChecks.Bad($"its seed has {seed.Length} bytes"),
     };
 
     public static DateTimeOffset Time(long milliseconds)

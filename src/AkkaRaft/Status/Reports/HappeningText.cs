@@ -31,6 +31,10 @@ internal static class HappeningText
                 + $"{(got.From is { } from ? $", from node {from}" : "")}."),
             SnapshotFailed failed => (RaftHappeningKind.Snapshot,
                 $"{me} has no snapshot up to index {failed.Last.Index}: {Cause(failed.What, failed.Cause)}."),
+            CommandFailed failed => (RaftHappeningKind.Request, $"{me} failed command {failed.CommandType} at index "
+                + $"{failed.Entry.Index}: its handler threw {failed.Cause.GetType().Name}."),
+            DivergenceChanged { Divergence: var found } => (RaftHappeningKind.Node,
+                $"{me} learns that {found?.ToString() ?? "the replicas are equal again"}."),
             JournalFailed failed =>
                 (RaftHappeningKind.Disk, $"{me} cannot use its storage: {Cause(failed.What, failed.Cause)}."),
             PeerUnreachable lost => (RaftHappeningKind.Peer,

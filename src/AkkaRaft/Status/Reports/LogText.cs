@@ -34,6 +34,7 @@ internal static class LogText
 
         if (status.Journal.Trouble is not null) text.Append($"; {Trouble(status.Journal)}");
         else if (status.Journal.Failures > 0) text.Append($"; {status.Journal.Failures} journal failures");
+        if (status.StateCheck.Divergence is { } diverged) text.Append($"; {diverged}");
         if (status.Repair != RaftRepairStatus.None) text.Append($"; {status.Repair}");
         if (status.Dropped.Count > 0)
             text.Append("; dropped messages: "

@@ -19,6 +19,7 @@ internal static class NodesDiagnosis
             .. group.Answers.SelectMany(answer => Odd(answer, told.Contains(answer.Status.Node)))
                 .Where(odd => odd.Cause != RaftCause.BootstrapRefused
                     || noLeader.Findings.All(finding => finding.Cause != odd.Cause)),
+            .. Diverged(group),
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch
@@ -32,6 +33,15 @@ internal static class NodesDiagnosis
     public static string HeardOfCluster(RaftStatus status) => "has an empty log, and has heard from "
         + (status.Bootstrap.PreventedBy is { } other ? $"node {other.Id} at {other.Address}" : "a node")
         + ", which has data";
+
+    // Every node reports the group's last check, and one that lags an older one.
+    static IEnumerable<RaftFinding> Diverged(GroupEvidence group) =>
+        group.Answers.Select(answer => answer.Status.StateCheck).MaxBy(check =>
+            check.CheckedAt)?.Divergence is { } found
+            ? [new RaftFinding(RaftCause.StateDiverged, $"T{$"{found}"[1..]}.", found.Advice,
+                [.. found.Replicas.Skip(1).SelectMany(nodes => nodes).Select(node =>
+                    new RaftEvidence(node, $"has another state than {Diagnosis.Nodes(found.Replicas[0])}"))])]
+            : [];
 
     static RaftFinding Silent(GroupEvidence group, NodeId node) => new(RaftCause.NodeSilent,
         $"Node {node} does not answer.", "Start it again, or mend the way there; if it is lost, replace it.",

@@ -1,0 +1,84 @@
+namespace AkkaRaft.Consensus;
+
+/// <summary>From format 5: what a leader tells the state machines besides commands. No rule of Raft reads it.</summary>
+internal sealed record NoteEntry(EntryId Id, DateTimeOffset Time, MachineNote Note) : LogEntry(Id, Time)
+{
+    protected override int OwnSize => Note.Size;
+}
+
+internal abstract record MachineNote
+{
+    /// <summary>An upper bound of its bytes on the wire.</summary>
+    public abstract int Size { get; }
+}
+
+/// <summary>
+/// These commands, of this entry's term, failed on its leader. They count as failed on every node and at every replay,
+/// whatever a later build's handlers would do.
+/// </summary>
+internal sealed record FailureRecord(IReadOnlyList<FailedCommand> Commands) : MachineNote
+{
+    public override int Size => Commands.Sum(command => command.Size) + 8;
+
+    public bool Equals(FailureRecord? other) => other is not null && Commands.SequenceEqual(other.Commands);
+
+    public override int GetHashCode() => Commands.Count;
+}
+
+/// <summary>The stamp is null outside of a session.</summary>
+internal sealed record FailedCommand(LogIndex Index, SessionStamp? Stamp, CommandFailure Failure)
+{
+    public int Size => SessionStamp.Size + Failure.Size + 32;
+}
+
+/// <summary>What a command's handler threw.</summary>
+internal sealed record CommandFailure(FailureEffect Effect, string Type, string Message)
+{
+    const int MaxLength = 500;
+
+    public int Size => Encoding.UTF8.GetByteCount(Type) + Encoding.UTF8.GetByteCount(Message);
+
+    public static CommandFailure Of(FailureEffect effect, Exception thrown) =>
+        new(effect, Short(thrown.GetType().ToString()), Short(thrown.Message));
+
+    // Through UTF-8, so that half a surrogate pair reads here as it does after a journey.
+    static string Short(string? text) => Encoding.UTF8.GetString(
+        Encoding.UTF8.GetBytes(text?.Length > MaxLength ? $"{text[..MaxLength]} ..." : text ?? ""));
+}
+
+internal enum FailureEffect
+{
+    /// <summary>Rolled back on this node. Without a record, another build may have applied the command.</summary>
+    Unrecorded,
+
+    /// <summary>Rolled back everywhere and for good: a <see cref="FailureRecord"/> is committed.</summary>
+    RolledBack,
+
+    /// <summary>What the handler changed in its fields stays.</summary>
+    Partial,
+}
+
+/// <summary>Each replica captures its state here, for the leader to compare.</summary>
+internal sealed record CheckBegun : MachineNote
+{
+    public static readonly CheckBegun Instance = new();
+
+    public override int Size => 8;
+}
+
+/// <summary>What is known of the replicas after a check. It is in the log so that every node reports it.</summary>
+internal sealed record CheckEnded(RaftStateCheckStatus Status) : MachineNote
+{
+    public override int Size => 64 + (Status.Divergence is { } found
+        ? found.Replicas.Sum(nodes => 72 * nodes.Count) + (3 * $"{found.Table}{found.Key}".Length)
+        : 0);
+}
+
+/// <summary>
+/// A part of a large command; offset 0 begins one. A <see cref="CommandEntry"/> of the same term with a
+/// <see cref="PayloadReference"/> follows the last part, and is applied in place of the whole.
+/// </summary>
+internal sealed record Fragment(int Offset, Payload Bytes) : MachineNote
+{
+    public override int Size => Bytes.Size + 16;
+}

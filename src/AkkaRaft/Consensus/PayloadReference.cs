@@ -1,0 +1,43 @@
+using System.Buffers.Binary;
+
+namespace AkkaRaft.Consensus;
+
+/// <summary>
+/// Stands for a payload that is too large for a message or an entry, and whose bytes travel in pieces. It is a payload
+/// itself, with the same manifest, so that sessions, retries and refusals need to know nothing of it.
+/// </summary>
+/// <param name="SerializerId">Of the large payload, like the next three.</param>
+/// <param name="Manifest">Its manifest.</param>
+/// <param name="Length">Its bytes.</param>
+/// <param name="Checksum">Its CRC-32.</param>
+/// <param name="Number">Under which a node keeps an answer; 0 for commands and queries.</param>
+internal readonly record struct PayloadReference(
+    int SerializerId, string Manifest, int Length, uint Checksum, long Number)
+{
+    /// <summary>Negative, unlike the ids of serializers.</summary>
+    const int Id = -7464;
+
+    const int Size = 20;
+
+    public static Payload To(Payload large, long number = 0)
+    {
+        var bytes = new byte[Size];
+        BinaryPrimitives.WriteInt32LittleEndian(bytes, large.SerializerId);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(4), large.Bytes.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), large.Checksum);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(12), number);
+        return new Payload(Id, large.Manifest, bytes);
+    }
+
+    /// <summary>Null for an ordinary payload.</summary>
+    public static PayloadReference? In(Payload? payload)
+    {
+        if (payload is not { SerializerId: Id, Bytes: { Length: Size, Span: var bytes } }
+            || BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]) is not (> 0 and var length)) return null;
+        return new PayloadReference(BinaryPrimitives.ReadInt32LittleEndian(bytes), payload.Manifest, length,
+            BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]));
+    }
+
+    /// <summary>If the bytes are not the right ones, it is not intact, and no codec decodes it.</summary>
+    public Payload With(ReadOnlyMemory<byte> bytes) => new(SerializerId, Manifest, bytes, Checksum);
+}

@@ -1,0 +1,14 @@
+namespace AkkaRaft.Events;
+
+/// <summary>
+/// A command's handler threw on this node, and the group goes on. A node publishes at most one in ten seconds.
+/// </summary>
+/// <param name="Entry">The command's entry.</param>
+/// <param name="CommandType">Its type.</param>
+/// <param name="Cause">What the handler threw.</param>
+/// <param name="Unreported">Failures since the last such event that had none of their own.</param>
+public sealed record CommandFailed(EntryId Entry, string CommandType, Exception Cause, long Unreported) : RaftEvent;
+
+/// <summary>A check has found that replicas differ, or that they no longer do.</summary>
+/// <param name="Divergence">Null if they are equal again.</param>
+public sealed record DivergenceChanged(RaftDivergence? Divergence) : RaftEvent;

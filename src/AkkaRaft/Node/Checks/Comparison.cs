@@ -1,0 +1,90 @@
+using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// One state check, at the leader. All members hash their whole state. If two differ, it narrows the range of rows
+/// with those two until one row is left. It knows no actor and no clock.
+/// </summary>
+internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt)
+{
+    const int MaxKeyLength = 500;
+
+    readonly SortedDictionary<NodeId,
+        DigestReply?> _round = new(members.ToDictionary(id => id, _ => (DigestReply?)null));
+
+    // After the first round.
+    RaftStateCheck? _found;
+
+    public DigestRange Range { get; private set; } = DigestRange.All(check);
+
+    /// <summary>The members whose digest of <see cref="Range"/> is missing.</summary>
+    public IReadOnlyList<NodeId> Awaited =>
+        [.. _round.Where(member => member.Value is null).Select(member => member.Key)];
+
+    /// <summary>Null until the end.</summary>
+    public RaftStateCheck? Result { get; private set; }
+
+    public void GiveUp(NodeId member) => Add(new DigestReply(member, Range) { WhyNone = "did not answer" });
+
+    public void Add(DigestReply digest)
+    {
+        if (digest.Range != Range || !_round.TryGetValue(digest.From, out var known) || known is not null) return;
+        _round[digest.From] = digest.WhyNone is null && digest.Hashes.Count != Range.Parts
+            ? digest with { WhyNone = "sent a malformed digest" }
+            : digest;
+        if (_round.ContainsValue(null)) return;
+        List<DigestReply> digests = [.. _round.Values.OfType<DigestReply>()];
+        if (_found is null) Compare(digests);
+        else if (digests is [{ WhyNone: null } one, { WhyNone: null } other]) Narrow(_found, one, other);
+        else Result = _found;
+    }
+
+    void Compare(List<DigestReply> digests)
+    {
+        // Other contracts hash equal data differently. A difference among any equal contracts counts first.
+        var compared = digests.Where(digest => digest.WhyNone is null).GroupBy(digest => digest.Contracts)
+            .Select(alike => alike.GroupBy(digest => (digest.Rows, digest.Hashes[0]))
+                .OrderByDescending(equal => equal.Count()).Select(equal => equal.ToList()).ToList())
+            .OrderByDescending(sets => (sets.Count > 1, sets.Sum(equal => equal.Count))).FirstOrDefault() ?? [];
+        List<NodeId> nodes = [.. compared.SelectMany(equal => equal).Select(digest => digest.From).Order()];
+        _found = new RaftStateCheck(check.Index, nodes,
+            [.. digests.Where(digest => !nodes.Contains(digest.From)).Select(digest => new RaftSkippedReplica(
+                digest.From, digest.WhyNone ?? "has another version of the state's types, and is not comparable"))],
+            compared.Count < 2 ? null : new RaftDivergence(equalAt, check.Index,
+                [.. compared.Select(equal => equal.Select(digest => digest.From).ToList())]));
+        if (compared is not [[var one, ..], [var other, ..], ..] || (one.Table ?? other.Table) == "") Result = _found;
+        else Ask(one, other, 0, Math.Max(one.Rows, other.Rows));
+    }
+
+    void Narrow(RaftStateCheck found, DigestReply one, DigestReply other)
+    {
+        if (Range.Parts > 1)
+        {
+            var part = one.Hashes.Zip(other.Hashes, (left, right) => left == right).TakeWhile(same => same).Count();
+            Ask(one, other, Range.First + (part * Range.Step), Range.Step);
+            return;
+        }
+
+        // If one replica lacks a row, the other has its next row here, which is not the difference.
+        var first = other.Table is null || (one.Table is not null && Order(one, other) <= 0) ? one : other;
+        var key = KeyText.Of([.. first.Key]);
+        Result = first.Table is null ? found : found with
+        {
+            Divergence = found.Divergence! with
+                { Table = first.Table, Key = key.Length > MaxKeyLength ? $"{key[..MaxKeyLength]} ..." : key },
+        };
+    }
+
+    void Ask(DigestReply one, DigestReply other, long first, long rows)
+    {
+        var parts = (int)Math.Clamp(rows, 1, DigestRange.MaxParts);
+        Range = new DigestRange(check, first, Math.Max(1, (rows + parts - 1) / parts), parts);
+        _round.Clear();
+        (_round[one.From], _round[other.From]) = (null, null);
+    }
+
+    static int Order(DigestReply one, DigestReply other) => string.CompareOrdinal(one.Table, other.Table) is var order
+        and not 0 ? order : one.Key.ToArray().AsSpan().SequenceCompareTo(other.Key.ToArray());
+}

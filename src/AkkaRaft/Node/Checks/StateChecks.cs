@@ -1,0 +1,191 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Finds replicas that have diverged. The leader appends an entry at which each one captures its state, collects their
+/// digests, and appends the result. Nothing is repaired by itself: a majority may be wrong alike.
+/// </summary>
+internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineStarted machine)
+{
+    /// <summary>The wait after a check, in times its duration: checks take at most 2 % of one core.</summary>
+    const int IdleFactor = 50;
+
+    /// <summary>The wait for a member's digest, in election timeouts or in the leader's own time for it.</summary>
+    const int Patience = 5;
+
+    // A client gets a check that began after its request.
+    readonly List<(IActorRef Client, long RequestId)> _nextClients = [];
+    readonly List<(IActorRef Client, long RequestId)> _clients = [];
+
+    Comparison? _running;
+    RaftStateCheck? _ended;
+    LogIndex _endedAt;
+    (DigestRange Range, TimeSpan Since, TimeSpan Last) _asked;
+    TimeSpan _idleSince = context.Now.Monotonic;
+    LogIndex _lastRun;
+    LogIndex _lastBegun;
+    bool _isWanted;
+
+    RaftStateCheckStatus Status => context.Machine.Check;
+
+    bool IsOnByDefault => machine.HasChecksum || machine.TablesSince <= node.Agreement.Version;
+
+    /// <summary>
+    /// Whether equal states have equal digests. A snapshot of fields need not: dict.ToList() differs by node.
+    /// </summary>
+    bool IsTrusted => IsOnByDefault || (machine.HasValueState && (context.Settings.StateCheck == RaftStateCheckMode.On
+        || context.Settings.OnHandlerError == RaftHandlerError.FailCommand));
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
+        Learn(applied.Check);
+    }
+
+    public void Learn(RaftStateCheckStatus status)
+    {
+        var before = Status.Divergence;
+        context.Machine.Check = status;
+        if (status.Divergence?.Index == before?.Index) return;
+        if (status.Divergence is { } found) context.Log.Error("node {0}: {1}. {2}", context.Id, found, found.Advice);
+        else context.Log.Info("node {0}: the replicas that had diverged are equal again", context.Id);
+        context.Publish(new Events.DivergenceChanged(status.Divergence));
+    }
+
+    /// <summary>This replica may differ from the others.</summary>
+    public void AskForCheck() => _isWanted = true;
+
+    public void OnRequest(VerifyRequest request, IActorRef client)
+    {
+        if (request.RequestId == 0) _isWanted |= node.State.Role == RaftRole.Leader;
+        else if (node.State.Role != RaftRole.Leader || _nextClients.Count >= context.Settings.MaxPendingReads)
+            client.Tell(request.Refuse(context.Id, node.Leader, ""));
+        else _nextClients.Add((client, request.RequestId));
+    }
+
+    public void OnDigest(DigestReply digest) => _running?.Add(digest);
+
+    public void OnTick()
+    {
+        if (_isWanted && node.State is { Role: RaftRole.Follower, Leader: { } leader })
+        {
+            _isWanted = false;
+            context.Tell(node.Peers.AddressOf(leader),
+                new VerifyRequest(context.Settings.ClusterId, context.Settings.GroupId, 0));
+        }
+
+        if (_running is { } running && running.Range == _asked.Range) AskAgain(running);
+        else if (_running is null && _ended is null && node.MayPropose && IsDue()) Begin();
+    }
+
+    /// <summary>Runs after a step, never within one.</summary>
+    public void Settle()
+    {
+        if (_running is { Result: null } running && running.Range != _asked.Range) Ask(running, since: Now);
+        if (_running is { Result: { } result } && node.MayPropose) End(result);
+        // Then a status that the client asks for has the result.
+        if (_ended is not null && node.State.Applied >= _endedAt) Answer(_ended);
+        if (_nextClients.Count > 0 && _running is null && _ended is null && node.MayPropose) Begin();
+    }
+
+    public void OnLeadershipLost()
+    {
+        _clients.AddRange(_nextClients);
+        _nextClients.Clear();
+        _running = null;
+        Answer(null);
+    }
+
+    TimeSpan Now => context.Now.Monotonic;
+
+    bool IsDue()
+    {
+        if (context.Settings.StateCheck == RaftStateCheckMode.Off || !IsTrusted
+            || node.State.LastMoment.Format < Formats.Tables
+            || (node.State.Configuration.Members.Length < 2 && Status.Divergence is null)) return false;
+        var idle = Now - _idleSince;
+        return idle >= node.Digests.Took * IdleFactor && (_isWanted
+            ? idle >= context.Settings.ElectionTimeoutMax
+            : idle >= context.Settings.StateCheckInterval && _lastRun > LogIndex.Max(Status.CheckedAt, _lastBegun));
+    }
+
+    void Begin()
+    {
+        _isWanted = false;
+        _clients.AddRange(_nextClients);
+        _nextClients.Clear();
+        NodeId[] members = [.. node.State.Configuration.Members.Select(member => member.Id)];
+        if (node.State.LastMoment.Format is var format and < Formats.Tables)
+        {
+            Answer(new RaftStateCheck(LogIndex.Zero, [], [.. members.Select(member => new RaftSkippedReplica(member,
+                $"is in a group of format {format}, and checks need format {Formats.Tables}"))], null));
+            return;
+        }
+
+        node.Propose(new Proposal { Note = CheckBegun.Instance }, outcome =>
+        {
+            if (outcome is not ProposalAppended { Entry: var check }) return;
+            (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt), check.Index);
+        });
+    }
+
+    void Ask(Comparison running, TimeSpan since)
+    {
+        _asked = (running.Range, since, Now);
+        foreach (var member in running.Awaited)
+        {
+            if (member == context.Id) node.Digests.OnRequest(running.Range, context.Self);
+            else context.Tell(node.Peers.AddressOf(member),
+                new DigestRequest(context.Settings.ClusterId, context.Settings.GroupId, running.Range));
+        }
+    }
+
+    void AskAgain(Comparison running)
+    {
+        var timeout = context.Settings.ElectionTimeoutMax;
+        if (Now - _asked.Last < timeout / 2) return;
+        // Only the leader's own digest shows how long the others may need.
+        var isOwnMissing = running.Awaited.Contains(context.Id);
+        Ask(running, isOwnMissing ? Now : _asked.Since);
+        var isLate = Now - _asked.Since > Patience * (timeout + node.Digests.Took);
+        foreach (var member in running.Awaited.Where(member => member != context.Id))
+        {
+            if (running.Range == _asked.Range && (isLate || !(Now - node.Peers.HeardAt(member) < 2 * timeout)))
+                running.GiveUp(member);
+        }
+    }
+
+    void End(RaftStateCheck result)
+    {
+        (_running, _ended, _idleSince) = (null, result, Now);
+        node.Propose(new Proposal { Note = new CheckEnded(StatusAfter(result)) });
+        _endedAt = node.State.Log.Last.Index;
+    }
+
+    RaftStateCheckStatus StatusAfter(RaftStateCheck result)
+    {
+        var known = Status.Divergence;
+        var found = IsTrusted ? result.Divergence : null;
+        // Only a check of those very nodes ends a divergence.
+        var isOver = result.Divergence is null && known?.Replicas.SelectMany(nodes => nodes)
+            .All(id => result.Compared.Contains(id) || node.State.Configuration.Find(id) is null) != false;
+        return new RaftStateCheckStatus(result.Index, result.AreAllEqual ? result.Index : Status.EqualAt,
+            found is null ? isOver ? null : known : found with { Index = known?.Index ?? found.Index });
+    }
+
+    void Answer(RaftStateCheck? result)
+    {
+        foreach (var (client, requestId) in _clients)
+        {
+            client.Tell(new VerifyReply(context.Id, result is null ? node.Nobody : node.Leader, requestId, result),
+                context.Self);
+        }
+
+        _clients.Clear();
+        _ended = null;
+    }
+}

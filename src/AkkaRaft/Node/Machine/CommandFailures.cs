@@ -1,0 +1,131 @@
+using Akka.Event;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// What follows when a handler throws and the machine goes on.
+/// </summary>
+/// <remarks>
+/// <para>The next build will fix the handler, and its replay must not apply a command whose caller heard that it
+/// failed. So the leader appends a <see cref="FailureRecord"/>, and answers only when that is committed.</para>
+/// <para>It records only entries of its own term. It is the only node that has answered for those. An earlier leader
+/// with another build may have acknowledged its own entries, and a record would take that back.</para>
+/// <para>A failure without a record may be this replica's alone, and replay could not skip it. So the node asks for a
+/// state check, and takes a snapshot that covers the entry.</para>
+/// </remarks>
+internal sealed class CommandFailures(NodeContext context, ActiveNode node)
+{
+    /// <summary>Half of the smallest frame that Akka.Remote allows.</summary>
+    const int MaxRecordBytes = 16_000;
+
+    static readonly TimeSpan BetweenReports = TimeSpan.FromSeconds(10);
+
+    readonly Queue<FailedCommand> _toRecord = [];
+
+    // The results that wait for a command's record: its own, and those of retries.
+    readonly Dictionary<LogIndex, List<EntryResult>> _answers = [];
+
+    readonly HashSet<LogIndex> _unconfirmed = [];
+    readonly Queue<(LogIndex Index, TimeSpan Since)> _byAge = [];
+
+    TimeSpan? _reportedAt;
+    long _unreported;
+
+    /// <summary>The last failure that has no record yet, or zero.</summary>
+    public LogIndex LastUnconfirmed => _unconfirmed.Count == 0 ? LogIndex.Zero : _unconfirmed.Max();
+
+    /// <returns>The results that may be sent now.</returns>
+    public IReadOnlyList<EntryResult> OnApplied(EntriesApplied applied)
+    {
+        if (applied.Output is not { } output) return applied.Results;
+        if (output.IsInDoubt) node.Checks.AskForCheck();
+        if (!output.Thrown.IsEmpty) OnThrown(output.Thrown);
+        if (_answers.Count == 0 && output.Recorded.IsEmpty) return applied.Results;
+
+        List<EntryResult> ready = new(applied.Results.Count);
+        foreach (var result in applied.Results)
+        {
+            if (result.Failure is { Effect: FailureEffect.Unrecorded }
+                && _answers.TryGetValue(result.AppliedAt ?? result.Entry.Index, out var held)) held.Add(result);
+            else ready.Add(result);
+        }
+
+        foreach (var failed in output.Recorded)
+        {
+            _unconfirmed.Remove(failed.Index);
+            if (!_answers.Remove(failed.Index, out var held)) continue;
+            foreach (var result in held) ready.Add(result with { Failure = failed.Failure });
+        }
+
+        return ready;
+    }
+
+    /// <summary>Runs after a step, never within one.</summary>
+    public void Settle()
+    {
+        while (_toRecord.Count > 0 && node.MayPropose)
+        {
+            List<FailedCommand> some = [];
+            for (var bytes = 0; _toRecord.TryPeek(out var next) && (bytes += next.Size) <= MaxRecordBytes;)
+                some.Add(_toRecord.Dequeue());
+            node.Propose(new Proposal { Note = new FailureRecord(some) });
+        }
+    }
+
+    /// <summary>The callers hear that the outcome is unknown, and those with a session ask the next leader.</summary>
+    public void OnLeadershipLost()
+    {
+        _toRecord.Clear();
+        _answers.Clear();
+    }
+
+    public void OnTick()
+    {
+        while (_byAge.TryPeek(out var oldest)
+            && context.Now.Monotonic - oldest.Since >= context.Settings.ElectionTimeoutMax)
+        {
+            if (!_unconfirmed.Remove(_byAge.Dequeue().Index)) continue;
+            node.ExtraSnapshots.Cover(oldest.Index);
+            node.Checks.AskForCheck();
+        }
+    }
+
+    void OnThrown(ImmutableList<ThrownCommand> thrown)
+    {
+        var now = context.Now.Monotonic;
+        foreach (var (entry, _, _, failure) in thrown)
+        {
+            if (failure.Effect == FailureEffect.Partial)
+            {
+                node.ExtraSnapshots.Cover(entry.Index);
+                continue;
+            }
+
+            _unconfirmed.Add(entry.Index);
+            _byAge.Enqueue((entry.Index, now));
+            if (node.State.Role != RaftRole.Leader || entry.Term != node.State.Term
+                || entry.Moment.Format < Formats.Tables) continue;
+            _toRecord.Enqueue(
+                new FailedCommand(entry.Index, entry.Stamp, failure with { Effect = FailureEffect.RolledBack }));
+            _answers.Add(entry.Index, []);
+        }
+
+        context.Metrics.Failed(thrown.Count);
+        _unreported += thrown.Count;
+        if (!(now - _reportedAt < BetweenReports)) Report(thrown[0], now);
+    }
+
+    void Report(ThrownCommand thrown, TimeSpan now)
+    {
+        var others = _unreported - 1;
+        (_reportedAt, _unreported) = (now, 0);
+        context.Log.Error(thrown.Cause, "node {0}: command {1} at index {2} failed, and the group goes on: {3}{4}",
+            context.Id, thrown.Type, thrown.Entry.Index, thrown.Failure.Effect == FailureEffect.Partial
+                ? "what its handler changed before it threw stays. Register any fix of the handler for a new Version."
+                : "its writes were rolled back. A fix that refuses such a command by its result needs nothing more. "
+                + "Register a fix that makes it succeed for a new Version.",
+            others == 0 ? "" : $" {others} other commands have failed since the last report.");
+        context.Publish(new Events.CommandFailed(thrown.Entry.Id, thrown.Type.ToString(), thrown.Cause, others));
+    }
+}

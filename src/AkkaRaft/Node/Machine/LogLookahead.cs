@@ -1,0 +1,46 @@
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Tells the state machine what committed entries say of earlier ones that it has yet to apply.</summary>
+/// <param name="knownCommitted">An entry that was committed before the node started over, which forgets that.</param>
+internal sealed class LogLookahead(EntryId knownCommitted)
+{
+    readonly Dictionary<LogIndex, CommandFailure> _recorded = [];
+    LogIndex _scanned;
+    LogIndex _checksOver;
+
+    public void Annotate(CommittedEntry[] entries, NodeState node)
+    {
+        var first = entries[0].Entry.Index;
+        var last = node.Log.Matches(knownCommitted) ? LogIndex.Max(node.CommitIndex, knownCommitted.Index)
+            : node.CommitIndex;
+        // A snapshot has replaced the entries that were scanned.
+        if (_scanned < first) _recorded.Clear();
+        for (var index = LogIndex.Max(_scanned.Next, first); index <= last; index = index.Next)
+            Scan(node.Log[index], first);
+        _scanned = LogIndex.Max(_scanned, last);
+        if (_recorded.Count == 0 && _checksOver < first) return;
+
+        foreach (ref var next in entries.AsSpan())
+        {
+            _recorded.Remove(next.Entry.Index, out var failure);
+            next = next with { Recorded = failure, IsCheckOver = next.Entry.Index < _checksOver };
+        }
+    }
+
+    void Scan(LogEntry entry, LogIndex first)
+    {
+        switch (entry)
+        {
+            case NoteEntry { Note: FailureRecord record }:
+                foreach (var failed in record.Commands.Where(failed => failed.Index >= first))
+                    _recorded[failed.Index] = failed.Failure;
+                break;
+            case NoteEntry { Note: CheckEnded }:
+            case NoOpEntry noOp when noOp.Seed != 0:
+                _checksOver = entry.Index;
+                break;
+        }
+    }
+}

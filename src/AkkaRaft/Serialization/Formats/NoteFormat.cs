@@ -1,0 +1,57 @@
+namespace AkkaRaft.Serialization;
+
+/// <summary>What a leader tells the state machines besides commands.</summary>
+internal static class NoteFormat
+{
+    public static Proto.Note Write(MachineNote note) => note switch
+    {
+        FailureRecord record =>
+            new() { Failures = new Proto.FailureRecord { Commands = { record.Commands.Select(Write) } } },
+        CheckBegun => new() { CheckBegun = new Proto.NoOp() },
+        CheckEnded ended => new() { CheckEnded = StateCheckFormat.Write(ended.Status) },
+        Fragment fragment => new() { Fragment = Write(fragment) },
+        _ => throw WireChecks.Bad($"raft.proto has no note for a {note.GetType().Name}"),
+    };
+
+    public static MachineNote Read(Proto.Note note) => note.KindCase switch
+    {
+        Proto.Note.KindOneofCase.Failures => new FailureRecord([.. note.Failures.Commands.Select(Read)]),
+        Proto.Note.KindOneofCase.CheckBegun => CheckBegun.Instance,
+        Proto.Note.KindOneofCase.CheckEnded => new CheckEnded(StateCheckFormat.Read(note.CheckEnded)),
+        Proto.Note.KindOneofCase.Fragment => Read(note.Fragment),
+        _ => throw WireChecks.Bad("it has a note of no kind that this version of AkkaRaft knows"),
+    };
+
+    public static Proto.Fragment Write(Fragment fragment) =>
+        new() { Offset = Offset(fragment.Offset), Bytes = EntryFormat.Write(fragment.Bytes) };
+
+    public static Fragment Read(Proto.Fragment fragment) =>
+        new(Offset(fragment.Offset), EntryFormat.Read(fragment.Bytes, "fragment"));
+
+    public static Proto.CommandFailure Write(CommandFailure failure) => new()
+    {
+        Effect = WireEnum<FailureEffect, Proto.FailureEffect>.Write(failure.Effect, "effect of a failure"),
+        Type = failure.Type,
+        Message = failure.Message,
+    };
+
+    public static CommandFailure Read(Proto.CommandFailure failure) =>
+        new(WireEnum<FailureEffect, Proto.FailureEffect>.Read(failure.Effect, "effect of a failure"), failure.Type,
+            failure.Message);
+
+    /// <summary>A place in a large payload, or the length of a piece.</summary>
+    public static int Offset(int bytes) => bytes >= 0 ? bytes : throw WireChecks.Bad($"its offset {bytes} is negative");
+
+    static Proto.FailureRecord.Types.Command Write(FailedCommand command) => new()
+    {
+        Index = command.Index.Value,
+        Stamp = command.Stamp is not { } stamp ? null : new Proto.SessionCommand
+            { Session = stamp.Session.Value, Sequence = stamp.Sequence, LowestUnanswered = stamp.LowestUnanswered },
+        Failure = Write(command.Failure),
+    };
+
+    static FailedCommand Read(Proto.FailureRecord.Types.Command command) => new(
+        WireChecks.Index(command.Index, "failed command's index"),
+        command.Stamp is { } stamp ? SessionFormat.StampOf(stamp) : null,
+        Read(WireChecks.Present(command.Failure, "failure")));
+}

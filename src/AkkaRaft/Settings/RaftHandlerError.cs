@@ -1,0 +1,13 @@
+namespace AkkaRaft;
+
+/// <summary>
+/// What follows when a command handler of a machine with fields throws. Tables are always rolled back.
+/// </summary>
+public enum RaftHandlerError
+{
+    /// <summary>The node stops, and so does every other one at that entry.</summary>
+    Stop,
+
+    /// <summary>The command fails, and what its handler changed before it threw stays.</summary>
+    FailCommand,
+}

@@ -1,0 +1,7 @@
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// The stored state is intact, but this build of the application cannot read it. The message is a clause, with what to
+/// change.
+/// </summary>
+internal sealed class IncompatibleStateException(string message, Exception? cause = null) : Exception(message, cause);

@@ -1,0 +1,29 @@
+using System.Collections;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Which of the last commands changed this replica's tables. A failure record follows its commands by about as many
+/// entries as a leader lets wait, so a short memory answers nearly all.
+/// </summary>
+internal sealed class RecentWrites
+{
+    const int Entries = 1 << 16;
+
+    BitArray? _hasWritten;
+    LogIndex _unknownUpTo;
+
+    public void Note(LogIndex command, bool hasWritten)
+    {
+        if (hasWritten) _hasWritten ??= new BitArray(Entries);
+        _hasWritten?.Set((int)(command.Value % Entries), hasWritten);
+    }
+
+    /// <summary>A snapshot does not say what its commands did.</summary>
+    public void Forget(LogIndex upTo) => _unknownUpTo = upTo;
+
+    /// <returns>Null if that is no longer known.</returns>
+    public bool? HasWritten(LogIndex command, LogIndex now) => command <= _unknownUpTo || now - command >= Entries
+        ? null
+        : _hasWritten?[(int)(command.Value % Entries)] ?? false;
+}

@@ -1,0 +1,115 @@
+using System.Buffers;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>Maps a .NET type to the parts of a key. A tuple or record is its members' parts, in their order.</summary>
+internal sealed class KeyType
+{
+    /// <summary>Keys are compared often, and reports and continuations quote them.</summary>
+    public const int MaxBytes = 4096;
+
+    const int MaxDepth = 8;
+
+    static readonly Type[] Values =
+    [
+        typeof(string), typeof(byte[]), typeof(bool), typeof(char), typeof(sbyte), typeof(byte), typeof(short),
+        typeof(ushort), typeof(int), typeof(uint), typeof(long), typeof(ulong), typeof(double), typeof(decimal),
+        typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+    ];
+
+    [ThreadStatic]
+    static ArrayBufferWriter<byte>? _buffer;
+
+    readonly Type _type;
+
+    // Null for a single value.
+    readonly (FieldInfo Field, KeyType Type)[]? _members;
+
+    /// <exception cref="ArgumentException">The type has no order that all nodes share.</exception>
+    public KeyType(Type type, int depth = 0)
+    {
+        _type = Nullable.GetUnderlyingType(type) ?? type;
+        if (_type.IsEnum || Values.Contains(_type))
+        {
+            Parts = [_type];
+            Shape = (_type.IsEnum ? _type.GetEnumUnderlyingType() : _type).Name;
+            return;
+        }
+
+        var isTuple = typeof(ITuple).IsAssignableFrom(type);
+        var isRecord = type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
+            && !type.IsAbstract && (type.IsValueType || type.BaseType == typeof(object));
+        if (!(isTuple || isRecord) || depth == MaxDepth)
+            throw new ArgumentException($"{type} cannot be a key of a table, or a part of one. Use a string, an "
+                + "integer, an enum, bool, double, decimal, Guid, a date or time, byte[], or a tuple or record of "
+                + "these. Such a record cannot derive from another one, be optional, or contain itself.");
+
+        _members = [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .OrderBy(field => field.MetadataToken).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
+        Parts = [.. _members.SelectMany(member => member.Type.Parts)];
+        // With a record's names: two members of one type that change places would else go unnoticed.
+        Shape = $"({string.Join(", ", _members.Select(member =>
+            isTuple ? member.Type.Shape : $"{member.Type.Shape} {member.Field.Name.Split('>')[0].TrimStart('<')}"))})";
+    }
+
+    /// <summary>Stored with a table. Types with the same shape read each other's keys.</summary>
+    public string Shape { get; }
+
+    /// <summary>The types of the single values, in order.</summary>
+    public IReadOnlyList<Type> Parts { get; }
+
+    /// <summary>The bytes are valid until this thread encodes another key.</summary>
+    public ReadOnlySpan<byte> Encode(object key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var bytes = _buffer is { Capacity: <= 8 * MaxBytes } kept ? kept : _buffer = new ArrayBufferWriter<byte>();
+        bytes.ResetWrittenCount();
+        Write(bytes, key);
+        return bytes.WrittenCount <= MaxBytes ? bytes.WrittenSpan : throw new ArgumentException(
+            $"The key has {bytes.WrittenCount} bytes; a table's keys have at most {MaxBytes}. Use a shorter key, and "
+            + "put the rest into the value.");
+    }
+
+    public object Decode(ReadOnlySpan<byte> key) => Read(ref key)!;
+
+    /// <summary>Whether keys of this type begin with the parts of the other. All integers are encoded alike.</summary>
+    public bool StartsWith(KeyType prefix) => prefix.Parts.Count <= Parts.Count
+        && prefix.Parts.Select(Kind).SequenceEqual(Parts.Take(prefix.Parts.Count).Select(Kind));
+
+    static Type Kind(Type part) =>
+        Type.GetTypeCode(part) is >= TypeCode.SByte and <= TypeCode.UInt64 ? typeof(long) : part;
+
+    void Write(ArrayBufferWriter<byte> bytes, object? value)
+    {
+        if (_members is null)
+        {
+            KeyEncoding.Write(bytes, value);
+            return;
+        }
+
+        if (value?.GetType() != _type)
+            throw new ArgumentException($"A key has {value?.GetType().ToString() ?? "null"} where exactly a {_type} "
+                + "must be. Only single values in a key may be null.");
+        foreach (var (field, type) in _members) type.Write(bytes, field.GetValue(value));
+    }
+
+    object? Read(ref ReadOnlySpan<byte> key)
+    {
+        if (_members is null)
+        {
+            return KeyEncoding.Read(ref key) switch
+            {
+                DateTime time when _type == typeof(DateTimeOffset) => new DateTimeOffset(time),
+                { } number when _type.IsEnum => Enum.ToObject(_type, number),
+                long number => Convert.ChangeType(number, _type, CultureInfo.InvariantCulture),
+                var other => other,
+            };
+        }
+
+        var value = RuntimeHelpers.GetUninitializedObject(_type);
+        foreach (var (field, type) in _members) field.SetValue(value, type.Read(ref key));
+        return value;
+    }
+}

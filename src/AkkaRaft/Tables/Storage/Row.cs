@@ -1,0 +1,46 @@
+using System.Buffers.Binary;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>
+/// An encoded row in one immutable array, as in a snapshot: the key's length, the key, the number of the value's
+/// <see cref="ValueForm"/> in its table, the value. Both numbers have two bytes.
+/// </summary>
+internal readonly struct Row(byte[] bytes)
+{
+    /// <summary>The form of a null value.</summary>
+    public const int NoValue = 0;
+
+    const int NumberBytes = sizeof(ushort);
+
+    public byte[] Bytes => bytes;
+
+    /// <summary>False for the default, which stands for no row.</summary>
+    public bool Exists => bytes is not null;
+
+    public ReadOnlySpan<byte> Key => bytes.AsSpan(NumberBytes, KeyLength);
+
+    public ReadOnlyMemory<byte> KeyMemory => bytes.AsMemory(NumberBytes, KeyLength);
+
+    public int Form => BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(NumberBytes + KeyLength));
+
+    public ReadOnlyMemory<byte> Value => bytes.AsMemory((2 * NumberBytes) + KeyLength);
+
+    /// <summary>For bytes that were read: whether the lengths fit.</summary>
+    public bool IsWellFormed => bytes.Length >= NumberBytes && bytes.Length >= (2 * NumberBytes) + KeyLength;
+
+    int KeyLength => BinaryPrimitives.ReadUInt16LittleEndian(bytes);
+
+    public static Row Of(ReadOnlySpan<byte> key, int form, ReadOnlySpan<byte> value)
+    {
+        var bytes = new byte[(2 * NumberBytes) + key.Length + value.Length];
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes, (ushort)key.Length);
+        key.CopyTo(bytes.AsSpan(NumberBytes));
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(NumberBytes + key.Length), checked((ushort)form));
+        value.CopyTo(bytes.AsSpan((2 * NumberBytes) + key.Length));
+        return new Row(bytes);
+    }
+}
+
+/// <summary>What a payload says of its bytes. A table has few forms, so its rows only refer to them.</summary>
+internal readonly record struct ValueForm(int SerializerId, string Manifest);

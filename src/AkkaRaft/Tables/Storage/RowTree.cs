@@ -1,0 +1,228 @@
+namespace AkkaRaft.Tables;
+
+/// <summary>
+/// Rows in the order of their keys: a B+ tree that copies on write. <see cref="Freeze"/> takes constant time, and the
+/// first write to a node after it goes to a copy. docs/performance.md compares it with ImmutableSortedSet.
+/// </summary>
+internal sealed class RowTree
+{
+    const int Width = 64;
+
+    // Nodes of another owner are frozen.
+    object _owner = new();
+    Node _root;
+
+    public RowTree() => _root = new Node(_owner, isLeaf: true);
+
+    public long Count { get; private set; }
+
+    /// <summary>Of all rows.</summary>
+    public long Bytes { get; private set; }
+
+    /// <returns>The default if there is no such row.</returns>
+    public Row Find(ReadOnlySpan<byte> key)
+    {
+        var node = _root;
+        while (node.Children is { } children) node = children[node.ChildFor(key)];
+        return node.Search(key) is var place and >= 0 ? node.Rows[place] : default;
+    }
+
+    /// <returns>The row that it replaces, or the default.</returns>
+    public Row Put(Row row)
+    {
+        if (_root.Count == Width)
+        {
+            var root = new Node(_owner, isLeaf: false);
+            root.Insert(0, default, _root);
+            _root = root;
+        }
+
+        var key = row.Key;
+        var node = _root = Own(_root);
+        while (node.Children is { } children)
+        {
+            // A full child is split on the way down, so that its parent always has room for the new half.
+            var child = node.ChildFor(key);
+            children[child] = Own(children[child]);
+            if (children[child].Count == Width)
+            {
+                node.Split(child);
+                child = node.ChildFor(key);
+            }
+
+            node = children[child];
+        }
+
+        var place = node.Search(key);
+        var old = place >= 0 ? node.Rows[place] : default;
+        if (old.Exists) node.Rows[place] = row;
+        else node.Insert(~place, row, null);
+        Account(row, 1);
+        Account(old, -1);
+        return old;
+    }
+
+    /// <returns>The removed row, or the default.</returns>
+    public Row Remove(ReadOnlySpan<byte> key)
+    {
+        var old = Find(key);
+        if (!old.Exists) return old;
+        Remove(_root = Own(_root), key);
+        while (_root is { Count: 1, Children: { } children }) _root = children[0];
+        Account(old, -1);
+        return old;
+    }
+
+    /// <summary>The rows as they are now. No later write changes them, so any thread may read them.</summary>
+    public Frozen Freeze()
+    {
+        _owner = new object();
+        return new Frozen(_root, Count);
+    }
+
+    void Remove(Node node, ReadOnlySpan<byte> key)
+    {
+        if (node.Children is not { } children)
+        {
+            node.RemoveAt(node.Search(key));
+            return;
+        }
+
+        var child = node.ChildFor(key);
+        Remove(children[child] = Own(children[child]), key);
+        // Merging only into three quarters of a node keeps one row from causing a split and a merge in turn.
+        var left = Math.Max(0, child - 1);
+        if (node.Count == 1 || children[left].Count + children[left + 1].Count > Width * 3 / 4) return;
+        children[left] = Own(children[left]);
+        node.Merge(left);
+    }
+
+    Node Own(Node node) => node.Owner == _owner ? node : node.CopyFor(_owner);
+
+    void Account(Row row, int sign)
+    {
+        if (!row.Exists) return;
+        Count += sign;
+        Bytes += sign * (long)row.Bytes.Length;
+    }
+
+    /// <summary>The rows of one moment.</summary>
+    internal sealed class Frozen(Node root, long count)
+    {
+        public long Count => count;
+
+        /// <param name="from">The lowest key; null for the first.</param>
+        /// <param name="to">The lowest key that is left out; null for none.</param>
+        /// <param name="isDescending">Whether the highest key comes first.</param>
+        public IEnumerable<Row> Scan(byte[]? from = null, byte[]? to = null, bool isDescending = false)
+        {
+            foreach (var leaf in Leaves(root, from, to, isDescending))
+            {
+                var first = from is null ? 0 : leaf.FirstNotBelow(from);
+                var end = to is null ? leaf.Count : leaf.FirstNotBelow(to);
+                for (var i = first; i < end; i++) yield return leaf.Rows[isDescending ? first + end - 1 - i : i];
+            }
+        }
+
+        static IEnumerable<Node> Leaves(Node node, byte[]? from, byte[]? to, bool isDescending)
+        {
+            if (node.Children is not { } children) return [node];
+            var first = from is null ? 0 : node.ChildFor(from);
+            var last = to is null ? node.Count - 1 : node.ChildFor(to);
+            return Enumerable.Range(0, Math.Max(0, last - first + 1))
+                .SelectMany(i => Leaves(children[isDescending ? last - i : first + i], from, to, isDescending));
+        }
+    }
+
+    /// <summary>In a branch, row i is the lowest key that child i may have; that of child 0 is not used.</summary>
+    internal sealed class Node(object owner, bool isLeaf)
+    {
+        public object Owner => owner;
+
+        public Row[] Rows { get; } = new Row[Width];
+
+        public Node[]? Children { get; } = isLeaf ? null : new Node[Width];
+
+        public int Count { get; private set; }
+
+        /// <returns>The place of the key, or the complement of where it belongs.</returns>
+        public int Search(ReadOnlySpan<byte> key)
+        {
+            var (low, high) = (Children is null ? 0 : 1, Count - 1);
+            while (low <= high)
+            {
+                var middle = (low + high) >>> 1;
+                var order = Rows[middle].Key.SequenceCompareTo(key);
+                if (order == 0) return middle;
+                if (order < 0) low = middle + 1;
+                else high = middle - 1;
+            }
+
+            return ~low;
+        }
+
+        public int FirstNotBelow(ReadOnlySpan<byte> key) => Search(key) is var place && place >= 0 ? place : ~place;
+
+        public int ChildFor(ReadOnlySpan<byte> key) => Search(key) is var place && place >= 0 ? place : ~place - 1;
+
+        public Node CopyFor(object next)
+        {
+            var copy = new Node(next, Children is null);
+            copy.Append(this, 0);
+            return copy;
+        }
+
+        public void Insert(int place, Row row, Node? child)
+        {
+            Array.Copy(Rows, place, Rows, place + 1, Count - place);
+            Rows[place] = row;
+            if (Children is not null)
+            {
+                Array.Copy(Children, place, Children, place + 1, Count - place);
+                Children[place] = child!;
+            }
+
+            Count++;
+        }
+
+        public void RemoveAt(int place)
+        {
+            Array.Copy(Rows, place + 1, Rows, place, Count - place - 1);
+            if (Children is not null) Array.Copy(Children, place + 1, Children, place, Count - place - 1);
+            Truncate(Count - 1);
+        }
+
+        public void Split(int child)
+        {
+            var left = Children![child];
+            var right = new Node(owner, left.Children is null);
+            right.Append(left, Width / 2);
+            left.Truncate(Width / 2);
+            // Only the key: the value would stay in memory after its row is gone.
+            Insert(child + 1, Row.Of(right.Rows[0].Key, Row.NoValue, []), right);
+        }
+
+        public void Merge(int child)
+        {
+            var (left, seam) = (Children![child], Children[child].Count);
+            left.Append(Children[child + 1], 0);
+            if (left.Children is not null) left.Rows[seam] = Rows[child + 1];
+            RemoveAt(child + 1);
+        }
+
+        void Append(Node other, int from)
+        {
+            var count = other.Count - from;
+            Array.Copy(other.Rows, from, Rows, Count, count);
+            if (Children is not null) Array.Copy(other.Children!, from, Children, Count, count);
+            Count += count;
+        }
+
+        void Truncate(int count)
+        {
+            Array.Clear(Rows, count, Count - count);
+            if (Children is not null) Array.Clear(Children, count, Count - count);
+            Count = count;
+        }
+    }
+}

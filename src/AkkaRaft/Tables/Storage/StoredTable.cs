@@ -1,0 +1,45 @@
+namespace AkkaRaft.Tables;
+
+/// <summary>The encoded rows of a table. It needs none of the application's types.</summary>
+internal sealed class StoredTable(string name, string keyShape)
+{
+    ImmutableArray<ValueForm> _forms = [];
+
+    public string Name => name;
+
+    /// <inheritdoc cref="KeyType.Shape" />
+    public string KeyShape => keyShape;
+
+    /// <summary>Null for a table that is in the state, and that the machine does not declare.</summary>
+    public Type? ValueType { get; init; }
+
+    public RowTree Rows { get; set; } = new();
+
+    public Row RowOf(ReadOnlySpan<byte> key, Payload? value)
+    {
+        if (value is null) return Row.Of(key, Row.NoValue, []);
+        var form = new ValueForm(value.SerializerId, value.Manifest);
+        if (_forms.IndexOf(form) is var place && place < 0) (place, _forms) = (_forms.Length, _forms.Add(form));
+        return Row.Of(key, place + 1, value.Bytes.Span);
+    }
+
+    public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
+
+    /// <summary>Takes over rows with their forms.</summary>
+    public void Replace(RowTree rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
+
+    public void MoveTo(StoredTable other)
+    {
+        other.Replace(Rows, _forms);
+        Replace(new RowTree(), []);
+    }
+
+    public TableImage Freeze() => new(name, keyShape, _forms, Rows.Freeze());
+}
+
+/// <summary>A table at one moment; any thread may read it.</summary>
+internal sealed record TableImage(string Name, string KeyShape, ImmutableArray<ValueForm> Forms, RowTree.Frozen Rows)
+{
+    public static Payload? ValueOf(Row row, ImmutableArray<ValueForm> forms) => row.Form == Row.NoValue ? null
+        : new Payload(forms[row.Form - 1].SerializerId, forms[row.Form - 1].Manifest, row.Value);
+}

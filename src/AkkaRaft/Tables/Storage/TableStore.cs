@@ -1,0 +1,231 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>The tables of a state machine, in memory. Each command is a transaction on them.</summary>
+/// <param name="scope">Says whether a command handler is running.</param>
+/// <param name="since">The version of the machine from which its state is in tables.</param>
+internal sealed class TableStore(ApplyScope scope, int since) : IUserState
+{
+    /// <summary>A start decodes at most so many rows of a table, each with other members than those before.</summary>
+    const int MaxRowsChecked = 100;
+
+    readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
+
+    // What the running command has replaced: the row of a key, or with a tree all rows.
+    readonly List<(StoredTable Table, Row Written, Row Old, RowTree? OldRows)> _undo = [];
+
+    IPayloadCodec? _codec;
+
+    public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
+
+    public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>();
+
+    public long? Bytes => _tables.Values.Sum(table => table.Rows.Bytes);
+
+    public IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
+        "A table or cell was used before its state machine started. Use it in a handler.");
+
+    public StoredTable Declare(string name, string keyShape, Type valueType)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
+        var table = new StoredTable(name, keyShape) { ValueType = valueType };
+        return _tables.TryAdd(name, table) ? table : throw new ArgumentException(
+            $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
+    }
+
+    public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
+    {
+        _codec = codec;
+        return null;
+    }
+
+    /// <summary>A new object at each call.</summary>
+    public TValue Decode<TValue>(StoredTable table, Row row)
+    {
+        try
+        {
+            return (TValue)Decode(table.ValueOf(row), typeof(TValue))!;
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+        {
+            // Another build may read the row, so this must never become a command's outcome.
+            throw scope.Poison(Unreadable(table, row, cause));
+        }
+    }
+
+    public void Put(StoredTable table, ReadOnlySpan<byte> key, object? value)
+    {
+        RequireWriter(table);
+        var row = table.RowOf(key, value is null ? null : Codec.Encode(value, Formats.Tables));
+        Remember((table, row, table.Rows.Put(row), null));
+    }
+
+    /// <returns>The removed row, or the default.</returns>
+    public Row Remove(StoredTable table, ReadOnlySpan<byte> key)
+    {
+        RequireWriter(table);
+        var old = table.Rows.Remove(key);
+        if (old.Exists) Remember((table, old, old, null));
+        return old;
+    }
+
+    public void Clear(StoredTable table)
+    {
+        RequireWriter(table);
+        if (table.Rows.Count == 0) return;
+        Remember((table, default, default, table.Rows));
+        table.Rows = new RowTree();
+    }
+
+    /// <summary>Also for a write that changes nothing this time: the mistake must show at once.</summary>
+    public void RequireWriter(StoredTable table)
+    {
+        if (!scope.IsRunning)
+            throw new InvalidOperationException($"\"{table.Name}\" was written outside a command handler: in a query, "
+                + "a constructor, OnMessage, or after an await. Only commands and Version steps run on all nodes. "
+                + "Nothing was changed. Propose a command that writes it.");
+        if (scope.Entry!.Value.Version < since)
+            throw new InvalidOperationException($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
+                + $"and the state is in tables since version {since}. Register this handler with since: {since}.");
+    }
+
+    public void Drop(string name)
+    {
+        if (ForUpgrade(name) is not { } table) return;
+        table.Replace(new RowTree(), []);
+        if (table.ValueType is null) _tables.Remove(name);
+    }
+
+    public void Rename(string from, string to)
+    {
+        if (ForUpgrade(from) is not { } old) return;
+        if (_tables.GetValueOrDefault(to) is not { ValueType: not null, Rows.Count: 0 } next
+            || next.KeyShape != old.KeyShape)
+            throw new InvalidOperationException($"\"{from}\" cannot be renamed: \"{to}\" must be declared, be empty, "
+                + $"and have keys of the same type, {old.KeyShape}.");
+        old.MoveTo(next);
+        Drop(from);
+    }
+
+    public bool Commit()
+    {
+        var hasWritten = _undo.Count > 0;
+        _undo.Clear();
+        return hasWritten;
+    }
+
+    public bool TryRollBack()
+    {
+        for (var i = _undo.Count - 1; i >= 0; i--)
+        {
+            var (table, written, old, oldRows) = _undo[i];
+            if (oldRows is not null) table.Rows = oldRows;
+            else if (old.Exists) table.Rows.Put(old);
+            else table.Rows.Remove(written.Key);
+        }
+
+        _undo.Clear();
+        return true;
+    }
+
+    public StateContent Capture(IPayloadCodec codec, ReplicatedState group) => group.Format >= Formats.Tables
+        ? TableSnapshots.Write([.. _tables.Values.Where(table => table.Rows.Count > 0).Select(table => table.Freeze())])
+        : throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
+            + $"format {group.Format}; the leader's status says what the switch waits for");
+
+    public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
+    {
+        // First, or the old rows and the new ones are in memory at once.
+        foreach (var table in _tables.Values.ToList())
+        {
+            table.Replace(new RowTree(), []);
+            if (table.ValueType is null) _tables.Remove(table.Name);
+        }
+
+        await foreach (var saved in TableSnapshots.Read(header, reader))
+        {
+            if (!_tables.TryGetValue(saved.Name, out var table))
+                _tables.Add(saved.Name, table = new StoredTable(saved.Name, saved.KeyShape));
+            if (table.KeyShape != saved.KeyShape)
+                throw new IncompatibleStateException($"\"{table.Name}\" is stored with keys of {saved.KeyShape}, and "
+                    + $"declared with {table.KeyShape}. Declare it as before. To change its keys, declare a table of "
+                    + "another name too, and copy the rows in a Version step");
+            table.Replace(new RowTree(), saved.Forms);
+            await Fill(table, saved.Rows);
+        }
+    }
+
+    public ComparableState? Compare(IPayloadCodec codec)
+    {
+        // The rows of a table that is not declared cannot be decoded.
+        List<StoredTable> declared = [.. _tables.Values.Where(table => table.ValueType is not null)];
+        TableImage[] images = [.. declared.Select(table => table.Freeze())];
+        return new ComparableState(
+            ComparableState.ContractsOf(codec, Types,
+                declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
+            images.Sum(image => image.Rows.Count),
+            images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
+                () => TableImage.ValueOf(row, image.Forms) is { } value ? codec.Decode(value) : null))));
+    }
+
+    // Decodes one row of each layout, so that an incompatible change of the value's type stops the start, and not some
+    // command hours later. The JSON of an object begins with the names of its members, up to the first bracket.
+    async Task Fill(StoredTable table, IAsyncEnumerable<Row> rows)
+    {
+        List<Row> layouts = [];
+        await foreach (var row in rows)
+        {
+            table.Rows.Put(row);
+            if (table.ValueType is not { } type || layouts.Count == MaxRowsChecked || HasLayout(layouts, row)) continue;
+            layouts.Add(row);
+            try
+            {
+                Decode(table.ValueOf(row), type);
+            }
+            catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+            {
+                throw Unreadable(table, row, cause);
+            }
+        }
+    }
+
+    static bool HasLayout(List<Row> layouts, Row row)
+    {
+        var value = row.Value.Span;
+        var names = value.StartsWith("[[\""u8) ? value[..(value.IndexOf((byte)']') + 1)] : [];
+        foreach (var known in layouts)
+        {
+            if (known.Form == row.Form && known.Value.Span.StartsWith(names)) return true;
+        }
+
+        return false;
+    }
+
+    object? Decode(Payload? stored, Type type)
+    {
+        var value = stored is null ? null : Codec.Decode(stored);
+        return type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type)) ? value
+            : TypedResults.Widened(value, type)
+            ?? throw new InvalidCastException($"it is {value?.GetType().ToString() ?? "null"}, not {type}.");
+    }
+
+    static IncompatibleStateException Unreadable(StoredTable table, Row row, Exception cause) => new(
+        $"the value of key {KeyText.Of(row.Key)} in \"{table.Name}\" cannot be read: "
+        + $"{Protocol.QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
+        + "(docs/changing-types.md)", cause);
+
+    // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
+    void Remember((StoredTable, Row, Row, RowTree?) change)
+    {
+        if (!scope.IsUpgrade) _undo.Add(change);
+    }
+
+    StoredTable? ForUpgrade(string name) => scope is { IsRunning: true, IsUpgrade: true }
+        ? _tables.GetValueOrDefault(name)
+        : throw new InvalidOperationException($"\"{name}\" can be dropped or renamed only in a Version step, which "
+            + "runs when all nodes have the build that expects it. Nothing was changed.");
+}

@@ -1,0 +1,97 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft;
+
+/// <summary>
+/// Replicated state like a sorted dictionary, of a <see cref="TableStateMachine"/>. Only command handlers and
+/// <c>Version</c> steps may write it.
+/// </summary>
+/// <remarks>
+/// Rows are held serialized, so each read returns a new object. To change a value, write it back:
+/// <c>orders[id] = orders[id] with { IsPaid = true }</c>.
+/// </remarks>
+/// <typeparam name="TKey">The type of the keys.</typeparam>
+/// <typeparam name="TValue">The type of the values.</typeparam>
+public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary<TKey, TValue>
+    where TKey : notnull
+{
+    internal Table(TableStore store, StoredTable stored, KeyType keyType) : base(store, stored, keyType)
+    {
+    }
+
+    /// <summary>The number of rows.</summary>
+    public int Count => checked((int)Stored.Rows.Count);
+
+    /// <summary>Reads the value of a key, or adds or replaces it.</summary>
+    /// <param name="key">The row's key.</param>
+    /// <exception cref="KeyNotFoundException">The key is read and has no row.</exception>
+    public TValue this[TKey key]
+    {
+        get => TryGetValue(key, out var value) ? value
+            : throw new KeyNotFoundException($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
+        set => Store.Put(Stored, KeyType.Encode(key), value);
+    }
+
+    /// <inheritdoc />
+    public bool ContainsKey(TKey key) => Stored.Rows.Find(KeyType.Encode(key)).Exists;
+
+    /// <inheritdoc />
+    public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
+        TryRead(Stored.Rows.Find(KeyType.Encode(key)), out value);
+
+    /// <summary>Adds a row.</summary>
+    /// <param name="key">The row's key.</param>
+    /// <param name="value">Its value.</param>
+    /// <exception cref="ArgumentException">The key has a row already.</exception>
+    public void Add(TKey key, TValue value)
+    {
+        if (!TryAdd(key, value))
+            throw new ArgumentException($"The table \"{Stored.Name}\" already has the key {TextOf(key)}.");
+    }
+
+    /// <summary>Adds a row, unless the key has one.</summary>
+    /// <param name="key">The row's key.</param>
+    /// <param name="value">Its value.</param>
+    /// <returns>Whether the row was added.</returns>
+    public bool TryAdd(TKey key, TValue value)
+    {
+        Store.RequireWriter(Stored);
+        if (ContainsKey(key)) return false;
+        this[key] = value;
+        return true;
+    }
+
+    /// <summary>Replaces a row's value by what a function makes of it.</summary>
+    /// <param name="key">The row's key.</param>
+    /// <param name="change">Gets the present value, and returns the new one.</param>
+    /// <returns>The new value.</returns>
+    /// <exception cref="KeyNotFoundException">The key has no row.</exception>
+    public TValue Update(TKey key, Func<TValue, TValue> change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        return this[key] = change(this[key]);
+    }
+
+    /// <summary>Removes a row, if there is one.</summary>
+    /// <param name="key">The row's key.</param>
+    /// <returns>Whether there was one.</returns>
+    public bool Remove(TKey key) => Store.Remove(Stored, KeyType.Encode(key)).Exists;
+
+    /// <inheritdoc cref="Remove(TKey)" />
+    /// <param name="key">The row's key.</param>
+    /// <param name="value">The value that the row had.</param>
+    public bool Remove(TKey key, [MaybeNullWhen(false)] out TValue value) =>
+        TryRead(Store.Remove(Stored, KeyType.Encode(key)), out value);
+
+    /// <summary>Removes all rows.</summary>
+    public void Clear() => Store.Clear(Stored);
+
+    bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
+    {
+        value = row.Exists ? ValueOf(row) : default;
+        return row.Exists;
+    }
+
+    string TextOf(TKey key) => KeyText.Of(KeyType.Encode(key));
+}

@@ -1,0 +1,144 @@
+using System.Buffers.Text;
+using System.Collections;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft;
+
+/// <summary>Rows of a table in the order of their keys. The methods narrow it, and can be chained.</summary>
+/// <remarks>An enumeration gives the rows of the moment at which it began, so a handler may write meanwhile.</remarks>
+/// <typeparam name="TKey">The type of the keys.</typeparam>
+/// <typeparam name="TValue">The type of the values.</typeparam>
+public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> where TKey : notnull
+{
+    readonly byte[]? _from;
+    readonly byte[]? _before;
+    readonly bool _isDescending;
+
+    private protected TableRange(TableStore store, StoredTable stored, KeyType keyType) =>
+        (Store, Stored, KeyType) = (store, stored, keyType);
+
+    TableRange(TableRange<TKey, TValue> wider, byte[]? from, byte[]? before, bool isDescending)
+        : this(wider.Store, wider.Stored, wider.KeyType)
+    {
+        _from = from is null || from.AsSpan().SequenceCompareTo(wider._from) < 0 ? wider._from : from;
+        _before = before is null || (wider._before is { } end && end.AsSpan().SequenceCompareTo(before) < 0)
+            ? wider._before
+            : before;
+        _isDescending = isDescending;
+    }
+
+    /// <summary>The keys, in order. No value is decoded.</summary>
+    public IEnumerable<TKey> Keys => Rows().Select(KeyOf);
+
+    /// <summary>The values, in the order of their keys.</summary>
+    public IEnumerable<TValue> Values => Rows().Select(ValueOf);
+
+    private protected TableStore Store { get; }
+
+    private protected StoredTable Stored { get; }
+
+    private protected KeyType KeyType { get; }
+
+    /// <summary>The rows from one key up to, but without, another.</summary>
+    /// <param name="from">The lowest key.</param>
+    /// <param name="before">The lowest key that is left out.</param>
+    public TableRange<TKey, TValue> Range(TKey from, TKey before) => From(from).Before(before);
+
+    /// <summary>The rows with this key or a higher one.</summary>
+    /// <param name="key">It need not exist.</param>
+    public TableRange<TKey, TValue> From(TKey key) => Within([.. KeyType.Encode(key)], null);
+
+    /// <summary>The rows with a higher key.</summary>
+    /// <param name="key">It need not exist.</param>
+    public TableRange<TKey, TValue> After(TKey key) => Within(Successor(KeyType.Encode(key)), null);
+
+    /// <summary>The rows with a lower key.</summary>
+    /// <param name="key">It need not exist.</param>
+    public TableRange<TKey, TValue> Before(TKey key) => Within(null, [.. KeyType.Encode(key)]);
+
+    /// <summary>The rows with this key or a lower one.</summary>
+    /// <param name="key">It need not exist.</param>
+    public TableRange<TKey, TValue> Through(TKey key) => Within(null, Successor(KeyType.Encode(key)));
+
+    /// <summary>
+    /// The rows whose keys begin so. A string or <c>byte[]</c> key starts with the prefix. The first members of a tuple
+    /// or record key equal it: <c>Prefix("ann")</c> or <c>Prefix(("ann", 2026))</c>.
+    /// </summary>
+    /// <typeparam name="TPrefix">The key's type, that of its first member, or a tuple of its first members.</typeparam>
+    /// <param name="prefix">The beginning of the keys.</param>
+    /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
+    public TableRange<TKey, TValue> Prefix<TPrefix>(TPrefix prefix) where TPrefix : notnull
+    {
+        var type = KeyTypes<TPrefix>.Value;
+        if (!KeyType.StartsWith(type))
+            throw new ArgumentException($"The keys of \"{Stored.Name}\" are {KeyType.Shape}, which does not begin with "
+                + $"{type.Shape}. Give the first members of a key, in their order.", nameof(prefix));
+        var start = type.Encode(prefix);
+        if (typeof(TKey) != typeof(string) && typeof(TKey) != typeof(byte[]))
+            return Within([.. start], [.. start, KeyEncoding.AboveAll]);
+
+        // Without the zero that ends the string, up to the first bytes that do not start so.
+        byte[] before = [.. start[..^1].TrimEnd(byte.MaxValue)];
+        before[^1]++;
+        return Within([.. start[..^1]], before);
+    }
+
+    /// <summary>
+    /// The same rows in the opposite order. Unlike LINQ's method it reads only the rows that are used.
+    /// </summary>
+    public TableRange<TKey, TValue> Reverse() => new(this, null, null, !_isDescending);
+
+    /// <summary>One page of the rows, for a query's answer.</summary>
+    /// <param name="size">The most rows, from 1.</param>
+    /// <param name="continuation">That of the previous page of the same range; null for the first page.</param>
+    /// <exception cref="ArgumentException">The size is below 1, or the continuation is malformed.</exception>
+    public TablePage<TKey, TValue> Page(int size, string? continuation = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
+        if (!string.IsNullOrEmpty(continuation))
+        {
+            if (!Base64Url.IsValid(continuation))
+                throw new ArgumentException("This is no continuation of a page. Pass the previous page's "
+                    + "Continuation unchanged, or null for the first page.", nameof(continuation));
+            var last = Base64Url.DecodeFromChars(continuation);
+            return (_isDescending ? Within(null, last) : Within(Successor(last), null)).Page(size);
+        }
+
+        List<Row> rows = [.. Rows().Take(size == int.MaxValue ? size : size + 1)];
+        return new TablePage<TKey, TValue>(rows.Take(size).Select(PairOf).ToArray(),
+            rows.Count > size ? Base64Url.EncodeToString(rows[size - 1].Key) : null);
+    }
+
+    /// <inheritdoc />
+    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Rows().Select(PairOf).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private protected TValue ValueOf(Row row) => Store.Decode<TValue>(Stored, row);
+
+    static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
+
+    TKey KeyOf(Row row) => (TKey)KeyType.Decode(row.Key);
+
+    KeyValuePair<TKey, TValue> PairOf(Row row) => new(KeyOf(row), ValueOf(row));
+
+    TableRange<TKey, TValue> Within(byte[]? from, byte[]? before) => new(this, from, before, _isDescending);
+
+    // An iterator, so that a range or its Keys kept in a field shows the rows of each later enumeration.
+    IEnumerable<Row> Rows()
+    {
+        foreach (var row in Stored.Rows.Freeze().Scan(_from, _before, _isDescending)) yield return row;
+    }
+
+    static class KeyTypes<T>
+    {
+        public static KeyType Value => field ??= new KeyType(typeof(T));
+    }
+}
+
+/// <summary>A page of a table's rows.</summary>
+/// <typeparam name="TKey">The type of the keys.</typeparam>
+/// <typeparam name="TValue">The type of the values.</typeparam>
+/// <param name="Rows">The rows, in order.</param>
+/// <param name="Continuation">Gives the next page, on any node and after any writes; null on the last page.</param>
+public sealed record TablePage<TKey, TValue>(IReadOnlyList<KeyValuePair<TKey, TValue>> Rows, string? Continuation);
