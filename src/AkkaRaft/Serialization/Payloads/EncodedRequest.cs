@@ -28,8 +28,7 @@ internal readonly record struct EncodedRequest(Payload Newest, Payload? Older = 
         }
 
         var fits = json.Size <= maxSize;
-        if (json.SerializerId != JsonPayloadSerializer.Id || (fits && format >= Formats.Upgrades))
-            return new EncodedRequest(json);
+        if (fits && format >= Formats.Upgrades) return new EncodedRequest(json);
 
         // Reading the JSON replaces what Hyperion does not know, such as collection expressions, by plain collections.
         var first = InFirstFormat(codec, () => body) ?? InFirstFormat(codec, () => codec.Decode(json));
