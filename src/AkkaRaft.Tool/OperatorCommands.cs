@@ -12,6 +12,8 @@ public static class OperatorCommands
         DashboardCommand.Create(app),
         MembersCommands.Create(app),
         CheckCommand.Create(),
+        .. InspectCommands.Create(),
+        .. ReplicaCommands.Create(app),
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),
         BackupCommands.Create(app),

@@ -9,7 +9,7 @@ public static class Hunts
     const FaultKinds Everywhere = FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods
         | FaultKinds.LongOutages | FaultKinds.Corruption;
 
-    public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter"];
+    public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables"];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
@@ -36,8 +36,11 @@ public static class Hunts
 
     static readonly SequentialModel Counter = new CounterModel(input => input is Increase more ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
 
-    /// <summary>Only the map's next release behaves differently.</summary>
-    public static Action<Scenario> Of(string machine, Faults faults) => machine switch
+    public static Action<Scenario> Of(string machine, Faults faults) =>
+        Define(machine, faults) + (cluster => cluster.HasOldFormats = machine != "tables");
+
+    /// <summary>Only the next releases of the map and the tables behave differently.</summary>
+    static Action<Scenario> Define(string machine, Faults faults) => machine switch
     {
         "map" when (faults.Kinds & FaultKinds.Upgrades) != 0 => cluster => cluster
             .StateMachine(() => new MapMachine()).NextStateMachine(() => new MapInCents()).Faults(faults)
@@ -53,6 +56,11 @@ public static class Hunts
             .StateMachine(() => new CounterMachine()).NextStateMachine(() => new CounterMachine()).Faults(faults)
             .Fingerprint(of => ((CounterMachine)of).Value)
             .Clients(3, CounterInputs).LocalReads().Check(history => Linearizability.Of(history, Counter)),
+        "tables" => cluster => cluster
+            .StateMachine(() => new Ledger()).NextStateMachine(() => new FixedLedger()).Faults(faults)
+            .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
+                .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024))
+            .Clients(5, LedgerInput).LocalReads().Check(history => Linearizability.Of(history, new LedgerModel())),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine, $"There is no such machine. There are: {string.Join(", ", Machines)}."),
     };
 
@@ -74,6 +82,21 @@ public static class Hunts
         1 or 2 => new Raise($"k{random.Between(1, 4)}", random.Between(1, 99)),
         _ => MapInput(random),
     };
+
+    static object LedgerInput(SimulationRandom random)
+    {
+        var (key, value) = ($"k{random.Between(1, 4)}", random.Between(0, 1_000_000));
+        return random.Between(0, 39) switch
+        {
+            < 12 => new Get(key),
+            < 22 => new Put(key, value),
+            < 25 => new Delete(key),
+            < 32 => new Withdraw(key, value / 2),
+            < 37 => new Halve(key),
+            < 39 => new PutLarge(key, value, Ledger.PaddingOf(value)),
+            _ => new GetLarge(key),
+        };
+    }
 
     static object RegisterInputs(SimulationRandom random) => random.Chance(0.4)
         ? new Read()

@@ -12,9 +12,13 @@ internal sealed class ClientHost(SimulationKernel kernel, SimulatedHost host, Ra
     /// <returns>A client that knows only the contact points, and its actor's name.</returns>
     public (RaftClient Client, string ActorName) MakeClient()
     {
+        var settings = RaftClientSettings.Create(host.System!)
+            .WithClusterId(cluster.ClusterId).WithGroupId(cluster.GroupId).WithContactPoints(cluster.Members);
+        if (cluster.MaxPayloadSize > 0)
+            settings = settings.WithMaxPayloadSize(cluster.MaxPayloadSize)
+                .WithMaxCommandSize(Math.Min(settings.MaxCommandSize, cluster.MaxCommandSize));
         RaftClient? client = null;
-        kernel.RunAs(host, () => client = RaftClient.Create(host.System!, RaftClientSettings.Create(host.System!)
-            .WithClusterId(cluster.ClusterId).WithGroupId(cluster.GroupId).WithContactPoints(cluster.Members)));
+        kernel.RunAs(host, () => client = RaftClient.Create(host.System!, settings));
         return (client!, $"raft-client-{++_made}");
     }
 }

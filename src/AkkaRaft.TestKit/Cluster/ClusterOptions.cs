@@ -34,8 +34,20 @@ public sealed record ClusterOptions
     public Func<RaftSettings, RaftSettings> Settings { get; init; } = settings => settings;
 
     /// <summary>
-    /// A state machine's state as text or with a suitable <c>ToString</c>, equal on all converged nodes. Default:
-    /// compares the results of all commands.
+    /// Whether the first release of <see cref="NextStateMachine"/> also has an older AkkaRaft, so that the group has an
+    /// old format until all nodes are upgraded. Default false.
+    /// </summary>
+    public bool UpgradesLibrary { get; init; }
+
+    /// <summary>
+    /// Whether machines with fields are compared by their snapshots in the simple form, which must then be equal for
+    /// equal states. Tables, and a machine that registers a checksum, are always compared. Default false.
+    /// </summary>
+    public bool CompareSnapshots { get; init; }
+
+    /// <summary>
+    /// A state machine's state as text or with a suitable <c>ToString</c>, to compare in place of its checksum. The
+    /// results of all commands are compared anyway. Default none.
     /// </summary>
     public Func<RaftStateMachine, object?>? Fingerprint { get; init; }
 

@@ -138,6 +138,15 @@ public sealed record RunCounters
     /// <summary>Runs that ended waiting, because corruption had left no majority that could elect a leader.</summary>
     public long BeyondRepair { get; set; }
 
+    /// <summary>Commands whose failure a committed entry records.</summary>
+    public long FailedCommands { get; set; }
+
+    /// <summary>Committed commands that came in fragments.</summary>
+    public long LargeCommands { get; set; }
+
+    /// <summary>Comparisons of the replicas by the group itself.</summary>
+    public long StateChecks { get; set; }
+
     internal void Add(RunCounters run)
     {
         Runs += run.Runs;
@@ -164,6 +173,9 @@ public sealed record RunCounters
         Rollbacks += run.Rollbacks;
         TooOld += run.TooOld;
         VersionsRaised += run.VersionsRaised;
+        FailedCommands += run.FailedCommands;
+        LargeCommands += run.LargeCommands;
+        StateChecks += run.StateChecks;
         Cuts += run.Cuts;
         ClockChanges += run.ClockChanges;
         Truncations += run.Truncations;
@@ -185,6 +197,13 @@ public sealed record RunCounters
         Corruptions += run.Corruptions;
         Repairs += run.Repairs;
         BeyondRepair += run.BeyondRepair;
+    }
+
+    internal void Count(LogEntry committed)
+    {
+        if (committed is NoteEntry { Note: FailureRecord record }) FailedCommands += record.Commands.Count;
+        if (committed is NoteEntry { Note: CheckEnded }) StateChecks++;
+        if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
     }
 
     internal void Add(NetworkCounters network)
@@ -215,6 +234,7 @@ public sealed record RunCounters
         + $"{DisksWiped} disks wiped {WipedRefused} refused, {Recoveries} recoveries, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, "
+        + $"{FailedCommands} failed and {LargeCommands} large commands, {StateChecks} state checks, "
         + $"{Cuts} cuts, {ClockChanges} clock changes, {Truncations} truncations, "
         + $"snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} gaps {SnapshotsInstalled} "
         + $"installed {SnapshotStarts} started from {Compactions} compactions, "

@@ -122,12 +122,16 @@ internal sealed class SimulatedClient
             // Not sure if only the result could not be sent, or if the network duplicated the message, which a real one
             // never does.
             var isSure = refused.Outcome == RaftOutcome.NotApplied && _cluster.DoubledOf(command) == doubled;
+            // A recovery may have lost the record of a failure, and kept the command.
+            var failedAt = (refused as CommandFailedException)?.Index;
+            isSure &= failedAt is null || !_cluster.MayBeOfAnotherHistory(started);
             var outcome = isSure ? OperationOutcome.NotDone : OperationOutcome.Unknown;
             ended = started with
             {
                 Outcome = outcome,
                 Error = refused.Message,
-                IsRejected = refused is CommandRejectedException or QueryFailedException,
+                IsRejected = refused is CommandRejectedException or QueryFailedException or CommandFailedException,
+                FailedAt = isSure ? failedAt : null,
             };
         }
         catch (Exception broken)
@@ -161,8 +165,10 @@ internal sealed class SimulatedClient
         {
             var codec = PayloadCodec.Get(Host.System!);
             codec.Admit([command.GetType()]);
-            var sent = codec.Encode(command, Formats.First);
-            _cluster.CountAs(codec.Encode(command, Formats.Newest), sent);
+            var json = codec.Encode(command, Formats.Newest);
+            var sent = EncodedRequest.InFirstFormat(codec, () => command) ?? json;
+            foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
+                _cluster.CountAs(form, sent);
             return sent;
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)

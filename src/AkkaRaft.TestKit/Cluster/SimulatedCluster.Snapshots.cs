@@ -121,13 +121,14 @@ public sealed partial class SimulatedCluster
     void LookWhereSnapshotStands(LogIndex index)
     {
         if (!_snapshotPlaces.Add(index)) return;
-        foreach (var node in _nodes) Look(node);
+        // A machine that is restoring has no state.
+        foreach (var node in _nodes.Where(node => node.View.State is { IsMachineTaken: false })) Look(node);
     }
 
     void Look(SimulatedNode node)
     {
-        if (_options.Fingerprint is null || node.Host is null || !_snapshotPlaces.Contains(node.AppliedUpTo)
-            || Fingerprint(node) is not { } state) return;
+        if (node.Host is null || !_snapshotPlaces.Contains(node.AppliedUpTo)
+            || Fingerprints.Of(node, _options) is not { } state) return;
         foreach (var invariant in node.History.Invariants)
             invariant.OnState(node.View, node.AppliedUpTo, state, node.History.View);
     }

@@ -12,6 +12,8 @@ public sealed partial class SimulatedCluster
 
     internal bool HasNextRelease => _options.NextStateMachine is not null;
 
+    internal bool UpgradesLibrary => HasNextRelease && _options.UpgradesLibrary;
+
     /// <summary>
     /// Restarts a node with the application's next release (<see cref="ClusterOptions.NextStateMachine"/>), unless it
     /// has it.

@@ -176,6 +176,7 @@ public sealed partial class SimulatedCluster
             state.Log.Base.Index).Next; index <= state.CommitIndex; index = index.Next)
         {
             if (state.Log[index] is AgreementEntry agreement) OnAgreed(agreement.Gained);
+            _counters.Count(state.Log[index]);
             if (state.Log[index] is not ConfigurationEntry change) continue;
             _counters.Reconfigurations++;
             // Removed and added again: the log names its new storage.

@@ -3,7 +3,6 @@ using Akka.Actor;
 using AkkaRaft.Journals;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;
@@ -313,14 +312,15 @@ public sealed partial class SimulatedCluster : IDisposable
             if (state.CommitIndex != log.Last.Index || state.Applied != log.Last.Index)
                 return $"Node {node.Number} has committed {state.CommitIndex} and applied {state.Applied} of "
                     + $"{log.Last.Index}.";
-            isForGood = node.AppliedUpTo == leader.AppliedUpTo
-                && (node.AppliedHash != leader.AppliedHash || Fingerprint(node) != Fingerprint(leader));
+            var (own, leaders) = (Fingerprints.Of(node, _options), Fingerprints.Of(leader, _options));
+            var differs = own?.DiffersFrom(leaders) == true;
+            isForGood = node.AppliedUpTo == leader.AppliedUpTo && (node.AppliedHash != leader.AppliedHash || differs);
             if (node.AppliedUpTo != leader.AppliedUpTo || node.AppliedHash != leader.AppliedHash)
                 return $"The results of node {node.Number} are not those of node {leading}: its state machine is not "
                     + "deterministic.";
-            if (Fingerprint(node) != Fingerprint(leader))
-                return $"The state of node {node.Number} is {Fingerprint(node)}, that of node {leading} is "
-                    + $"{Fingerprint(leader)}: its state machine is not deterministic.";
+            if (differs)
+                return $"The state of node {node.Number} is {own}, that of node {leading} is "
+                    + $"{leaders}: its state machine is not deterministic.";
             if (!SessionsOf(node).SequenceEqual(SessionsOf(leader)))
             {
                 isForGood = node.AppliedUpTo == leader.AppliedUpTo;
@@ -374,13 +374,8 @@ public sealed partial class SimulatedCluster : IDisposable
             + "not known. Call Start() and wait for a leader, or use Propose or Query.");
     }
 
-    static byte[] SessionsOf(SimulatedNode node) =>
-        node.Machine is { } machine
-        ? [.. SnapshotLayout.Capture(machine.Replicated).SelectMany(SnapshotLayout.Framed)]
-        : [];
-
-    string? Fingerprint(SimulatedNode node) =>
-        _options.Fingerprint is { } of && node.Machine is { } machine ? of(machine)?.ToString() : null;
+    IEnumerable<object> SessionsOf(SimulatedNode node) =>
+        node.Machine is { } machine ? Fingerprints.OfSections(machine, withResults: !node.MayFixHandlers) : [];
 
     SimulatedNode NodeAt(int number) => number >= 1 && number <= _nodes.Length
         ? _nodes[number - 1]

@@ -77,6 +77,11 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Chained results: equal on nodes that applied the same.</summary>
     public ulong AppliedHash { get; private set; }
 
+    /// <summary>
+    /// Whether a command at which one release throws may be refused by the other, with the same state.
+    /// </summary>
+    public bool MayFixHandlers => _cluster.HasNextRelease && Machine!.Replica.HasTables;
+
     /// <summary>Until a planned crash.</summary>
     public int? MessagesToCrash { get; set; }
 
@@ -121,8 +126,7 @@ internal sealed class SimulatedNode : INodeObserver
             RaftSetup.Create().WithTimeProvider(Host.Time).WithEntropy(_entropy.Bits)
                 .WithObserver(NodeObservers.Of(_trace, this)!).WithOwnJournals(!_cluster.SharedDatabase)
                 .WithDataFolder(DataFolder)
-                // The application's older release comes with an older one of the library.
-                .WithReads(_cluster.HasNextRelease && !RunsNext ? Formats.Upgrades : Formats.Newest),
+                .WithReads(_cluster.UpgradesLibrary && !RunsNext ? Formats.Upgrades : Formats.Newest),
                 new SimulatedDiskSetup(Disk));
         PayloadTypes.Get(system).Register([.. _cluster.KnownTypes]);
         _codec = PayloadCodec.Get(system);
@@ -233,7 +237,12 @@ internal sealed class SimulatedNode : INodeObserver
         ReadOnlyMemory<byte> bytes;
         try
         {
-            bytes = result is null ? default : _codec!.Encode(result, Formats.Newest).Bytes;
+            bytes = result switch
+            {
+                null => default,
+                CommandFailure => MayFixHandlers ? StateMachineSafety.AnyResult : "the command failed"u8.ToArray(),
+                _ => _codec!.Encode(result, Formats.Newest).Bytes,
+            };
         }
         catch (PayloadUnwritableException unknown)
         {
@@ -244,7 +253,7 @@ internal sealed class SimulatedNode : INodeObserver
 
         AppliedUpTo = entry.Index;
         AppliedHash = StableHash.Mix(AppliedHash, (ulong)entry.Index.Value);
-        foreach (var octet in bytes.Span) AppliedHash = StableHash.Mix(AppliedHash, octet);
+        foreach (var octet in MayFixHandlers ? [] : bytes.Span) AppliedHash = StableHash.Mix(AppliedHash, octet);
         History.Chains.Add(entry.Index, AppliedHash);
         _cluster.OnApplied(this, entry, bytes);
     }

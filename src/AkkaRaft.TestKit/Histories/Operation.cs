@@ -38,6 +38,9 @@ public sealed record Operation(
 
     internal bool IsLocal => Read is { IsLocal: true };
 
+    /// <summary>The index of a command that was committed, and that its client heard was rolled back.</summary>
+    internal LogIndex? FailedAt { get; init; }
+
     /// <summary>Refused for good, such as for its size.</summary>
     internal bool IsRejected { get; init; }
 }

@@ -43,7 +43,7 @@ internal sealed class ClientBook
         _ended.Add(operation);
         if (isOfAnotherHistory) return;
         if (operation.Outcome == OperationOutcome.Done) _highest = LogIndex.Max(_highest, operation.Index);
-        if (operation.Outcome == OperationOutcome.NotDone
+        if (operation is { Outcome: OperationOutcome.NotDone, FailedAt: null }
             && _begun.GetValueOrDefault(operation.Number).Command is { } command) Of(command).NotDone++;
     }
 

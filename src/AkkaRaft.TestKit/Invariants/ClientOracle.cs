@@ -50,7 +50,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             case OperationOutcome.Done:
                 JudgeAcknowledgement(operation, begun, cluster);
                 break;
-            case OperationOutcome.NotDone when begun.Command is { } command:
+            case OperationOutcome.NotDone when operation.FailedAt is null && begun.Command is { } command:
                 JudgeRefusal(operation, command, cluster);
                 break;
         }

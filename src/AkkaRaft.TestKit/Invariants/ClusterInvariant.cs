@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.StateMachine;
+using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Invariants;
 
@@ -45,10 +45,8 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>
-    /// The machine is at the index of some snapshot. <paramref name="state"/> is the user's fingerprint.
-    /// </summary>
-    public virtual void OnState(NodeView node, LogIndex index, string state, ClusterView cluster)
+    /// <summary>The machine is at the index of some snapshot.</summary>
+    public virtual void OnState(NodeView node, LogIndex index, Fingerprint state, ClusterView cluster)
     {
     }
 

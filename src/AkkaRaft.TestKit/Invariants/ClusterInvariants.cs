@@ -26,5 +26,7 @@ internal static class ClusterInvariants
             new AppliedAtMostOnce(),
             new GroupClockKeepsTime(),
             new BoundedStaleness(),
+            new FailuresAreFinal(committed),
+            new NoDivergenceAlarm(),
         ];
 }

@@ -1,21 +1,24 @@
+using AkkaRaft.TestKit.Cluster;
+
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A machine has the same state after entries as after a snapshot of them (Raft 7, B58). Compares the user's
+/// A machine has the same state after entries as after a snapshot of them (Raft 7, B58). Compares
 /// fingerprints: equal states may have different bytes.
 /// </summary>
 internal sealed class SnapshotEqualsLog : ClusterInvariant
 {
-    readonly Dictionary<LogIndex, (NodeView Node, string State)> _first = [];
+    readonly Dictionary<(LogIndex, ulong Contracts), (NodeView Node, string State)> _first = [];
 
     public override string Name => "Snapshot Equals Log";
 
     public override string Section => "Raft 7, thesis 5.1";
 
-    public override void OnState(NodeView node, LogIndex index, string state, ClusterView cluster)
+    public override void OnState(NodeView node, LogIndex index, Fingerprint fingerprint, ClusterView cluster)
     {
-        if (_first.TryAdd(index, (node, state))) return;
-        var (other, expected) = _first[index];
+        var (state, contracts) = fingerprint;
+        if (_first.TryAdd((index, contracts), (node, state))) return;
+        var (other, expected) = _first[(index, contracts)];
         Holds(state == expected, cluster,
             $"the state of {node} at index {index} is {Short(state)}; that of node {other.Id} there was "
             + $"{Short(expected)}");

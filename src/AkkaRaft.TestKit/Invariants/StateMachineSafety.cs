@@ -8,6 +8,11 @@ namespace AkkaRaft.TestKit.Invariants;
 /// </summary>
 internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvariant
 {
+    /// <summary>Stands for a result that need not equal those of other nodes.</summary>
+    public static readonly ReadOnlyMemory<byte> AnyResult = "any result"u8.ToArray();
+
+    static readonly ulong Any = XxHash3.HashToUInt64(AnyResult.Span);
+
     readonly List<FirstApplied> _applied = [];
     readonly PerNode<Past> _past = new();
 
@@ -100,7 +105,7 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
         Holds(CommittedLog.AreSame(entry, first.Entry), cluster,
             $"the machine of {node} applies entry {entry.Id}; that of node {first.Node.Id} applied entry "
             + $"{first.Entry.Id} at this index{Beside(entry)}");
-        Holds(result == first.Result, cluster,
+        Holds(result == first.Result || result == Any || first.Result == Any, cluster,
             $"the machines of {node} and node {first.Node.Id} came to different results at entry {entry.Id} "
             + $"({result:x16} and {first.Result:x16}): the handler uses something besides the command, the state and "
             + $"{nameof(RaftStateMachine)}.Entry");

@@ -33,6 +33,9 @@ internal sealed record RunPlan
     /// <summary>Whether other processes could open the journals.</summary>
     public bool SharedDatabase { get; init; }
 
+    /// <inheritdoc cref="ClusterOptions.UpgradesLibrary" />
+    public bool UpgradesLibrary { get; init; }
+
     public bool WipesDisks => Actions.Any(action => action.WipesDisk);
 
     /// <summary>Whether all nodes have the next release at the end.</summary>

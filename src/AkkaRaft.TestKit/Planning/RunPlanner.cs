@@ -25,7 +25,8 @@ internal static class RunPlanner
             Clients = scenario.ClientCount,
             Actions = actions,
             LastOperations = PlanLastOperations(scenario, seed),
-            Settings = SettingsPlanner.Plan(seed, mayHoldFormat: !upgrades),
+            Settings = SettingsPlanner.Plan(seed, mayHoldFormat: scenario.HasOldFormats && !upgrades),
+            UpgradesLibrary = scenario.HasOldFormats && upgrades,
             Upgrades = upgrades,
             SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3),
             // The last fault may end later.

@@ -28,6 +28,14 @@ public sealed class Scenario
 
     internal Func<RaftStateMachine, object?>? FingerprintOf { get; private set; }
 
+    internal bool ComparesSnapshots { get; private set; }
+
+    /// <summary>
+    /// For the library's own hunts: some groups are held in an old format, and the first release of an upgrade has an
+    /// older AkkaRaft. Tables, <c>Entry.Random</c> and large commands do not work there.
+    /// </summary>
+    internal bool HasOldFormats { get; set; }
+
     internal double LocalReadShare { get; private set; }
 
     internal TimeSpan? FaultTime { get; private set; }
@@ -158,6 +166,13 @@ public sealed class Scenario
         ArgumentNullException.ThrowIfNull(of);
         FingerprintOf = of;
         Code = Code with { Fingerprint = code };
+        return this;
+    }
+
+    /// <summary>See <see cref="ClusterOptions.CompareSnapshots"/>.</summary>
+    public Scenario CompareSnapshots()
+    {
+        ComparesSnapshots = true;
         return this;
     }
 

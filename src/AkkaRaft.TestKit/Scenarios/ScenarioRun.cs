@@ -60,6 +60,8 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         Settings = settings =>
             scenario.ChangeSettings(plan.Settings.Aggregate(settings, (all, next) => next.Apply(all))),
         Fingerprint = scenario.FingerprintOf,
+        CompareSnapshots = scenario.ComparesSnapshots,
+        UpgradesLibrary = plan.UpgradesLibrary,
         RestartStoppedNodes = plan.RestartStoppedNodes,
         SharedDatabase = plan.SharedDatabase,
         WatchThreads = WatchThreads,

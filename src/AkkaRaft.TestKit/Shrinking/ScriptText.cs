@@ -78,6 +78,8 @@ internal static class ScriptText
             : null);
         Option("Settings", settings);
         Option("Fingerprint", scenario.Code.Fingerprint);
+        Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
+        Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);
         Option("SharedDatabase", plan.SharedDatabase ? "true" : null);
         text.Append("});\n");

@@ -90,6 +90,12 @@ public static class StatusJson
                 ["retry_ms"] = Ms(status.Journal.RetryIn),
             },
             ["repair"] = Of(status.Repair),
+            ["state_check"] = new JsonObject
+            {
+                ["checked_at"] = status.StateCheck.CheckedAt.Value,
+                ["equal_at"] = status.StateCheck.EqualAt.Value,
+                ["divergence"] = ReplicaCommands.JsonOf(status.StateCheck.Divergence),
+            },
             ["bootstrap"] = new JsonObject
             {
                 ["checksum"] = status.Bootstrap.Checksum?.ToString("x8", CultureInfo.InvariantCulture),

@@ -46,6 +46,8 @@ public static class StatusText
                 text += $"\nnode {answer.Status.Node} has dropped {dropped.Count} messages: {dropped.Reason}\n";
         }
 
+        if (told.Explanations.Select(answer => answer.Status.StateCheck).MaxBy(check => check.CheckedAt)
+            is { Divergence: { } found }) text += $"\n{found}\n";
         return (text + Releases(told)).TrimEnd('\n');
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaRaft.Client;
 using AkkaRaft.Dispatch;
@@ -343,19 +342,14 @@ public sealed partial class RaftClient : IAsyncDisposable
     }
 
     // On the caller's thread: it costs most, and the caller may change the object after this call.
-    WrittenObject Encode(bool isCommand, object body)
+    EncodedRequest Encode(bool isCommand, object body)
     {
-        WrittenObject payload;
-        var most = Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize);
+        EncodedRequest payload;
         try
         {
             Admit(body.GetType(), ref _lastSent);
-            payload = _intake.Format >= Formats.Upgrades
-                ? new WrittenObject(_codec.Encode(body, Formats.Newest)) : EncodeTwice(body);
-
-            // JSON takes more room for bytes and numbers. What fits in the form of release 0.1 is still accepted.
-            if (payload.Newest.Size > most)
-                payload = new WrittenObject(payload.Older ?? _codec.Encode(body, Formats.First));
+            payload = EncodedRequest.Of(_codec, body, _intake.Format,
+                Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
         }
         catch (Exception cause)
         {
@@ -365,7 +359,7 @@ public sealed partial class RaftClient : IAsyncDisposable
         if (payload.Size <= Settings.MaxCommandSize) return payload;
         if (payload.Newest.Bytes.Length > Settings.MaxPayloadSize)
             throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings);
-        return new WrittenObject(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
+        return new EncodedRequest(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
     }
 
     void Admit(Type type, ref Type? last)
@@ -375,18 +369,16 @@ public sealed partial class RaftClient : IAsyncDisposable
         last = type;
     }
 
-    [SuppressMessage("Design", "CA1031",
-        Justification = "What the newer form cannot have is said by the leader, if it wants that form.")]
-    WrittenObject EncodeTwice(object body)
+    // A caller may ask for any base type of the result, also for one that cannot be registered.
+    void AdmitResult(Type type)
     {
-        var older = _codec.Encode(body, Formats.First);
         try
         {
-            return new WrittenObject(_codec.Encode(body, Formats.Newest), older);
+            if (type != typeof(object)) Admit(type, ref _lastRead);
         }
-        catch (Exception)
+        catch (ArgumentException) when (type.IsAbstract)
         {
-            return new WrittenObject(older);
+            _lastRead = type;
         }
     }
 
@@ -445,7 +437,7 @@ public sealed partial class RaftClient : IAsyncDisposable
         {
             try
             {
-                if (!typeof(T).IsAbstract && typeof(T) != typeof(object)) Admit(typeof(T), ref _lastRead);
+                AdmitResult(typeof(T));
                 value = _codec.Decode(payload);
             }
             catch (Exception cause)

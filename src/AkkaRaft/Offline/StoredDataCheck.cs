@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using AkkaRaft.Journals;
 using AkkaRaft.Node;
-using AkkaRaft.Serialization;
 
 namespace AkkaRaft;
 
@@ -11,8 +10,7 @@ namespace AkkaRaft;
 /// </summary>
 internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number, GroupId group)
 {
-    const int StepBytes = 1024 * 1024;
-
+    readonly StoredNode _node = new(wal, number, group);
     readonly List<string> _corruption = [];
 
     /// <summary>Of <see cref="Run"/>.</summary>
@@ -28,7 +26,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         // The data still counts in SQLite, and an interrupted move begins again.
         if (mark?.State == LogMarkState.Moving) return RaftCheckOutcome.Intact;
         var (term, hasVoteFile) = ReadTerm(files);
-        var log = ReadLog();
+        var log = _node.ReadLog();
         var (snapshot, unreadable) = VerifySnapshot(new DiskFolder(data.SnapshotsOf(group)));
         var isWalIntact = wal.Contents.Groups.ContainsKey(number)
             && wal.Contents.Streams.All(stream => stream.Group != number || stream.Damage is null);
@@ -72,7 +70,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
 
     (TermJournalRecovered Term, bool HasVoteFile) ReadTerm(IDiskFolder files)
     {
-        var events = Events("term").Select(one => one.Event).ToList();
+        var events = _node.Events("term").Select(one => one.Event).ToList();
         var (identity, state) = (events.OfType<IdentityRecorded>().LastOrDefault()?.Identity,
             events.OfType<TermChanged>().LastOrDefault());
         var path = Path.Combine(files.Path, VoteFile.FileName);
@@ -97,43 +95,6 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         }, copy is not null);
     }
 
-    LogJournalRecovered ReadLog()
-    {
-        var replay = new SalvagingReplay();
-        string? contradiction = null;
-        foreach (var (stored, sequence) in Events("log"))
-        {
-            if (stored is MissingEvents missing) replay.Miss(missing);
-            else contradiction ??= replay.Add((JournalEvent)stored, sequence);
-        }
-
-        return (replay.End(out var log) ?? contradiction) is { } reason
-            ? throw new JournalRefusedException($"the log of group {group} contradicts itself: {reason}",
-                WaysOut.OfLostEnd)
-            : log;
-    }
-
-    /// <summary>With <see cref="MissingEvents"/> for each gap, as in a replay.</summary>
-    IEnumerable<(object Event, long Sequence)> Events(string name)
-    {
-        if (wal.Contents.Streams.FirstOrDefault(one => one.Group == number && one.Name == name) is not { } stream)
-            yield break;
-        var missing = new MissingEvents(stream.Damage ?? "", stream.LastEntryAfter(stream.Highest), null);
-        var next = stream.DeletedTo + 1;
-        foreach (var place in stream.Events.ToArray())
-        {
-            if (place.Sequence > next) yield return (missing, next);
-            next = place.Sequence + 1;
-            if (!place.TryRead(new byte[place.Length], out var record))
-                throw new IOException($"{place} has changed during the check");
-            var stored = EventRecord.Read(record);
-            if (stored.Serializer != EventWriter.Rejected)
-                yield return (RaftJournalSerializer.Read(stored.Payload.ToArray(), stored.Manifest), place.Sequence);
-        }
-
-        if (next <= stream.Highest) yield return (missing, next);
-    }
-
     // Only the newest counts: a start deletes the others.
     (StoredSnapshot? Snapshot, SnapshotUnreadable? Unreadable) VerifySnapshot(IDiskFolder folder)
     {
@@ -142,10 +103,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         {
             directory.Recover(SnapshotNames.ReadDirectory(folder));
             if (directory.Newest is not { } slot) return (null, null);
-            var name = SnapshotNames.OfSlot(slot.Number);
-            using var file = new SnapshotFile(folder.Open(name), Path.Combine(folder.Path, name), slot);
-            var buffer = new byte[Math.Max(StepBytes, slot.ChunkBytes)];
-            for (var at = 0L; at < slot.Snapshot.Length;) at += file.ReadBlocks(buffer, at).Length;
+            _ = StoredNode.Pieces(folder, slot).Count();
             return (slot.Snapshot, null);
         }
         catch (Exception failure) when (failure is InvalidDataException or ReadErrorException or FileNotFoundException)

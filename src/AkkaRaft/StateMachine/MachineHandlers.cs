@@ -25,6 +25,10 @@ internal sealed class MachineHandlers(string kind)
 
     public void Add(Type type, Type? resultType, Delegate handler, Func<object, object?> call, int since = 1)
     {
+        // The cases of an F# union share its handler.
+        var cases = IsOfFSharp(type) ? Serialization.DerivedTypes.Of(type) : [];
+        foreach (var one in cases) Add(one, resultType, handler, call, since);
+        if (type.IsAbstract && cases.Count > 0) return;
         if (type.IsAbstract || type.IsInterface || type == typeof(object))
             throw new ArgumentException(
                 $"{type} cannot be registered as a {kind}: handlers are found by the exact type of the object, and no "
@@ -76,6 +80,9 @@ internal sealed class MachineHandlers(string kind)
             ? result
             : TypedResults.Widened(result, declared) ?? result;
     }
+
+    static bool IsOfFSharp(Type type) => type.CustomAttributes.Any(
+        attribute => attribute.AttributeType.FullName == "Microsoft.FSharp.Core.CompilationMappingAttribute");
 
     Handler Insert(Handler? known, Type type, int since, Func<object, object?> call)
     {

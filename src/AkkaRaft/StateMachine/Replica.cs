@@ -25,6 +25,8 @@ internal sealed class Replica
     /// <summary>The form that the user's state has now; null if the machine takes no snapshots.</summary>
     public IUserState? Form => _machine.StateAt(_state.Version);
 
+    public bool HasTables => Form is { Form: Proto.SnapshotForm.Tables };
+
     /// <summary>State and sections of this moment (B58). The bytes are made while they are read.</summary>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Capture() =>
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
@@ -47,7 +49,7 @@ internal sealed class Replica
     }
 
     /// <summary>The user's state at this moment; null if it cannot be compared.</summary>
-    public ComparableState? Compare() => Form is not { Form: Proto.SnapshotForm.Tables } && _machine.Checksum is { } of
+    public ComparableState? Compare() => !HasTables && _machine.Checksum is { } of
         ? ComparableState.OfValue(_start.Codec, typeof(long), of())
         : Form?.Compare(_start.Codec);
 

@@ -28,7 +28,7 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
         {
             if (take() is not { } state) return null;
             codec.Admit(types);
-            _hasComparers = Comparers.AreNeeded(codec.Encode(state, Formats.Newest).Bytes.Span);
+            _hasComparers = Comparers.AreNeeded(codec.EncodeState(state, Formats.Newest, null).Bytes.Span);
             return null;
         }
         catch (PayloadUnwritableException unwritable)
@@ -57,7 +57,7 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
     {
         var bytes = await reader.Read(header.StateLength, "its state");
         await reader.RequireEnd();
-        restore((T)codec.Decode(new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes)));
+        restore((T)codec.DecodeState(new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes)));
     }
 
     bool IsFrozen(IPayloadCodec codec) => TakesCopy || codec.IsImmutable(typeof(T));

@@ -116,7 +116,8 @@ internal sealed partial class World
 
     public World IsIn(int node, long index, string state)
     {
-        foreach (var invariant in _invariants) invariant.OnState(this[node], new LogIndex(index), state, View);
+        foreach (var invariant in _invariants)
+            invariant.OnState(this[node], new LogIndex(index), new TestKit.Cluster.Fingerprint(state), View);
         return this;
     }
 

@@ -100,21 +100,7 @@ internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, obje
     public TimeSpan SentAt { get; init; }
 }
 
-/// <summary>
-/// A command or query in the newest form, and in that of release 0.1 until all members read the newest. The older form
-/// has numbers for enum members, which another version of the application may read as others.
-/// </summary>
-internal readonly record struct WrittenObject(Payload Newest, Payload? Older = null)
-{
-    /// <summary>Set if <see cref="Newest"/> is a <see cref="PayloadReference"/> to it.</summary>
-    public Payload? Large { get; init; }
-
-    public int Size => Math.Max(Newest.Size, Older?.Size ?? 0);
-
-    public Payload For(int format) => format >= Formats.Upgrades ? Newest : Older ?? Newest;
-}
-
-internal sealed class CommandOrQuery(bool isCommand, WrittenObject body, TimeSpan timeout, TimeSpan deadline)
+internal sealed class CommandOrQuery(bool isCommand, EncodedRequest body, TimeSpan timeout, TimeSpan deadline)
     : Operation<StateAnswer>(timeout, deadline, AnswerDelivery.SuitsCaller)
 {
     /// <summary>The bytes around a payload in a message, rounded up.</summary>
@@ -122,7 +108,7 @@ internal sealed class CommandOrQuery(bool isCommand, WrittenObject body, TimeSpa
 
     public bool IsCommand { get; } = isCommand;
 
-    public WrittenObject Body { get; } = body;
+    public EncodedRequest Body { get; } = body;
 
     public QueryTerms Terms { get; init; } = QueryTerms.AtLeader;
 

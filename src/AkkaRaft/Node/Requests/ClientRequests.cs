@@ -335,8 +335,8 @@ internal sealed class ClientRequests
             : SettingKeys.MaxCommandSize;
         Replies.AddIfRoom(client, new ClientReply(requestId, ClientOutcome.Rejected, LogIndex.Zero, null,
             $"The {(isQuery ? "query" : "command")} has {bytes} bytes; {limit} allows {_settings.LargestRequest}. "
-            + $"Nothing was changed. Send less at a time, or raise akka.raft.{SettingKeys.MaxPayloadSize}, up to 16MiB, "
-            + "on all nodes and clients.") { IsTooLarge = true });
+            + "Nothing was changed. Send less at a time, or raise akka.raft.max-payload-size, up to 16MiB, on all "
+            + "nodes and clients.") { IsTooLarge = true });
     }
 
     /// <summary>False for a request that is too large, or whose bytes must be fetched first.</summary>
@@ -398,19 +398,18 @@ internal sealed class ClientRequests
 
     void ReplyOk(Waiting waiting, LogIndex index, Payload? value)
     {
-        // Release 0.1 reads only this form, which is also shorter than JSON for bytes and numbers.
         var most = Math.Max(_settings.AppendMaxBytes, waiting.Reads < Formats.Tables ? 0 : _settings.MaxPayloadSize);
-        if (value is not null && (waiting.Reads < Formats.Upgrades || value.Size > most))
+        if (value is not null && (waiting.Reads < Formats.SelfRepair || value.Size > most))
         {
             try
             {
-                value = _codec.Rewrite(value, Formats.First);
+                value = _codec.Rewrite(value, waiting.Reads, _settings.AppendMaxBytes);
             }
             catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
             {
                 Reply(waiting, ClientOutcome.ResultUnavailable,
                     "The request was carried out, but its result cannot be written in a shorter form, or for a client "
-                    + $"of release 0.1: {QuotedError.WithoutOutcome(cause.Message)}",
+                    + $"of an older release: {QuotedError.WithoutOutcome(cause.Message)}",
                     index);
                 return;
             }
@@ -420,11 +419,9 @@ internal sealed class ClientRequests
             Reply(waiting, ClientOutcome.ResultUnavailable,
                 $"The result has {value.Size} bytes; "
                 + $"{(most > _settings.AppendMaxBytes ? SettingKeys.MaxPayloadSize : SettingKeys.AppendMaxBytes)} "
-                + $"allows "
-                + $"{most}. The request was carried out; only its result is not sent. Make the result smaller, or raise "
-                + $"akka.raft.{SettingKeys.MaxPayloadSize}, up to 16MiB.", index);
-        else if (value is not null && value.Size > _settings.AppendMaxBytes
-            && (value = Lent.Lend(value)) is null)
+                + $"allows {most}. The request was carried out; only its result is not sent. Make the result smaller, "
+                + "or raise akka.raft.max-payload-size, up to 16MiB.", index);
+        else if (value is { } large && large.Size > _settings.AppendMaxBytes && (value = Lent.Lend(large)) is null)
         {
             if (!waiting.IsQuery) Reply(waiting, ClientOutcome.ResultUnavailable, NotTaken, index);
             else RefuseOverload(waiting.Client, waiting.RequestId, SettingKeys.MaxInflightAnswerBytes, isQuery: true);

@@ -26,8 +26,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
 
     public bool AwaitsAgreement => Agrees && !KnowsTheLog;
 
-    /// <summary>An applied agreement is committed, so the group never returns to an older format.</summary>
-    public int SharedFormat => node.Agreement.Agreed is null ? Formats.First : Formats.Upgrades;
+    /// <summary>An applied entry is committed, so the group never returns to an older format.</summary>
+    public int SharedFormat => node.State.MomentOf(node.State.Applied).Format >= Formats.SelfRepair ? Formats.SelfRepair
+        : node.Agreement.Agreed is null ? Formats.First : Formats.Upgrades;
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
@@ -45,34 +46,31 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
         if (command.Bytes.Length > context.Settings.MaxCommandSize && node.State.LastMoment.Format < Formats.Tables)
             return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
                 + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was surely not applied.");
-        if (!Agrees) return (context.Options.Codec.Rewrite(command, node.State.LastMoment.Format), null);
-        if (decoded.Unknown is [var unknown, ..]) return (null, node.Agreement.WhyNot(unknown, members));
+        if (Agrees && decoded.Unknown is [var unknown, ..]) return (null, node.Agreement.WhyNot(unknown, members));
+        var (codec, format) = (context.Options.Codec, node.State.LastMoment.Format);
         var readers = node.Agreement.ReadersIn(members);
-        if (!decoded.IsOfOtherVersion && context.Options.Codec.AreAlike(type, readers))
-        {
-            // An entry must fit into a message: a command that is too long as JSON stays as it came.
-            var rewritten = context.Options.Codec.Rewrite(command, Formats.Upgrades);
-            return (Fits(rewritten) ? rewritten : command, null);
-        }
-
+        var areAlike = !Agrees || (!decoded.IsOfOtherVersion && codec.AreAlike(type, readers, format));
         try
         {
-            var written = context.Options.Codec.Encode(decoded.Value, readers);
-            return Fits(written) ? (written, null) : (null,
-                $"The command has {written.Bytes.Length} bytes in the form that nodes with both versions of the "
-                + $"application read; max-command-size allows {context.Settings.MaxCommandSize}. This one was surely "
-                + $"not "
-                + "applied. Send less at a time, or try again when all nodes have one version.");
+            var written = areAlike
+                ? codec.Rewrite(command, format, Largest)
+                : codec.Encode(decoded.Value, readers, format);
+            return written.Bytes.Length <= Largest ? (written, null) : (null,
+                $"The command has {written.Bytes.Length} bytes in the form that all nodes read; the limit is "
+                + $"{Largest}. This one was surely not applied. Send less at a time, or "
+                + "try again when all nodes have one version.");
         }
         catch (PayloadUnwritableException unreadable)
         {
-            return (null, node.Agreement.WhyNotThisOne(type, members, unreadable));
+            return (null, areAlike
+                ? $"{unreadable.InnerException!.Message}. This {type} was surely not applied."
+                : node.Agreement.WhyNotThisOne(type, members, unreadable));
         }
     }
 
-    bool Fits(Payload command) => command.Bytes.Length
-        <= (node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
-            : context.Settings.LargestRequest);
+    int Largest =>
+        node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
+            : context.Settings.LargestRequest;
 
     public string? WhyNotYet(Payload command) =>
         Agrees ? node.Agreement.WhyNotYet(command, node.State.Configuration) : null;

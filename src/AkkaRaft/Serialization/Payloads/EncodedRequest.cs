@@ -8,6 +8,9 @@ namespace AkkaRaft.Serialization;
 /// <param name="Since">A format.</param>
 internal readonly record struct EncodedRequest(Payload Newest, Payload? Older = null, int Since = Formats.Upgrades)
 {
+    /// <summary>Set if <see cref="Newest"/> is a <see cref="PayloadReference"/> to it.</summary>
+    public Payload? Large { get; init; }
+
     public int Size => Math.Max(Newest.Size, Older?.Size ?? 0);
 
     public Payload For(int format) => format >= Since ? Newest : Older ?? Newest;

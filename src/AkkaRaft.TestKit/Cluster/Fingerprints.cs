@@ -1,0 +1,41 @@
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>A machine's state as text. Only those with equal contracts can be compared.</summary>
+internal readonly record struct Fingerprint(string State, ulong Contracts = 0)
+{
+    public bool DiffersFrom(Fingerprint? other) =>
+        other is { } known && known.Contracts == Contracts && known.State != State;
+
+    public override string ToString() => State;
+}
+
+/// <summary>What the simulation compares the nodes' state machines by.</summary>
+internal static class Fingerprints
+{
+    /// <summary>The user's text, or the checksum that a real group compares; null if there is neither.</summary>
+    public static Fingerprint? Of(SimulatedNode node, ClusterOptions options)
+    {
+        if (node.Machine is not { } machine) return null;
+        if (options.Fingerprint is { } of) return of(machine)?.ToString() is { } text ? new Fingerprint(text) : null;
+        if (!(options.CompareSnapshots || machine.Definition.Checksum is not null || machine.Replica.HasTables)
+            || machine.Replica.Compare() is not { } state) return null;
+        var digest = Digester.Slices(new DigestReply(node.Id, DigestRange.All(EntryId.Zero)), state,
+            PayloadCodec.Get(node.Host!.System!)).Last()!;
+        return new Fingerprint($"{digest.Rows} rows with the checksum {digest.Hashes[0]:x16}", digest.Contracts);
+    }
+
+    /// <summary>The client sessions and the rest of what the library replicates.</summary>
+    /// <param name="machine">A started machine.</param>
+    /// <param name="withResults">False if one build may have refused a command at which another one threw.</param>
+    public static IEnumerable<object> OfSections(RaftStateMachine machine, bool withResults) =>
+        SnapshotLayout.Capture(machine.Replicated).Select(object (message) =>
+            !withResults && message is Serialization.Proto.SavedSession session
+                ? (session.Id, session.LastActiveMs, session.LowestUnanswered,
+                    string.Join(' ', session.Results.Select(result => (result.Sequence, result.Index))))
+                : message);
+}

@@ -1,0 +1,49 @@
+namespace AkkaRaft.TestKit.Invariants;
+
+/// <summary>
+/// A client hears that its command was rolled back only when a record of that is committed. A record names only
+/// commands of its own term, and none that was acknowledged.
+/// </summary>
+internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvariant
+{
+    readonly HashSet<LogIndex> _recorded = [];
+    readonly HashSet<LogIndex> _acknowledged = [];
+    LogIndex _seen;
+
+    public override string Name => "Failures Are Final";
+
+    public override string Section => "not in the paper";
+
+    public override void OnStep(NodeView node, ClusterView cluster)
+    {
+        committed.Follow(node);
+        while (_seen < committed.Last)
+        {
+            if (committed[_seen = _seen.Next].Entry is not NoteEntry { Note: FailureRecord record } entry) continue;
+            foreach (var index in record.Commands.Select(command => command.Index))
+            {
+                Holds(committed[index].Entry is CommandEntry command && command.Term == entry.Term, cluster,
+                    $"entry {entry.Id} records a failure of entry {committed[index].Entry.Id}, which is no command of "
+                    + $"its term");
+                Holds(_recorded.Add(index) && !_acknowledged.Contains(index), cluster,
+                    $"entry {entry.Id} records a failure at index {index}, which was acknowledged or recorded before");
+            }
+        }
+    }
+
+    public override void OnEnded(Operation operation, ClusterView cluster)
+    {
+        foreach (var node in cluster.Nodes) OnStep(node, cluster);
+        if (operation.FailedAt is { } index)
+        {
+            Holds(_recorded.Contains(index), cluster, $"client {operation.Client} heard that {operation.Input} was "
+                + $"rolled back at index {index}, and no record of that is committed");
+        }
+        else if (operation is { Outcome: OperationOutcome.Done, IsQuery: false })
+        {
+            _acknowledged.Add(operation.Index);
+            Holds(!_recorded.Contains(operation.Index), cluster, $"client {operation.Client} heard that "
+                + $"{operation.Input} was applied at index {operation.Index}, and the log says that it failed");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Actor.Internal;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.TestKit.Testing;
+
+/// <summary>
+/// A started state machine whose pipeline the test's thread drives. Only Akka can construct an actor.
+/// </summary>
+internal sealed class HostedMachine : IDisposable
+{
+    // Shared, because a system takes longer to start than most tests take to run. It has only background threads.
+    static readonly Lazy<ActorSystem> Shared = new(() => ActorSystem.Create("machine-tester", """
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
+        """));
+
+    readonly IActorRef _actor;
+    readonly ActorCell _cell;
+
+    public HostedMachine(Func<RaftStateMachine> make, IPayloadCodec codec)
+    {
+        var producer = new Producer(make);
+        _actor = Shared.Value.ActorOf(Props.CreateBy(producer));
+        (Machine, _cell) = producer.Made.Task.GetAwaiter().GetResult();
+        var started = _actor.Ask<MachineStarted>(new StartMachine(codec), TimeSpan.FromMinutes(1)).GetAwaiter()
+            .GetResult();
+        codec.Admit(started.Types);
+        if (started.WhyNoSnapshots is { } why)
+            throw new InvalidOperationException($"The state of {Machine.GetType()} cannot be stored: {why}");
+    }
+
+    public RaftStateMachine Machine { get; }
+
+    /// <summary>A registry of its own, so that no test relies on the types of another.</summary>
+    public static PayloadTypes NewTypes() => new((ExtendedActorSystem)Shared.Value);
+
+    /// <summary>As the actor, so that a handler can use its Context.</summary>
+    public TResult Run<TResult>(Func<Replica, TResult> work)
+    {
+        var before = InternalCurrentActorCellKeeper.Current;
+        InternalCurrentActorCellKeeper.Current = _cell;
+        try
+        {
+            return work(Machine.Replica);
+        }
+        finally
+        {
+            InternalCurrentActorCellKeeper.Current = before;
+        }
+    }
+
+    public void Dispose() => Shared.Value.Stop(_actor);
+
+    sealed class Producer(Func<RaftStateMachine> make) : IIndirectActorProducer
+    {
+        public TaskCompletionSource<(RaftStateMachine, ActorCell)> Made { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Type ActorType => typeof(RaftStateMachine);
+
+        public ActorBase Produce()
+        {
+            try
+            {
+                var machine = make();
+                Made.TrySetResult((machine, InternalCurrentActorCellKeeper.Current!));
+                return machine;
+            }
+            catch (Exception cause)
+            {
+                Made.TrySetException(cause is TargetInvocationException { InnerException: { } inner } ? inner : cause);
+                throw;
+            }
+        }
+
+        public void Release(ActorBase actor)
+        {
+        }
+    }
+}

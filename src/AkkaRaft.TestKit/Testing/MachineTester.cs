@@ -1,0 +1,168 @@
+using System.IO.Hashing;
+using System.Runtime.ExceptionServices;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.TestKit.Testing;
+
+namespace AkkaRaft.TestKit;
+
+/// <summary>
+/// Runs one state machine in a unit test: synchronously, without a cluster, in any test framework. Commands, results
+/// and snapshots are serialized as in production, and time moves only on request.
+/// </summary>
+/// <remarks>Use it from one thread at a time. Every run has the same times and random numbers.</remarks>
+/// <typeparam name="T">The state machine.</typeparam>
+public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
+{
+    static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    static readonly Term Term = new(1);
+
+    readonly Func<T> _make;
+    readonly PayloadCodec _codec;
+    HostedMachine _hosted;
+
+    /// <summary>Starts a machine with an empty state.</summary>
+    /// <param name="make">Makes the machine; null for its constructor without parameters.</param>
+    /// <param name="version">The <c>Version</c> that the group runs; null for the machine's newest.</param>
+    /// <param name="types">Registers further payload types, as the application does at its start.</param>
+    /// <exception cref="InvalidOperationException">A node would refuse to start with this machine.</exception>
+    public MachineTester(Func<T>? make = null, int? version = null, Action<PayloadTypes>? types = null)
+    {
+        _make = make ?? Activator.CreateInstance<T>;
+        var registry = HostedMachine.NewTypes();
+        types?.Invoke(registry);
+        _codec = registry.Codec;
+        _hosted = new HostedMachine(_make, _codec);
+        Append(id => new NoOpEntry(id, Time) { Seed = 1 });
+        Upgrade(version);
+    }
+
+    /// <summary>The machine. A restore replaces it.</summary>
+    public T Machine => (T)_hosted.Machine;
+
+    /// <summary>The <c>Entry.Time</c> of the next command. It starts at 2030-01-01T00:00:00Z.</summary>
+    public DateTimeOffset Time => Start + GroupClock;
+
+    /// <summary>The <c>Entry.GroupClock</c> of the next command. It starts at zero.</summary>
+    public TimeSpan GroupClock { get; private set; }
+
+    /// <summary>Applies a command.</summary>
+    /// <typeparam name="TResult">The type of its result.</typeparam>
+    /// <param name="command">The command.</param>
+    /// <exception cref="CommandFailedException">Its handler threw, and the tables were rolled back.</exception>
+    /// <exception cref="StateMachineFailedException">It would have stopped the node.</exception>
+    /// <exception cref="RaftException">A client would have got this error.</exception>
+    public TResult Apply<TResult>(IRaftCommand<TResult> command) => (TResult)Apply((object)command)!;
+
+    /// <inheritdoc cref="Apply{TResult}" />
+    /// <returns>The result; null if there is none.</returns>
+    public object? Apply(object command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        if (Machine.Definition.Commands.Find(command, Machine.Replicated.Version) is null)
+            throw new CommandRejectedException($"{typeof(T)} has no handler for the command {command.GetType()} in "
+                + $"version {Machine.Replicated.Version}. Nothing was changed. Register one in its constructor.");
+        var output = Append(id => new CommandEntry(id, Time, _codec.Encode(command, Formats.Newest)));
+        if (output.Thrown is [var (entry, _, cause, failure)])
+            throw CommandFailedException.Of(failure with { Effect = FailureEffect.RolledBack }, entry.Index, cause);
+        var result = output.Results[0];
+        return result.Error is { } error
+            ? throw new ResultUnavailableException(error, result.Entry.Index)
+            : Decoded(result.Value);
+    }
+
+    /// <summary>Runs a query.</summary>
+    /// <typeparam name="TResult">The type of its answer.</typeparam>
+    /// <param name="query">The query.</param>
+    /// <exception cref="QueryFailedException">It has no handler, its handler threw, or its answer cannot be
+    /// serialized.</exception>
+    public TResult Query<TResult>(IRaftQuery<TResult> query) => (TResult)Query((object)query)!;
+
+    /// <inheritdoc cref="Query{TResult}" />
+    /// <returns>The answer.</returns>
+    public object? Query(object query)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        _codec.Admit([query.GetType()]);
+        var copy = _codec.Decode(_codec.Encode(query, Formats.Newest));
+        var answer = _hosted.Run(replica => replica.Queries.Answer(new RunQuery(0, copy)));
+        return answer.Error is { } error ? throw new QueryFailedException(error) : Decoded(answer.Value);
+    }
+
+    /// <summary>Moves <see cref="Time"/> and <see cref="GroupClock"/> forward.</summary>
+    /// <param name="time">How far; not negative.</param>
+    public void AdvanceTime(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        GroupClock += time;
+    }
+
+    /// <summary>Runs the <c>Version</c> steps, as a group does once all its nodes have them.</summary>
+    /// <param name="version">Up to this one; null for the machine's newest.</param>
+    /// <exception cref="StateMachineFailedException">A step threw, or the machine lacks that version.</exception>
+    public void Upgrade(int? version = null) => Append(id => new AgreementEntry(id, Time,
+        Abilities.None with { Version = version ?? Machine.Definition.Versions.Newest }));
+
+    /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
+    /// <exception cref="InvalidOperationException">The machine takes no snapshots.</exception>
+    public MachineSnapshot Snapshot()
+    {
+        var pieces = _hosted.Run(replica => replica.Form is not null ? replica.Capture()
+            : throw new InvalidOperationException($"{typeof(T)} takes no snapshots. Register them with Snapshot."));
+        using var bytes = new MemoryStream();
+        Wait(async () =>
+        {
+            await foreach (var piece in pieces) bytes.Write(piece.Span);
+        });
+        return new MachineSnapshot(new EntryId(Machine.Replicated.Applied, Term), GroupClock, bytes.ToArray());
+    }
+
+    /// <summary>Makes a new machine from a snapshot, as a restart does. State that is not in it is lost.</summary>
+    /// <param name="snapshot">It also brings back its time and version.</param>
+    public void Restore(MachineSnapshot snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        var (last, bytes) = (snapshot.Last, snapshot.Bytes);
+        var next = new HostedMachine(_make, _codec);
+        var reader = new SnapshotReader(
+            new StoredSnapshot(new SnapshotMark(last, Configuration.Empty), bytes.Length, XxHash64.HashToUInt64(bytes)),
+            offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
+        Wait(() => next.Run(replica => replica.Form is not null ? replica.Restore(reader, last)
+            : throw new InvalidOperationException($"{typeof(T)} restores no snapshots. Register them with Snapshot.")));
+        _hosted.Dispose();
+        (_hosted, GroupClock) = (next, snapshot.GroupClock);
+    }
+
+    /// <summary>Stops the machine's actor.</summary>
+    public void Dispose() => _hosted.Dispose();
+
+    // On the pool: the test's synchronization context may have only the thread that waits here.
+    static void Wait(Func<Task> work) => Task.Run(work).GetAwaiter().GetResult();
+
+    ApplyOutput Append(Func<EntryId, LogEntry> make)
+    {
+        var entry = make(new EntryId(Machine.Replicated.Applied.Next, Term))
+            with { Moment = new LogMoment(Formats.Newest, GroupClock) };
+        var output = _hosted.Run(replica => replica.Entries.Apply([new CommittedEntry(entry, WantsResult: true)]));
+        if (output.Fault is { } fault) ExceptionDispatchInfo.Throw(fault);
+        return output;
+    }
+
+    object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);
+}
+
+/// <summary>A snapshot that a <see cref="MachineTester{T}"/> took.</summary>
+public sealed class MachineSnapshot
+{
+    internal MachineSnapshot(EntryId last, TimeSpan groupClock, byte[] bytes) =>
+        (Last, GroupClock, Bytes) = (last, groupClock, bytes);
+
+    /// <summary>Its size in bytes.</summary>
+    public int Length => Bytes.Length;
+
+    internal EntryId Last { get; }
+
+    internal TimeSpan GroupClock { get; }
+
+    internal byte[] Bytes { get; }
+}

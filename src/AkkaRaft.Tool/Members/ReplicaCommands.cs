@@ -1,0 +1,125 @@
+using System.CommandLine;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace AkkaRaft.Tool;
+
+/// <summary><c>verify</c> compares the replicas' states, and <c>resync</c> replaces one.</summary>
+internal static class ReplicaCommands
+{
+    static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>For one reply, and for finding the leader.</summary>
+    static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
+
+    public static IEnumerable<Command> Create(OperatorProgram app) => [Verify(app), Resync(app)];
+
+    public static JsonObject? JsonOf(RaftDivergence? found) => found is null ? null : new JsonObject
+    {
+        ["after"] = found.After.Value,
+        ["index"] = found.Index.Value,
+        ["replicas"] = new JsonArray([.. found.Replicas.Select(JsonOf)]),
+        ["table"] = found.Table,
+        ["key"] = found.Key,
+    };
+
+    static Command Verify(OperatorProgram app)
+    {
+        var options = new ClientOptionSet(app, TimeSpan.FromMinutes(10));
+        var json = new Option<bool>("--json") { Description = "One JSON object instead of text." };
+        var command = new Command("verify",
+            "Has all members compare their states at one index. Writes continue. Exit code 1 if they have diverged, 3 "
+            + "if the others are equal but a member could not be compared.") { json };
+        options.AddTo(command);
+        command.SetAction((result, _) => Run(app, options.Read(result), async (client, timeout) =>
+            Report(await client.Verify(timeout), result.GetValue(json))));
+        return command;
+    }
+
+    static Command Resync(OperatorProgram app)
+    {
+        var options = new ClientOptionSet(app, RaftClient.DefaultBackupTimeout);
+        var node = new Argument<NodeId>("id")
+            { Description = "The node whose state is wrong.", CustomParser = Parsed.As(NodeId.Parse) };
+        var from = new Option<NodeId>("--from")
+        {
+            Description = "The node whose state is right.", HelpName = "ID", Required = true,
+            CustomParser = Parsed.As(NodeId.Parse),
+        };
+        var save = new Option<string?>("--save")
+        {
+            Description = "The file for the wrong state, a backup. [default: node-ID-TIME.backup]", HelpName = "FILE",
+        };
+        var command = new Command("resync",
+            "Replaces a running node's state by that of another, and then verifies. The node keeps its log, term and "
+            + "vote; its old state is saved first. Exit code 1 if replicas still differ.") { node, from, save };
+        options.AddTo(command);
+        command.SetAction((result, _) => Run(app, options.Read(result), async (client, timeout) =>
+        {
+            var (wrong, right) = (result.GetRequiredValue(node), result.GetRequiredValue(from));
+            var file = result.GetValue(save) ?? string.Create(CultureInfo.InvariantCulture,
+                $"node-{wrong}-{DateTimeOffset.UtcNow:yyyyMMddTHHmmssZ}.backup");
+            StderrLogger.Say($"saves the state of node {wrong} to {file}, and replaces it by that of node {right}");
+            await client.Resync(wrong, right, file, timeout);
+            StderrLogger.Say($"node {wrong} has the state of node {right}");
+            try
+            {
+                return Report(await client.Verify(timeout), asJson: false) is var code and not ExitCodes.NotApplied
+                    ? code
+                    : ExitCodes.Done;
+            }
+            catch (RaftException unverified)
+            {
+                // The resync itself is done, and must not look as if it were not.
+                StderrLogger.Say($"The replicas were not verified afterwards: {unverified.Message}");
+                return ExitCodes.Done;
+            }
+        }));
+        return command;
+    }
+
+    static async Task<int> Run(OperatorProgram app, ClientOptions said, Func<RaftClient, TimeSpan, Task<int>> run)
+    {
+        if (StandardOutput.Obstacle() is { } obstacle)
+        {
+            StderrLogger.Say(obstacle);
+            return ExitCodes.Failure;
+        }
+
+        await using var session =
+            ClientSession.Open(app, said with { Timeout = said.Timeout < Silence ? said.Timeout : Silence });
+        try
+        {
+            await session.Client.FindLeader();
+            return await run(session.Client, said.Timeout);
+        }
+        catch (RaftException failed)
+        {
+            StderrLogger.Say(failed.Message);
+            return failed is OutcomeUnknownException { IsQuery: false } ? ExitCodes.Unknown : ExitCodes.NotApplied;
+        }
+        catch (ArgumentException wrong)
+        {
+            StderrLogger.Say(wrong.Message.Split(" (Parameter", 2)[0]);
+            return ExitCodes.NotApplied;
+        }
+    }
+
+    static int Report(RaftStateCheck check, bool asJson) => StandardOutput.WriteLine(
+        asJson ? JsonOf(check).ToJsonString(Readable)
+            : check.Divergence is { } found ? $"{check}\n{found.Advice}"
+            : $"{check}",
+        check.AreAllEqual ? ExitCodes.Done : check.Divergence is null ? ExitCodes.NotApplied : ExitCodes.DataSaysNo);
+
+    static JsonObject JsonOf(RaftStateCheck check) => new()
+    {
+        ["index"] = check.Index.Value,
+        ["compared"] = JsonOf(check.Compared),
+        ["skipped"] = new JsonArray([.. check.Skipped.Select(
+            skipped => new JsonObject { ["node"] = skipped.Node.Value, ["reason"] = skipped.Reason })]),
+        ["divergence"] = JsonOf(check.Divergence),
+    };
+
+    static JsonArray JsonOf(IReadOnlyList<NodeId> nodes) => new([.. nodes.Select(node => (JsonNode)node.Value)]);
+}

@@ -1,0 +1,186 @@
+using System.Runtime.Serialization;
+using AkkaRaft.Backups;
+using AkkaRaft.Journals;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft;
+
+/// <summary>
+/// The log and the snapshot in a stopped node's data folder, or the snapshot in a backup, as JSON. It needs none of the
+/// application's types, and changes nothing.
+/// </summary>
+public sealed class RaftStoredData : IDisposable
+{
+    readonly string _place;
+    readonly StoredSnapshot? _snapshot;
+    readonly Func<IEnumerable<ReadOnlyMemory<byte>>> _content;
+    readonly IReadOnlyList<LogEntry> _entries;
+    readonly IDisposable _held;
+
+    RaftStoredData(string place, StoredSnapshot? snapshot, Func<IEnumerable<ReadOnlyMemory<byte>>> content,
+        IReadOnlyList<LogEntry> entries, IDisposable held) =>
+        (_place, _snapshot, _content, _entries, _held) = (place, snapshot, content, entries, held);
+
+    /// <summary>The last entry that the snapshot covers; null if there is no snapshot.</summary>
+    public EntryId? SnapshotLast => _snapshot?.Last;
+
+    /// <summary>The first and the last entry of the log; null if it has none, as in a backup.</summary>
+    public (EntryId First, EntryId Last)? Log => _entries is [var first, ..] ? (first.Id, _entries[^1].Id) : null;
+
+    /// <summary>Why the log ends before its last stored entry; null unless it is corrupt.</summary>
+    public string? Corruption { get; private init; }
+
+    /// <summary>Opens a folder or a file. No node can start on the folder until this is disposed of.</summary>
+    /// <param name="path">A data folder, <see cref="RaftSettings.DataDir"/>, or a backup.</param>
+    /// <param name="group">The group; it may be null if there is only one.</param>
+    /// <exception cref="RaftStorageException">The folder is in use, has no such log, or cannot be read.</exception>
+    /// <exception cref="RaftBackupException">The file is no intact backup.</exception>
+    public static RaftStoredData Open(string path, GroupId? group = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        if (!File.Exists(path)) return OpenFolder(Path.GetFullPath(path), group);
+        var backup = BackupFile.Open(path);
+        if (group is null || group == backup.Header.Group)
+            return new RaftStoredData(path, backup.Header.Snapshot, () => backup.Content(), [], backup);
+        backup.Dispose();
+        throw new RaftStorageException($"The backup {path} is of group {backup.Header.Group}, not {group}.");
+    }
+
+    /// <summary>The entries of the log, in order. The last ones may never have been committed.</summary>
+    /// <param name="raw">Whether payloads keep their stored form, <c>[["Seat"],"A1"]</c> for
+    /// <c>{"Seat":"A1"}</c>.</param>
+    public IEnumerable<RaftStoredEntry> Entries(bool raw = false) => StoredEntries.Of(_entries, raw);
+
+    /// <summary>The rows in the snapshot, by table and key. A state in fields is one row without a table.</summary>
+    /// <param name="raw">As for <see cref="Entries"/>.</param>
+    /// <exception cref="RaftStorageException">The snapshot is corrupt, or has the streaming form.</exception>
+    public async IAsyncEnumerable<RaftStoredRow> Rows(bool raw = false)
+    {
+        await using var rows = ReadRows(raw).GetAsyncEnumerator();
+        while (true)
+        {
+            try
+            {
+                if (!await rows.MoveNextAsync()) break;
+            }
+            catch (Exception cause) when (IsUnreadable(cause))
+            {
+                throw Unreadable($"The snapshot in {_place}", cause);
+            }
+
+            yield return rows.Current;
+        }
+    }
+
+    /// <summary>Releases the folder or the file.</summary>
+    public void Dispose() => _held.Dispose();
+
+    static RaftStoredData OpenFolder(string path, GroupId? wanted)
+    {
+        var place = LogStorage.FolderIn(path);
+        if (!Directory.Exists(place))
+            throw new RaftStorageException($"{path} is no backup, and no folder with a log. Name a backup, or the "
+                + "folder that akka.raft.data-dir names. For a node in SQLite files or a database, make a backup.");
+        var held = FolderLock.Take(place);
+        LogScan? wal = null;
+        try
+        {
+            var data = new DataFolder(path);
+            wal = LogScan.Read(data.Log,
+                contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
+            var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: new GroupId(one.Value.Split('/')[1])))
+                .OrderBy(one => one.Id.Value, StringComparer.Ordinal).ToList();
+            if (groups.FindAll(one => wanted is null || one.Id == wanted) is not [var (number, group)])
+                throw new RaftStorageException($"The groups in {path} are [{string.Join(", ", groups.Select(
+                    one => one.Id))}]. Name one of them.");
+
+            var log = new StoredNode(wal, number, group).ReadLog();
+            var (folder, slots) = (new DiskFolder(data.SnapshotsOf(group)), new SlotDirectory());
+            slots.Recover(SnapshotNames.ReadDirectory(folder));
+            var opened = new RaftStoredData(path, slots.Newest?.Snapshot, () =>
+                StoredNode.Pieces(folder, slots.Newest!),
+                log.Entries, held) { Corruption = log.Fault?.ToString() ?? wal.LostEnd };
+            held = null;
+            return opened;
+        }
+        catch (Exception cause) when (IsUnreadable(cause))
+        {
+            throw Unreadable($"The data in {path}", cause);
+        }
+        finally
+        {
+            wal?.Close();
+            held?.Dispose();
+        }
+    }
+
+    static bool IsUnreadable(Exception cause) => cause is IOException or UnauthorizedAccessException
+        or InvalidDataException or SerializationException or JournalRefusedException or RaftInvariantException;
+
+    static RaftStorageException Unreadable(string what, Exception cause) => new(
+        $"{what} cannot be read: {FileTrouble.Words(cause).TrimEnd('.')}. Nothing was changed. For a folder, akkaraft "
+        + "check says more.", cause);
+
+    async IAsyncEnumerable<RaftStoredRow> ReadRows(bool raw)
+    {
+        if (_snapshot is null) yield break;
+        using var pieces = _content().GetEnumerator();
+        var reader = new SnapshotReader(_snapshot,
+            _ => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(pieces.MoveNext() ? [pieces.Current] : []));
+        var header = await SnapshotLayout.ReadHeader(reader);
+        await SnapshotLayout.Restore(reader, new ReplicatedState());
+        switch (header.Form)
+        {
+            case Proto.SnapshotForm.Tables:
+                await foreach (var table in TableSnapshots.Read(header, reader))
+                {
+                    await foreach (var row in table.Rows)
+                        yield return RowOf(table.Name, KeyText.Of(row.Key), TableImage.ValueOf(row, table.Forms));
+                }
+
+                break;
+            case Proto.SnapshotForm.Value:
+                var state = await reader.Read(header.StateLength, "its state");
+                await reader.RequireEnd();
+                yield return RowOf(null, "null", new Payload(header.Serializer, header.Manifest, state));
+                break;
+            default:
+                throw new RaftStorageException($"The snapshot in {_place} has the streaming form, whose bytes only the "
+                    + "application can read. Query the running group instead.");
+        }
+
+        RaftStoredRow RowOf(string? table, string key, Payload? value) =>
+            new(table, key, value is null ? null : PayloadText.TypeOf(value), PayloadText.Of(value, raw));
+    }
+}
+
+/// <summary>An entry of a stored log.</summary>
+/// <param name="Id">Its index and term.</param>
+/// <param name="Time">Its leader's wall clock.</param>
+/// <param name="Kind">One of <see cref="Kinds"/>.</param>
+/// <param name="Type">A command's type, without its assembly; else null.</param>
+/// <param name="Json">A command, or what another entry says.</param>
+public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kind, string? Type, string Json)
+{
+    /// <summary>All kinds of entries.</summary>
+    public static IReadOnlyList<string> Kinds { get; } =
+        ["command", "no-op", "configuration", "session", "agreement", "failures", "check", "fragment"];
+
+    /// <summary>What a command's handler threw, if a later entry records that; else null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>
+    /// The session and number of a command; null without one. Of entries with the same, one is applied.
+    /// </summary>
+    public string? Session { get; init; }
+}
+
+/// <summary>A row of a stored snapshot.</summary>
+/// <param name="Table">Its table or cell; null for a state in fields.</param>
+/// <param name="Key">As JSON: an array for several parts, and null for a cell.</param>
+/// <param name="Type">The value's type, without its assembly; null for a null value.</param>
+/// <param name="Value">As JSON.</param>
+public sealed record RaftStoredRow(string? Table, string Key, string? Type, string Value);

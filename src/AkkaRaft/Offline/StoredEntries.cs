@@ -1,0 +1,55 @@
+using System.Text.Json;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft;
+
+/// <summary>Describes the entries of a log for a person.</summary>
+internal static class StoredEntries
+{
+    public static IEnumerable<RaftStoredEntry> Of(IReadOnlyList<LogEntry> log, bool raw)
+    {
+        var failures = log.OfType<NoteEntry>().Select(entry => entry.Note).OfType<FailureRecord>()
+            .SelectMany(record => record.Commands).ToLookup(failed => failed.Index, failed => failed.Failure);
+        var fragments = new FragmentSection();
+        foreach (var entry in log)
+        {
+            if (entry is NoteEntry { Note: Fragment part }) fragments.Add(part);
+            if (entry is not CommandEntry { Command: var command, Stamp: var stamp })
+            {
+                var (kind, content) = Describe(entry);
+                yield return new RaftStoredEntry(entry.Id, entry.Time, kind, null,
+                    JsonSerializer.Serialize(content, PayloadText.Options));
+                continue;
+            }
+
+            var large = PayloadReference.In(command);
+            var whole = large is null ? command : fragments.Take(large.Value);
+            yield return new RaftStoredEntry(entry.Id, entry.Time, "command", PayloadText.TypeOf(command),
+                whole.IsIntact ? PayloadText.Of(whole, raw) : $$"""{"bytes":{{large?.Length}},"compacted":true}""")
+            {
+                Failure = failures[entry.Index].Select(failure =>
+                    $"{failure.Type}: {failure.Message}").FirstOrDefault(),
+                Session = stamp is { } known ? $"{known.Session}/{known.Sequence}" : null,
+            };
+        }
+    }
+
+    static (string Kind, object Content) Describe(LogEntry entry) => entry switch
+    {
+        ConfigurationEntry change => ("configuration", new { members = $"{change.Configuration}" }),
+        OpenSessionEntry open => ("session", new { opens = $"{open.Session}" }),
+        KeepSessionEntry { Closes: true } close => ("session", new { closes = $"{close.Session}" }),
+        KeepSessionEntry keep => ("session", new { keeps = $"{keep.Session}" }),
+        AgreementEntry { Gained: var gained } =>
+            ("agreement", new { version = gained.Version, commands = gained.Commands }),
+        NoteEntry { Note: FailureRecord record } =>
+            ("failures", new { indexes = record.Commands.Select(failed => failed.Index.Value) }),
+        NoteEntry { Note: CheckEnded { Status: var status } } =>
+            ("check", new { ends = status.CheckedAt.Value, divergence = status.Divergence?.ToString() }),
+        NoteEntry { Note: Fragment part } =>
+            ("fragment", new { offset = part.Offset, bytes = part.Bytes.Bytes.Length }),
+        NoteEntry => ("check", new { begins = entry.Index.Value }),
+        _ => ("no-op", new { format = entry.Moment.Format }),
+    };
+}

@@ -1,0 +1,102 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Runtime.Serialization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using AkkaRaft.Serialization.Json;
+
+namespace AkkaRaft.Serialization;
+
+/// <summary>A payload as one line of JSON, without its type.</summary>
+internal static class PayloadText
+{
+    public static readonly JsonSerializerOptions Options = new()
+        { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    const int MaxDepth = 1000;
+
+    /// <summary>Without assemblies.</summary>
+    public static string TypeOf(Payload payload) =>
+        TypeNames.Parse(TypeNames.PresentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
+
+    /// <summary>What another serializer wrote is shown in base64.</summary>
+    public static string Of(Payload? payload, bool raw)
+    {
+        if (payload is null) return "null";
+        try
+        {
+            if (payload.SerializerId == JsonPayloadSerializer.Id)
+            {
+                var json = PackedJson.Unpack(payload.Bytes);
+                using var document = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = MaxDepth });
+                return raw ? Encoding.UTF8.GetString(json.Span) : WithNames(document.RootElement);
+            }
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or SerializationException
+            or InvalidOperationException)
+        {
+            // The bytes are still worth showing.
+        }
+
+        return JsonSerializer.Serialize(new { serializer = payload.SerializerId, base64 = payload.Bytes });
+    }
+
+    static string Short(System.Reflection.Metadata.TypeName name) => name switch
+    {
+        { IsArray: true } => $"{Short(name.GetElementType())}[]",
+        { IsConstructedGenericType: true } => $"{name.GetGenericTypeDefinition().FullName.Split('`')[0]}"
+            + $"<{string.Join(",", name.GetGenericArguments().Select(Short))}>",
+        _ => name.FullName,
+    };
+
+    static string WithNames(JsonElement stored)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(text, new() { Encoder = Options.Encoder, MaxDepth = MaxDepth }))
+            Write(writer, stored);
+        return Encoding.UTF8.GetString(text.WrittenSpan);
+    }
+
+    static void Write(Utf8JsonWriter writer, JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.Object)
+        {
+            WriteObject(writer, value.EnumerateObject().Select(member => (member.Name, member.Value)));
+        }
+        else if (value.ValueKind != JsonValueKind.Array)
+        {
+            writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
+        }
+        else if (MembersOf(value) is { } members)
+        {
+            WriteObject(writer, value.EnumerateArray().Skip(1).Select((member, i) => (members[i].Name, member)));
+        }
+        else
+        {
+            writer.WriteStartArray();
+            foreach (var item in value.EnumerateArray()) Write(writer, item);
+            writer.WriteEndArray();
+        }
+    }
+
+    static void WriteObject(Utf8JsonWriter writer, IEnumerable<(string Name, JsonElement Value)> members)
+    {
+        writer.WriteStartObject();
+        foreach (var (name, value) in members)
+        {
+            writer.WritePropertyName(name);
+            Write(writer, value);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    // An object is stored as [["A,B"],a,b]. Only a list of lists of one word each can look the same.
+    static StoredMember[]? MembersOf(JsonElement array) =>
+        array.GetArrayLength() > 0 && array[0] is { ValueKind: JsonValueKind.Array } head && head.GetArrayLength() == 1
+        && head[0].ValueKind == JsonValueKind.String && StoredMember.Parse(head[0].GetString()!) is var members
+        && members.Length == array.GetArrayLength() - 1
+        && Array.TrueForAll(members, member => member.Name is [var first, ..] && (char.IsLetter(first) || first == '_'))
+            ? members
+            : null;
+}
