@@ -1,0 +1,62 @@
+using AkkaRaft.Analyzers.Flow;
+
+namespace AkkaRaft.Analyzers.Checks;
+
+/// <summary>Reports clocks, randomness, I/O, tasks and unstable hash codes.</summary>
+internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings findings)
+{
+    public void Check(Site site)
+    {
+        if (site.Handler.Kind == HandlerKind.Message || Classify(site) is not { } api) return;
+        var isCommand = site.Handler.Kind == HandlerKind.Command;
+        var applies = api.Rule.Equals(Rules.Concurrency)
+            ? site.Reach != Reach.Setup
+            : isCommand && !logging.IsOnlyLogged(site.Operation);
+        if (!applies) return;
+
+        var fix = api.Equivalent is { } equivalent && CanUseEntry(site) ? new Fix($"Use {equivalent}", equivalent) : null;
+        findings.Add(api.Rule, site, fix: fix, certain: api.Certain && isCommand);
+    }
+
+    ForbiddenApi? Classify(Site site)
+    {
+        var operation = site.Operation;
+        if (operation is IPropertyReferenceOperation or IFieldReferenceOperation or ILocalReferenceOperation
+                or IParameterReferenceOperation && IsLongLivedRandom(site))
+            return new ForbiddenApi(Rules.Randomness, "Entry.Random", Certain: site.Handler.HasTables);
+        if (operation.Member() is not { } member) return null;
+
+        // The project's own members are judged by their bodies.
+        var isOwn = member.ContainingAssembly.Is(site.Handler.Machine.ContainingAssembly);
+        if (!isOwn && ForbiddenApis.Find(member) is { } listed) return listed;
+        if (member is IMethodSymbol method && method.IsAsynchronous()) return new ForbiddenApi(Rules.Concurrency);
+        return operation is IInvocationOperation call && HashesByProcess(call, isOwn)
+            ? new ForbiddenApi(Rules.HashCode, Certain: call.Instance?.Type is not ITypeParameterSymbol)
+            : null;
+    }
+
+    // Even with a seed: a replica that restores a snapshot starts the sequence again.
+    bool IsLongLivedRandom(Site site) =>
+        site.Operation.Type.Inherits("System.Random") && !site.Operation.IsOnlyWritten()
+        && mutations.OriginsOf(site.Operation).ToList() is var origins
+        && !origins.Any(origin => origin.Type.FullName() == Library.Entry) && origins.Any(site.Outlives);
+
+    // Objects hash their identity, records their type's identity, and tuples a random seed.
+    static bool HashesByProcess(IInvocationOperation call, bool isOwn) =>
+        call is { TargetMethod: { Name: nameof(GetHashCode), Parameters.IsEmpty: true } method }
+        && (!isOwn || method.IsImplicitlyDeclared)
+        && call.Receiver()?.Type.WithoutNullable() is { } type
+        && !(type.IsValueType && (type.SpecialType != SpecialType.None || type.TypeKind == TypeKind.Enum))
+        && type.FullName() is not ("System.Guid" or "System.TimeSpan" or "System.DateTimeOffset");
+
+    static bool CanUseEntry(Site site)
+    {
+        var operation = site.Operation;
+        var owner = operation.Owner();
+        return site.Reach != Reach.Setup && operation is not IMethodReferenceOperation
+            && operation.Syntax.FirstAncestorOrSelf<ConditionalAccessExpressionSyntax>() is null
+            && owner?.ContainingType.IsMachine() == true && !owner.AndEnclosingMethods().Any(method => method.IsStatic)
+            && operation.SemanticModel!.LookupSymbols(operation.Syntax.SpanStart, name: "Entry")
+                .All(symbol => symbol.ContainingType.FullName() == Library.Machine);
+    }
+}

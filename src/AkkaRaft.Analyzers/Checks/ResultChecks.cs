@@ -1,0 +1,123 @@
+using AkkaRaft.Analyzers.Flow;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace AkkaRaft.Analyzers.Checks;
+
+/// <summary>Reports results that are tasks, the whole state, or not of the declared type.</summary>
+internal sealed class ResultChecks(SourceCode code, Findings findings)
+{
+    /// <summary>Checks <c>Propose&lt;T&gt;</c>, <c>Query&lt;T&gt;</c> and their variants.</summary>
+    public static void CheckCaller(OperationAnalysisContext context)
+    {
+        var call = (IInvocationOperation)context.Operation;
+        var method = call.TargetMethod;
+        var marker = method.Name.StartsWith("Propose", StringComparison.Ordinal) ? Library.TypedCommand
+            : method.Name.StartsWith("Query", StringComparison.Ordinal) ? Library.TypedQuery
+            : null;
+        if (marker is null || method.Arity != 1 || !method.ContainingType.IsIn("AkkaRaft")
+            || method.ContainingType.IsMachine()
+            || call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0)?.Value.Unconverted().Type
+                is not { } message) return;
+
+        var (asked, declared) = (method.TypeArguments[0], message.DeclaredResults(marker));
+        if (declared.Count == 0 || declared.Any(result => MayBe(result, asked, context.Compilation))) return;
+        var name = call.Syntax.DescendantNodes().OfType<GenericNameSyntax>()
+            .LastOrDefault(generic => generic.Identifier.Text == method.Name);
+        var right = declared[0].ToMinimalDisplayString(call.SemanticModel!, call.Syntax.SpanStart);
+        context.ReportDiagnostic(WrongType(name?.TypeArgumentList.Arguments[0] ?? call.Syntax, message, declared[0],
+            $"the call asks for '{Display(asked)}'", name is null ? null : new Fix($"Use {right}", right)));
+    }
+
+    public void Check(Handler handler)
+    {
+        if (handler.Argument is not { } argument) return;
+        var results = handler.Targets.SelectMany(code.ReturnsOf).SelectMany(value => value.Alternatives()).ToList();
+        if (handler.Targets.Any(target => target.IsAsynchronous()) || results.Any(value => value.Type.IsTask()))
+        {
+            var task = handler.Targets.Any(target => target.IsAsync) ? null : results.Find(v => v.Type.IsTask());
+            findings.Add(Rules.Concurrency, handler, (task ?? argument.Value).Syntax);
+        }
+        else if (handler.DeclaredResults.Count > 0)
+        {
+            CheckType(handler, argument, results);
+        }
+        else if (handler.Kind == HandlerKind.Command && !NamesResultType(handler.Registration!))
+        {
+            CheckAssignment(handler, argument);
+        }
+    }
+
+    void CheckType(Handler handler, IArgumentOperation argument, List<IOperation> results)
+    {
+        var declared = handler.DeclaredResults;
+        var returned = ((INamedTypeSymbol)argument.Parameter!.Type).DelegateInvokeMethod!.ReturnType;
+        bool Fits(ITypeSymbol type) => declared.Any(result => MayBe(type, result, code.Compilation));
+        void Report(SyntaxNode at, string problem) =>
+            findings.Add(WrongType(at, handler.Message!, declared[0], problem));
+
+        if (returned.SpecialType == SpecialType.System_Void)
+        {
+            Report(argument.Value.Syntax, "its handler returns nothing");
+        }
+        else if (!Fits(returned))
+        {
+            Report(argument.Value.Syntax, $"its handler is registered with '{Display(returned)}'");
+        }
+        else if (returned.SpecialType == SpecialType.System_Object)
+        {
+            // The compiler has boxed each result as it is, without converting it to the declared type.
+            foreach (var result in results)
+            {
+                if (result.Type is { } type && !Fits(type))
+                    Report(result.Syntax, $"its handler returns '{Display(type)}'");
+                else if (result.ConstantValue is { HasValue: true, Value: null } && declared.All(IsNeverNull))
+                    Report(result.Syntax, "its handler returns null");
+            }
+
+            // A method of another assembly has no body to look at.
+            foreach (var target in handler.Targets.Where(target => !code.HasBody(target) && !Fits(target.ReturnType)))
+                Report(argument.Value.Syntax, $"its handler returns '{Display(target.ReturnType)}'");
+        }
+    }
+
+    // A number, a text or one row is a plausible result: "add => _total += add.Amount".
+    void CheckAssignment(Handler handler, IArgumentOperation argument)
+    {
+        if (argument.Value is not IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda }
+            || lambda.Syntax is not LambdaExpressionSyntax { ExpressionBody: { } body } syntax
+            || code.ReturnsOf(lambda.Symbol).FirstOrDefault()?.Unconverted()
+                is not IAssignmentOperation { Target: { Type: { } type } target }
+            || target.Variable() is null || type.IsString()
+            || type.IsValueType && type.Name != nameof(ImmutableArray)) return;
+
+        var head = syntax.ToString().Substring(0, body.SpanStart - syntax.SpanStart);
+        findings.Add(Rules.StateReturned, handler, syntax, target.Syntax.ToString(),
+            new Fix("Return no result", $"{head}{{ {body}; }}"));
+    }
+
+    static bool NamesResultType(IInvocationOperation registration) =>
+        registration is { TargetMethod.Arity: 2, Syntax: InvocationExpressionSyntax { Expression: var name } }
+        && name.DescendantNodesAndSelf().OfType<GenericNameSyntax>().Any();
+
+    // The client tests the result's type and does not convert it: an int is not a long.
+    static bool MayBe(ITypeSymbol actual, ITypeSymbol wanted, Compilation compilation) =>
+        IsOpen(actual) || IsOpen(wanted)
+        || compilation.ClassifyConversion(actual.WithoutNullable()!, wanted.WithoutNullable()!)
+            is { IsIdentity: true } or { IsReference: true } or { IsBoxing: true } or { IsUnboxing: true };
+
+    static bool IsOpen(ITypeSymbol type) => type switch
+    {
+        { TypeKind: TypeKind.TypeParameter or TypeKind.Error or TypeKind.Dynamic } => true,
+        IArrayTypeSymbol array => IsOpen(array.ElementType),
+        _ => type is INamedTypeSymbol named && named.TypeArguments.Any(IsOpen),
+    };
+
+    static bool IsNeverNull(ITypeSymbol type) => type.IsValueType && type.Is(type.WithoutNullable());
+
+    static Diagnostic WrongType(SyntaxNode at, ITypeSymbol message, ITypeSymbol declared, string problem,
+        Fix? fix = null) =>
+        Diagnostic.Create(Rules.ResultType, at.GetLocation(), fix?.Properties, Display(message), Display(declared),
+            problem);
+
+    static string Display(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);
+}

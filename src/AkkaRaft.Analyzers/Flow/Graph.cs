@@ -1,0 +1,18 @@
+namespace AkkaRaft.Analyzers.Flow;
+
+/// <summary>Traversal without recursion: calls and assignments form cycles and long chains.</summary>
+internal static class Graph
+{
+    /// <summary>The starts and all that they lead to, each once, breadth first.</summary>
+    public static IEnumerable<T> Reachable<T>(IEnumerable<T> starts, Func<T, IEnumerable<T>> next)
+    {
+        var seen = new HashSet<T>();
+        var queue = new Queue<T>(starts.Where(seen.Add));
+        while (queue.Count > 0)
+        {
+            var node = queue.Dequeue();
+            yield return node;
+            foreach (var neighbor in next(node).Where(seen.Add)) queue.Enqueue(neighbor);
+        }
+    }
+}

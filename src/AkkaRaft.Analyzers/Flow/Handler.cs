@@ -1,0 +1,72 @@
+namespace AkkaRaft.Analyzers.Flow;
+
+internal enum HandlerKind
+{
+    /// <summary>A command handler or an upgrade step: it runs on every replica.</summary>
+    Command,
+    Query,
+    Message,
+}
+
+/// <summary>Code that the library calls in a state machine.</summary>
+/// <param name="Name">How a message refers to it.</param>
+/// <param name="Targets">The methods or lambdas that it may be.</param>
+internal sealed record Handler(
+    HandlerKind Kind, string Name, INamedTypeSymbol Machine, IReadOnlyList<IMethodSymbol> Targets)
+{
+    /// <summary>The delegate that is passed to <c>Command</c>, <c>Query</c> or <c>Version</c>.</summary>
+    public IArgumentOperation? Argument { get; private init; }
+
+    public IInvocationOperation? Registration => Argument?.Parent as IInvocationOperation;
+
+    /// <summary>The type of the command or query.</summary>
+    public ITypeSymbol? Message { get; private init; }
+
+    public IReadOnlyList<ITypeSymbol> DeclaredResults =>
+        Message?.DeclaredResults(Kind == HandlerKind.Query ? Library.TypedQuery : Library.TypedCommand) ?? [];
+
+    public bool HasTables { get; } = Machine.Inherits(Library.TableMachine);
+
+    /// <summary>No program for release 0.2 has such a handler, so an error in it breaks no existing build.</summary>
+    public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
+
+    public static IEnumerable<Handler> AllIn(SourceCode code)
+    {
+        // All machines are indexed first: one may pass its handlers to a method of its base class.
+        var machines = code.Types.Where(type => type.IsMachine())
+            .Select(type => (Type: type, Operations: code.OperationsOf(type))).ToList();
+        foreach (var (machine, operations) in machines)
+        {
+            foreach (var call in operations.OfType<IInvocationOperation>())
+            {
+                if (RegisteredBy(call, machine, code) is { } handler) yield return handler;
+            }
+
+            foreach (var method in machine.GetMembers("OnMessage").OfType<IMethodSymbol>())
+            {
+                if (method.IsOverride) yield return new Handler(HandlerKind.Message, method.Name, machine, [method]);
+            }
+        }
+    }
+
+    static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, SourceCode code)
+    {
+        var method = call.TargetMethod;
+        if (method.Name is not ("Command" or "Query" or "Version")
+            || method.ContainingType.FullName() is not (Library.Machine or Library.TableMachine)
+            || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type.TypeKind == TypeKind.Delegate)
+                is not { } argument)
+            return null;
+
+        var message = method.TypeArguments.FirstOrDefault();
+        var name = message is null ? "an upgrade step"
+            : message is ITypeParameterSymbol ? "a handler"
+            : $"the handler of {message.Name}";
+        var kind = method.Name == "Query" ? HandlerKind.Query : HandlerKind.Command;
+        return new Handler(kind, name, machine, [.. code.TargetsOf(argument.Value)])
+        {
+            Argument = argument,
+            Message = message,
+        };
+    }
+}

@@ -1,0 +1,37 @@
+namespace AkkaRaft.Analyzers;
+
+/// <summary>What the analyzer knows of AkkaRaft's API.</summary>
+internal static class Library
+{
+    public const string Machine = "AkkaRaft.RaftStateMachine";
+    public const string TableMachine = "AkkaRaft.TableStateMachine";
+    public const string Entry = "AkkaRaft.EntryContext";
+    public const string TypedCommand = "AkkaRaft.IRaftCommand";
+    public const string TypedQuery = "AkkaRaft.IRaftQuery";
+
+    static readonly HashSet<string> TableWrites = ["Add", "TryAdd", "Update", "Remove", "Clear"];
+
+    public static bool IsMachine(this ITypeSymbol? type) => type.Inherits(Machine);
+
+    public static bool IsTableOrCell(this ITypeSymbol? type) => type.FullName() is "AkkaRaft.Table" or "AkkaRaft.Cell";
+
+    /// <summary>The table or cell that the operation writes, if any.</summary>
+    public static IOperation? WrittenTable(this IOperation operation)
+    {
+        var table = operation switch
+        {
+            IInvocationOperation call when TableWrites.Contains(call.TargetMethod.Name) => call.Receiver(),
+            IMethodReferenceOperation group when TableWrites.Contains(group.Method.Name) => group.Instance,
+            IPropertyReferenceOperation property when property.IsWritten() => property.Instance,
+            _ => null,
+        };
+        return table?.Type.IsTableOrCell() == true ? table : null;
+    }
+
+    /// <summary>The result types that a message declares by <see cref="TypedCommand"/> or its like.</summary>
+    public static IReadOnlyList<ITypeSymbol> DeclaredResults(this ITypeSymbol message, string marker) =>
+    [
+        .. message.Supertypes().OfType<INamedTypeSymbol>()
+            .Where(type => type.Arity == 1 && type.FullName() == marker).Select(type => type.TypeArguments[0]),
+    ];
+}

@@ -1,0 +1,67 @@
+using AkkaRaft.Analyzers.Checks;
+using AkkaRaft.Analyzers.Flow;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace AkkaRaft.Analyzers;
+
+/// <summary>Finds nondeterminism, lost writes and wrong result types in state machines (docs/analyzer.md).</summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
+{
+    /// <inheritdoc />
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => Rules.All;
+
+    /// <inheritdoc />
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(start =>
+        {
+            if (start.Compilation.GetTypeByMetadataName(Library.Machine) is null) return;
+            var strict = start.Options.AnalyzerConfigOptionsProvider.GlobalOptions
+                .TryGetValue("build_property.AkkaRaftStrict", out var text) && bool.TryParse(text, out var on) && on;
+
+            // Handlers call into other files, so all are analyzed at once. Each file then reports its share: an IDE
+            // shows diagnostics of a whole compilation only after a build, and offers no fixes for them.
+            var gate = new object();
+            ILookup<SyntaxTree?, Diagnostic>? found = null;
+            start.RegisterSemanticModelAction(file =>
+            {
+                lock (gate) found ??= Analyze(start.Compilation, strict, file.CancellationToken);
+                foreach (var diagnostic in found[file.SemanticModel.SyntaxTree]) file.ReportDiagnostic(diagnostic);
+            });
+            start.RegisterOperationAction(ResultChecks.CheckCaller, OperationKind.Invocation);
+        });
+    }
+
+    static ILookup<SyntaxTree?, Diagnostic> Analyze(Compilation compilation, bool strict, CancellationToken stop)
+    {
+        var code = new SourceCode(compilation, stop);
+        var mutations = new Mutations(code);
+        var logging = new Logging(code);
+        var findings = new Findings(strict);
+        var results = new ResultChecks(code, findings);
+        var apis = new ApiChecks(mutations, logging, findings);
+        var culture = new CultureChecks(logging, findings);
+        var order = new HashOrderChecks(code, logging, findings);
+        var tables = new TableChecks(code, mutations, findings);
+
+        foreach (var handler in Handler.AllIn(code))
+        {
+            results.Check(handler);
+            tables.CheckMethodGroup(handler);
+            foreach (var site in new HandlerWalk(code, logging, handler).Sites())
+            {
+                stop.ThrowIfCancellationRequested();
+                apis.Check(site);
+                tables.Check(site);
+                if (handler.Kind != HandlerKind.Command) continue;
+                culture.Check(site);
+                order.Check(site);
+            }
+        }
+
+        return findings.All.ToLookup(diagnostic => diagnostic.Location.SourceTree);
+    }
+}
