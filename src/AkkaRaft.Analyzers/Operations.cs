@@ -63,6 +63,10 @@ internal static class Operations
     public static bool IsOnlyWritten(this IOperation operation) =>
         operation.Parent is ISimpleAssignmentOperation assignment && assignment.Target == operation;
 
+    /// <summary>False for the part after "?.", which no other kind of expression can replace.</summary>
+    public static bool StandsAlone(this IOperation operation) =>
+        operation.Syntax.GetFirstToken().Parent is not (MemberBindingExpressionSyntax or BracketedArgumentListSyntax);
+
     /// <summary>The local that receives the operation's value, if any.</summary>
     public static ILocalSymbol? AssignedLocal(this IOperation operation) => operation.Parent switch
     {

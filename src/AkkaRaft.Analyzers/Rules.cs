@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>The diagnostics (docs/analyzer.md). In a message, {0} is the code and {1} the handler that runs it.</summary>
+/// <summary>The diagnostics (docs/analyzer.md). In most messages, {0} is the code and {1} its handler.</summary>
 internal static class Rules
 {
     const string Category = "AkkaRaft";

@@ -46,6 +46,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         var culture = new CultureChecks(logging, findings);
         var order = new HashOrderChecks(code, logging, findings);
         var tables = new TableChecks(code, mutations, findings);
+        // Code that many handlers share is checked once for each way in which it is judged.
+        var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool)>();
 
         foreach (var handler in Handler.AllIn(code))
         {
@@ -54,6 +56,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
             foreach (var site in new HandlerWalk(code, logging, handler).Sites())
             {
                 stop.ThrowIfCancellationRequested();
+                if (!seen.Add((site.Operation, site.Reach, handler.Kind, handler.HasTables, handler.UsesNewApi)))
+                    continue;
                 apis.Check(site);
                 tables.Check(site);
                 if (handler.Kind != HandlerKind.Command) continue;

@@ -9,7 +9,18 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     {
         var user = await ReadmeUser.In(folder);
         await user.Run("packages");
+        // The analyzer's finding must not break a build with warnings as errors, until the project asks for it.
+        File.WriteAllText(Path.Combine(user.Folder, "counter", "Ids.cs"), """
+            sealed class Ids : AkkaRaft.RaftStateMachine
+            {
+                public Ids() => Command<Add>(_ => Guid.NewGuid());
+            }
+            """);
         await TheCounterSurvivesItsLeader(user);
+        await user.Shell("""
+            dotnet build counter --no-restore -p:AkkaRaftStrict=true > strict.log || true
+            grep 'Ids.cs.*error AKR002' strict.log || { cat strict.log; exit 1; }
+            """);
     });
 
     /// <summary>As a submodule.</summary>

@@ -14,7 +14,7 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
             : isCommand && !logging.IsOnlyLogged(site.Operation);
         if (!applies) return;
 
-        var fix = api.Equivalent is { } equivalent && CanUseEntry(site) ? new Fix($"Use {equivalent}", equivalent) : null;
+        var fix = api.Equivalent is { } code && CanUseEntry(site) ? new Fix($"Use {code}", code) : null;
         findings.Add(api.Rule, site, fix: fix, certain: api.Certain && isCommand);
     }
 
@@ -53,8 +53,7 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
     {
         var operation = site.Operation;
         var owner = operation.Owner();
-        return site.Reach != Reach.Setup && operation is not IMethodReferenceOperation
-            && operation.Syntax.FirstAncestorOrSelf<ConditionalAccessExpressionSyntax>() is null
+        return site.Reach != Reach.Setup && operation is not IMethodReferenceOperation && operation.StandsAlone()
             && owner?.ContainingType.IsMachine() == true && !owner.AndEnclosingMethods().Any(method => method.IsStatic)
             && operation.SemanticModel!.LookupSymbols(operation.Syntax.SpanStart, name: "Entry")
                 .All(symbol => symbol.ContainingType.FullName() == Library.Machine);

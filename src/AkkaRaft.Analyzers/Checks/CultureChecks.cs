@@ -32,7 +32,7 @@ internal sealed class CultureChecks(Logging logging, Findings findings)
                 : new Fix(UseInvariant, $"string.Create({Invariant}, {text.Syntax})")),
         _ when IsJoinedToText(operation) && IsSensitive(operation.Type) => (true, null),
         IInvocationOperation { TargetMethod.Name: "CompareTo", Instance: { } left, Arguments.Length: 1 } call
-            when left.Type.IsString() => (true, call.Arguments[0].Value.Type.IsString() && !left.IsImplicit
+            when left.Type.IsString() => (true, call.Arguments[0].Value.Type.IsString() && call.StandsAlone()
                 ? new Fix(UseOrdinal, $"string.CompareOrdinal({left.Syntax}, {call.Arguments[0].Value.Syntax})")
                 : null),
         IFieldReferenceOperation { Field.Name: "Empty" } when SortsStrings(operation.Type) =>

@@ -40,7 +40,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
     // The expressions that carry the order on; null if the order matters here.
     IEnumerable<IOperation>? Successors(IOperation value, bool isCollection)
     {
-        while (value.Parent is IConversionOperation) value = value.Parent;
+        while (value.Parent is IConversionOperation or ITranslatedQueryOperation) value = value.Parent;
         switch (value.Parent)
         {
             case IForEachLoopOperation loop:

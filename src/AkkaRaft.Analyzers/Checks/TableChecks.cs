@@ -55,6 +55,10 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
     bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
     {
         var change = site.Operation;
+        // A method that changes the value and returns it leaves the rest to its caller.
+        if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
+            && change.Type.Is(origins[0].Type) && PassesOn(change, site.Handler)) return true;
+
         bool WritesTable(IOperation operation) => operation.WrittenTable()?.Type.Is(table.Type) == true;
         if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
             return true;

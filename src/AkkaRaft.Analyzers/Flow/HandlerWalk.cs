@@ -16,7 +16,7 @@ internal sealed class HandlerWalk(SourceCode code, Logging logging, Handler hand
     }
 
     IEnumerable<Site> SitesIn((IOperation Root, Reach Reach) body) =>
-        Graph.Reachable([body.Root], operation => operation is INameOfOperation ? [] : operation.ChildOperations)
+        Graph.Reachable([body.Root], parent => parent.ChildOperations.Where(child => child is not INameOfOperation))
             .Select(operation => new Site(handler, operation, body.Reach, _methods));
 
     IEnumerable<(IOperation, Reach)> Next(Site site)

@@ -27,8 +27,9 @@ internal sealed class Mutations(SourceCode code)
     public static bool ChangesCollection(IInvocationOperation call)
     {
         var type = call.TargetMethod.ContainingType;
-        var isMutable = type.FullName() == "System.Text.StringBuilder"
-            || type.IsIn("System.Collections") && (!type.IsIn("System.Collections.Immutable") || type.Name == "Builder");
+        var isMutable = type.IsIn("System.Collections.Immutable")
+            ? type.Name == "Builder"
+            : type.IsIn("System.Collections") || type.FullName() == "System.Text.StringBuilder";
         var name = call.TargetMethod.Name;
         return isMutable && name != "SetEquals"
             && ChangingVerbs.Any(verb => name.StartsWith(verb, StringComparison.Ordinal));
