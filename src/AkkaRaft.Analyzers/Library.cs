@@ -13,7 +13,8 @@ internal static class Library
 
     public static bool IsMachine(this ITypeSymbol? type) => type.Inherits(Machine);
 
-    public static bool IsTableOrCell(this ITypeSymbol? type) => type.FullName() is "AkkaRaft.Table" or "AkkaRaft.Cell";
+    public static bool IsTableOrCell(this ITypeSymbol? type) =>
+        type.FullName() is "AkkaRaft.Table" or "AkkaRaft.TableRange" or "AkkaRaft.Cell";
 
     /// <summary>The table or cell that the operation writes, if any.</summary>
     public static IOperation? WrittenTable(this IOperation operation)

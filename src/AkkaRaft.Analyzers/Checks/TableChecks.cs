@@ -59,7 +59,10 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
         if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
             && change.Type.Is(origins[0].Type) && PassesOn(change, site.Handler)) return true;
 
-        bool WritesTable(IOperation operation) => operation.WrittenTable()?.Type.Is(table.Type) == true;
+        // Tables are told apart by their types, which a range shares with its table.
+        var types = ((INamedTypeSymbol)table.Type!).TypeArguments;
+        bool WritesTable(IOperation operation) => operation.WrittenTable()?.Type is INamedTypeSymbol written
+            && written.TypeArguments.SequenceEqual(types, SymbolEqualityComparer.Default);
         if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
             return true;
 
