@@ -35,6 +35,9 @@ internal static class Symbols
     public static bool IsInteger(this ITypeSymbol? type) =>
         type?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64;
 
+    public static bool IsNumber(this ITypeSymbol? type) =>
+        type.WithoutNullable()?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_Double;
+
     public static bool IsFloatingPoint(this ITypeSymbol? type) =>
         type.WithoutNullable()?.SpecialType is SpecialType.System_Single or SpecialType.System_Double;
 

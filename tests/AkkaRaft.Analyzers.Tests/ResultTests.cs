@@ -16,9 +16,10 @@ public sealed class ResultTests
 
     [Theory]
     [InlineData("Command((Typed c) => [|c.Text()|]);")]
-    [InlineData("Command<Typed>(c => [|c.Number|]);")]
+    [InlineData("Command<Typed>(c => [|c.Number * 0.5|]);")]
     [InlineData("Command<Typed>(c => { if (c.Number < 0) return [|null|]; return c is { } ? 1L : [|true|]; });")]
-    [InlineData("Command<Typed, int>([|c => c.Number|]);")]
+    [InlineData("Command<Typed, string>([|c => c.Text()|]);")]
+    [InlineData("Command<Typed>(c => c.Number); Command<Typed, int>(c => c.Number, since: 2);")]
     [InlineData("Command<Typed>([|c => { Use(c); }|]);")]
     [InlineData("Command<Typed>(Handle); string Handle(Typed c) => [|c.Text()|];")]
     [InlineData("Query<TypedAsk>(q => [|1|]);")]

@@ -51,7 +51,8 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
     {
         var declared = handler.DeclaredResults;
         var returned = ((INamedTypeSymbol)argument.Parameter!.Type).DelegateInvokeMethod!.ReturnType;
-        bool Fits(ITypeSymbol type) => declared.Any(result => MayBe(type, result, code.Compilation));
+        bool Fits(ITypeSymbol type, IOperation? value = null) =>
+            declared.Any(result => MayBe(type, result, code.Compilation) || Widens(type, value, result));
         void Report(SyntaxNode at, string problem) =>
             findings.Add(WrongType(at, handler.Message!, declared[0], problem));
 
@@ -65,10 +66,10 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
         }
         else if (returned.SpecialType == SpecialType.System_Object)
         {
-            // The compiler has boxed each result as it is, without converting it to the declared type.
+            // The compiler has accepted any result.
             foreach (var result in results)
             {
-                if (result.Type is { } type && !Fits(type))
+                if (result.Type is { } type && !Fits(type, result))
                     Report(result.Syntax, $"its handler returns '{Display(type)}'");
                 else if (result.ConstantValue is { HasValue: true, Value: null } && declared.All(IsNeverNull))
                     Report(result.Syntax, "its handler returns null");
@@ -79,6 +80,13 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
                 Report(argument.Value.Syntax, $"its handler returns '{Display(target.ReturnType)}'");
         }
     }
+
+    // The library converts a handler's number if nothing is lost, which C#'s implicit conversions make sure of.
+    bool Widens(ITypeSymbol actual, IOperation? value, ITypeSymbol declared) =>
+        actual.IsNumber() && declared.IsNumber()
+        && (code.Compilation.ClassifyConversion(actual, declared).IsImplicit
+            || value?.Syntax is ExpressionSyntax expression
+            && value.SemanticModel.ClassifyConversion(expression, declared).IsImplicit);
 
     // A number, a text or one row is a plausible result: "add => _total += add.Amount".
     void CheckAssignment(Handler handler, IArgumentOperation argument)

@@ -62,7 +62,7 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
         // Tables are told apart by their types, which a range shares with its table.
         var types = ((INamedTypeSymbol)table.Type!).TypeArguments;
         bool WritesTable(IOperation operation) => operation.WrittenTable()?.Type is INamedTypeSymbol written
-            && written.TypeArguments.SequenceEqual(types, SymbolEqualityComparer.Default);
+            && written.TypeArguments.SequenceEqual(types, (a, b) => a.Is(b));
         if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
             return true;
 
