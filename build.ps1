@@ -29,7 +29,7 @@ usage: ./build.ps1 VERB [ARGUMENTS]
                          kill the leader of one of them again and again: how long until the next acknowledged write
   bench floors [OPTIONS] what disk, journal, Akka.Remote, idleness and stock allocations cannot be better than
   bench bar NAME [OPTIONS]
-                         measure one of the goals: recovery, snapshot, sizes, tls, idle, groups or allocations
+                         measure one of the goals: recovery, snapshot, sizes, tls, tables, idle, groups or allocations
   bench micro [OPTIONS]  the micro-benchmarks of the rules; options go to BenchmarkDotNet, such as --filter '*Quorum*' or --job short
   soak [--hours H | --seeds N]
                          simulate seed after seed that nobody had before, on all cores (default one hour), a third of them with

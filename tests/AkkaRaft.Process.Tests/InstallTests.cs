@@ -10,15 +10,15 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         var user = await ReadmeUser.In(folder);
         await user.Run("packages");
         // The analyzer's finding must not break a build with warnings as errors, until the project asks for it.
-        File.WriteAllText(Path.Combine(user.Folder, "counter", "Ids.cs"), """
+        File.WriteAllText(Path.Combine(user.Folder, "seats", "Ids.cs"), """
             sealed class Ids : AkkaRaft.RaftStateMachine
             {
-                public Ids() => Command<Add>(_ => Guid.NewGuid());
+                public Ids() => Command<string>(_ => Guid.NewGuid());
             }
             """);
-        await TheCounterSurvivesItsLeader(user);
+        await TheSeatsSurviveTheirLeader(user);
         await user.Shell("""
-            dotnet build counter --no-restore -p:AkkaRaftStrict=true > strict.log || true
+            dotnet build seats --no-restore -p:AkkaRaftStrict=true > strict.log || true
             grep 'Ids.cs.*error AKR002' strict.log || { cat strict.log; exit 1; }
             """);
     });
@@ -37,40 +37,42 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         await user.Run("source");
         await user.Shell("""
             dotnet new sln -n mine
-            dotnet sln add counter
-            dotnet add counter package Newtonsoft.Json
+            dotnet sln add seats
+            dotnet add seats package Newtonsoft.Json
             """);
-        await TheCounterSurvivesItsLeader(user);
+        await TheSeatsSurviveTheirLeader(user);
     });
 
-    async Task TheCounterSurvivesItsLeader(ReadmeUser user)
+    async Task TheSeatsSurviveTheirLeader(ReadmeUser user)
     {
         var port = FreePorts.InARow(20) / 10 + 1;   // "405${NODE}" is how the file makes a node's port
-        user.Save("samples/Counter/Program.cs", "counter");
-        user.Save("samples/Counter/counter.conf", "counter", conf => conf.Replace("405", $"{port}", StringComparison.Ordinal));
+        user.Save("samples/Seats/Program.cs", "seats");
+        user.Save("samples/Seats/seats.conf", "seats", conf =>
+            conf.Replace("405", $"{port}", StringComparison.Ordinal));
         // The framework and a package that comes with ours both have these operators.
-        File.WriteAllText(Path.Combine(user.Folder, "counter", "Numbers.cs"), """
+        File.WriteAllText(Path.Combine(user.Folder, "seats", "Numbers.cs"), """
             static class Numbers
             {
                 public static async Task<int> Sum(IAsyncEnumerable<int> numbers) =>
                     (await numbers.Where(n => n > 1).Select(n => n * 2).OrderBy(n => n).ToListAsync()).Sum() + await numbers.CountAsync();
             }
             """);
-        await user.Shell("dotnet build counter -warnaserror");
-        CompiledAhead.Into(Path.Combine(user.Folder, "counter", "bin", "Debug", "net10.0"));
+        await user.Shell("dotnet build seats -warnaserror");
+        CompiledAhead.Into(Path.Combine(user.Folder, "seats", "bin", "Debug", "net10.0"));
 
         var nodes = new SortedDictionary<int, ChildProcess>();
         try
         {
             for (var node = 1; node <= 3; node++) nodes.Add(node, Run(user, node));
             foreach (var node in nodes.Values) await Says(node, "Ready.");
-            await nodes[1].Input.WriteLineAsync("3");
-            var leader = int.Parse((await Says(nodes[1], "total 3, leader "))[^1..]);
+            await nodes[1].Input.WriteLineAsync("A1 ann");
+            var leader = int.Parse((await Says(nodes[1], "A1 belongs to ann, leader "))[^1..]);
 
             nodes[leader].Kill();
-            var other = nodes.First(node => node.Key != leader).Value;
-            await other.Input.WriteLineAsync("4");
-            (await Says(other, "total 7, leader ")).ShouldNotEndWith($"{leader}");
+            // Not node 1, whose output has the expected line already.
+            var other = nodes.Last(node => node.Key != leader).Value;
+            await other.Input.WriteLineAsync("A1 bob");
+            (await Says(other, "A1 belongs to ann, leader ")).ShouldNotEndWith($"{leader}");
         }
         finally
         {
@@ -85,8 +87,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     // Not `dotnet run`: the kill would reach only that parent.
     static ChildProcess Run(ReadmeUser user, int node)
     {
-        var start = user.Start("dotnet", Path.Combine("bin", "Debug", "net10.0", "counter.dll"));
-        start.WorkingDirectory = Path.Combine(user.Folder, "counter");
+        var start = user.Start("dotnet", Path.Combine("bin", "Debug", "net10.0", "seats.dll"));
+        start.WorkingDirectory = Path.Combine(user.Folder, "seats");
         start.Environment["NODE"] = $"{node}";
         return ChildProcess.Start(start, input: true);
     }

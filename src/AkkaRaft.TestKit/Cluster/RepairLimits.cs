@@ -17,7 +17,12 @@ internal static class RepairLimits
         bool CouldWin(NodeState candidate) => !candidate.Configuration.Members.IsEmpty
             && candidate.Configurations.MayVote(candidate.Self, candidate.CommitIndex)
             && Grants(candidate.Self, candidate.Log.Last)
-            && candidate.Quorum.Holds(voter => Grants(voter, candidate.Log.Last));
+            && candidate.Quorum.Holds(voter => Grants(voter, candidate.Log.Last) && !IsUnmet(voter, candidate));
+
+        // An initial member that no leader has met looks like one with a wiped disk, and cannot stand in (B71).
+        bool IsUnmet(NodeId voter, NodeState candidate) => candidate.Log.Last != EntryId.Zero
+            && candidate.Configuration.Find(voter)?.Storage is null
+            && states.Exists(state => state.Self == voter && state.Log.Last == EntryId.Zero);
 
         bool Grants(NodeId voter, EntryId last) =>
             states.Find(state => state.Self == voter) is { } state && last.IsAtLeastAsUpToDateAs(state.Log.Last)

@@ -5,7 +5,9 @@ namespace AkkaRaft.Benchmarks.Bars;
 
 internal static class BarCommands
 {
-    public static Command Bar() => new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(), Snapshot(), Sizes(), Tls(), Idle(), Groups(), Allocations(), Process() };
+    public static Command Bar() =>
+        new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
+            Snapshot(), Sizes(), Tls(), Tables(), Idle(), Groups(), Allocations(), Process() };
 
     static Command Recovery()
     {
@@ -29,6 +31,9 @@ internal static class BarCommands
     static Command Sizes() => New(OwnBar.Sizes, "Clusters of three, five and seven nodes: what each more costs.", [], (run, _) => SizesBar.Measure(run));
 
     static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [], (run, _) => TlsBar.Measure(run));
+
+    static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
+        (run, _) => TablesBar.Measure(run));
 
     static Command Idle() => New(OwnBar.Idle, "Three nodes to which nobody says anything: what they use.", [], (run, _) => IdleBar.Measure(run));
 

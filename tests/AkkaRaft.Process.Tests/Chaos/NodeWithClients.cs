@@ -18,6 +18,8 @@ internal static class NodeWithClients
 
     static async Task<int> Main(string[] args)
     {
+        if (args is [Mistakes.MistakenNode.Verb, var node, var peers, var folder])
+            return await Mistakes.MistakenNode.Run(node, peers, folder);
         var server = ServerCommand.Create(HashmapApp.App, options => ServerHost.Run(HashmapApp.App, options, Drive));
         return CommandLineProgram.Exit(await CommandLineProgram.Run(new RootCommand { server }, args));
     }

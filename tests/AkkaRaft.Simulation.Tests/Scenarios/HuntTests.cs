@@ -15,6 +15,7 @@ public sealed class HuntTests(ITestOutputHelper output)
 
     static readonly (string Machine, string Faults, double Share)[] Hunted =
     [
+        ("tables", nameof(Faults.All), 0.2), ("tables", nameof(Faults.Upgrades), 0.2),
         ("map", nameof(Faults.All), 0.2), ("map", nameof(Faults.Members), 0.15),
         ("map", nameof(Faults.Recoveries), 0.15), ("map", nameof(Faults.Upgrades), 0.15),
         ("register", nameof(Faults.All), 0.1), ("counter", nameof(Faults.All), 0.05),
@@ -53,6 +54,9 @@ public sealed class HuntTests(ITestOutputHelper output)
         total.TransfersDone.ShouldBeGreaterThan(0);
         total.Recoveries.ShouldBeGreaterThan(0);
         total.Upgrades.ShouldBeGreaterThan(0);
+        total.FailedCommands.ShouldBeGreaterThan(0);
+        total.LargeCommands.ShouldBeGreaterThan(0);
+        total.StateChecks.ShouldBeGreaterThan(0);
         total.Reconfigurations.ShouldBeGreaterThan(total.Runs, "the founders' storages, and then the changes");
     }
 

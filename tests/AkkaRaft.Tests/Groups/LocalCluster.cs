@@ -78,6 +78,13 @@ public sealed class LocalCluster : IAsyncDisposable
         return Groups[node] = Raft.Get(system).Start(Props.Create<TMachine>(), change?.Invoke(settings) ?? settings);
     }
 
+    public async Task<RaftClient> StartAll<TMachine>() where TMachine : RaftStateMachine, new()
+    {
+        for (var node = 1; node <= _ports.Length; node++) Start<TMachine>(node);
+        for (var node = 1; node <= _ports.Length; node++) await UsesNewestFormat(node);
+        return Groups[1].Client;
+    }
+
     public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
         async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
 

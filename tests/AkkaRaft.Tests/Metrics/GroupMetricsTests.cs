@@ -22,6 +22,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_peer_lag gauge",
         "akkaraft_proposals_refused_total counter",
         "akkaraft_snapshot_size_bytes gauge",
+        "akkaraft_state_diverged gauge",
         "akkaraft_storage_corruptions_total counter",
     ];
 

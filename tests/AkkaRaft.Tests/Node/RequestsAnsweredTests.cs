@@ -20,6 +20,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
 
         foreach (var kind in RequestTypes().Where(kind => state != nameof(RaftRole.Recovering) || kind != typeof(BackupChunkRequest)))
         {
+            // A leader's answer needs a real state machine: DivergenceTests.
+            if (state == nameof(RaftRole.Leader) && kind == typeof(VerifyRequest)) continue;
             Client.Send(node, RequestOf(kind));
             Serve();
 
@@ -95,6 +97,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
     static List<Type> RequestTypes()
     {
         List<Type> types = [.. typeof(IRaftWireMessage).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(IRaftWireMessage)) && ConstructorOf(type) is not null)];
+        // Only a leader sends it, and gives up by itself.
+        types.Remove(typeof(DigestRequest));
         types.Count.ShouldBeGreaterThanOrEqualTo(9);
         return types;
     }
@@ -109,6 +113,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         : type == typeof(GroupId) ? GroupName
         : type == typeof(IReadOnlyList<ClientRequest>) ? new[] { new ClientRequest(7, TextCodec.Of("a")) }
         : type == typeof(IReadOnlyList<Member>) ? Array.Empty<Member>()
+        : type == typeof(long) ? 1L
+        : type == typeof(NodeId) ? Node(2)
         : type.IsValueType ? Activator.CreateInstance(type)
         : throw new InvalidOperationException($"This test has no {type} for a new kind of request: give it one.");
 }

@@ -5,7 +5,7 @@ namespace AkkaRaft.Tests.Repository;
 public sealed partial class ReadmeTests
 {
     [Theory]
-    [InlineData("README.md", "samples/Counter/Program.cs")]
+    [InlineData("README.md", "samples/Seats/Program.cs")]
     [InlineData("docs/upgrades.md", "samples/Upgrade/Version2/Stock.cs")]
     [InlineData("docs/serializers.md", "tests/AkkaRaft.Tests/Serialization/ShelfExample.cs")]
     public void A_page_that_people_copy_shows_a_whole_file(string page, string file) => Examples(page)

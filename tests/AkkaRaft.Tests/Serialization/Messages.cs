@@ -257,6 +257,18 @@ internal static class Messages
         ["client-reply-batch-too-stale"] = new ClientReplyBatch(Header.From, Hint, [new ClientReply(3, ClientOutcome.TooStale, new LogIndex(5), null, "It is too old.")]),
         ["read-index-request"] = Peer(new ReadIndexRequest(Header.From, new Term(7), 12, ByLease: true)),
         ["read-index-reply"] = Peer(new ReadIndexReply(Header.From, new Term(7), 12, new LogIndex(9))),
+        ["piece-request"] = new PieceRequest(Header.Cluster, Header.Group, Header.From, 7, 24_576, 1000),
+        ["piece"] = new Piece(Header.From, 7, 24_576, new Payload(0, "", new byte[] { 1, 2, 3 })),
+        ["piece-gone"] = new Piece(Header.From, 7, 24_576, null),
+        ["verify-request"] = new VerifyRequest(Header.Cluster, Header.Group, 8),
+        ["verify-reply"] = new VerifyReply(Header.From, Hint, 8, new RaftStateCheck(new LogIndex(9),
+            [Header.From, Header.To], [new RaftSkippedReplica(NodeId.Parse("3"), "did not answer")], Divergence)),
+        ["digest-request"] = new DigestRequest(Header.Cluster, Header.Group, new DigestRange(Id(9, 6), 512, 4, 2)),
+        ["digest-reply"] = new DigestReply(Header.From, new DigestRange(Id(9, 6), 512, 4, 2))
+            { Contracts = 0x0123456789abcdef, Rows = 520, Hashes = [1, ulong.MaxValue], Table = "seats",
+                Key = [21, 1] },
+        ["resync-request"] = new ResyncRequest(Header.Cluster, Header.Group, 9, Header.From),
+        ["resync-reply"] = new ResyncReply(Header.From, 9, ResyncOutcome.Failed, "another resync is running"),
         ["unreadable"] = new UnreadableMessage("AE", "it has no header"),
     };
 
@@ -289,9 +301,25 @@ internal static class Messages
             LastSlot = 7,
         },
         ["snapshot-chunk"] = StoredRow.Of(3, new byte[] { 1, 2, 3 }),
+        ["entries-appended-notes"] = new EntriesAppended(Id(5, 2),
+        [
+            new NoOpEntry(Id(6, 2), Time) { Moment = OfFormat5, Seed = new UInt128(1, 2) },
+            Note(7, new Fragment(2048, new Payload(0, "", new byte[] { 1, 2, 3 }))),
+            Note(8, new FailureRecord([new FailedCommand(new LogIndex(5), new SessionStamp(new LogIndex(3), 4, 2),
+                new CommandFailure(FailureEffect.RolledBack, "System.FormatException", "No number."))])),
+            Note(9, CheckBegun.Instance),
+            Note(10, new CheckEnded(new RaftStateCheckStatus(new LogIndex(9), new LogIndex(4), Divergence))),
+        ]),
         ["entries-appended"] = new EntriesAppended(Id(5, 2), Entries),
         ["entries-appended-session"] = new EntriesAppended(Id(5, 2), SessionEntries),
     };
+
+    static LogMoment OfFormat5 => new(5, Micros(1_500));
+
+    static RaftDivergence Divergence =>
+        new(new LogIndex(4), new LogIndex(9), [[Header.From], [Header.To]]) { Table = "seats", Key = "\"A1\"" };
+
+    static NoteEntry Note(long index, MachineNote note) => new(Id(index, 2), Time, note) { Moment = OfFormat5 };
 
     public static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 

@@ -28,7 +28,8 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
             .WithClusterId(RaftHocon.Cluster)
             .WithSystemName(RaftHocon.SystemName)
             .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse)));
-        return Task.FromResult<IStoreClient>(new RaftStoreClient(client, system));
+        return Task.FromResult<IStoreClient>(new RaftStoreClient(client, system)
+            { ExpectsFailures = system.Settings.Config.GetString("bench.machine") == TableMachine.Throwing });
     }
 }
 
@@ -68,7 +69,11 @@ internal sealed class RaftStoreClient(RaftClient client, ActorSystem? system = n
 
     public RaftClient Raft => client;
 
-    public Task Write(int key, ReadOnlyMemory<byte> value) => client.Propose(new PutValue(key, value), s_patience);
+    /// <summary>A failed command counts as done, once its exception is caught as an application would.</summary>
+    public bool ExpectsFailures { get; init; }
+
+    public Task Write(int key, ReadOnlyMemory<byte> value) =>
+        ExpectsFailures ? WriteOrFail(key, value) : client.Propose(new PutValue(key, value), s_patience);
 
     public Task Read(int key) => client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, s_patience);
 
@@ -76,5 +81,17 @@ internal sealed class RaftStoreClient(RaftClient client, ActorSystem? system = n
     {
         await client.DisposeAsync();
         if (system is not null) await system.Terminate();
+    }
+
+    async Task WriteOrFail(int key, ReadOnlyMemory<byte> value)
+    {
+        try
+        {
+            await client.Propose(new PutValue(key, value), s_patience);
+        }
+        catch (CommandFailedException) when (key % 10 == 0)
+        {
+            // The machine is made to throw for these.
+        }
     }
 }

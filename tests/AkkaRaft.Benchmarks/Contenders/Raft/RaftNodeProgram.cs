@@ -14,7 +14,13 @@ internal static class RaftNodeProgram
         RaftMember[] members = [.. endpoints.Split(',').Select(RaftMember.Parse)];
         var config = ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
         using var system = ActorSystem.Create(RaftHocon.SystemName, config);
-        var machine = config.GetString("bench.machine") == BulkMachine.Name ? Props.Create(() => new BulkMachine()) : Props.Create(() => new ValueMachine());
+        var machine = config.GetString("bench.machine") switch
+        {
+            BulkMachine.Name => Props.Create(() => new BulkMachine()),
+            TableMachine.Name => Props.Create(() => new TableMachine(false)),
+            TableMachine.Throwing => Props.Create(() => new TableMachine(true)),
+            _ => Props.Create(() => new ValueMachine()),
+        };
         var own = RaftSettings.Create(system);
         var group = AkkaRaft.Raft.Get(system).Start(machine, own
             .WithClusterId(RaftHocon.Cluster)

@@ -1,0 +1,31 @@
+using Akka.Hosting;
+using AkkaRaft.AspNetCore;
+using AkkaRaft.Hosting;
+using AkkaRaft.Samples.Tickets;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddHealthChecks();
+builder.Services.AddRaft();
+builder.Services.AddAkka("tickets", akka => akka
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+    .WithRaft<BoxOffice>(builder.Configuration.GetSection("Raft")));
+
+var app = builder.Build();
+app.UseRaft();
+app.MapHealthChecks("/health");
+
+app.MapPut("/shows/{show}", async (string show, int seats, IRaft<BoxOffice> office) =>
+    seats is < 1 or > 10_000 ? Results.BadRequest("A show has 1 to 10,000 seats.")
+    : await office.Propose(new OpenShow(show, seats)) ? Results.Ok()
+    : Results.Conflict("The show exists."));
+app.MapGet("/shows/{show}/free", (string show, IRaft<BoxOffice> office) => office.Query(new FreeSeats(show)));
+
+app.MapPost("/shows/{show}/bookings", async (string show, string buyer, int[] seat, IRaft<BoxOffice> office) =>
+    seat.Length is < 1 or > 20 ? Results.BadRequest("A booking has 1 to 20 seats.")
+    : await office.Propose(new Book(show, buyer, seat)) is { } booking ? Results.Ok(booking)
+    : Results.Conflict("A seat is taken or does not exist."));
+app.MapDelete("/bookings/{id:guid}", async (Guid id, IRaft<BoxOffice> office) =>
+    await office.Propose(new Cancel(id)) ? Results.NoContent() : Results.NotFound());
+app.MapGet("/bookings", (string buyer, string? continuation, IRaft<BoxOffice> office) =>
+    office.Query(new BookingsOf(buyer, continuation)));
+app.Run();

@@ -1,0 +1,24 @@
+namespace AkkaRaft.Analyzers.Tests;
+
+public sealed class MistakesTests
+{
+    /// <summary>The tenth, ThrowsHalfway, is correct: its command is rolled back.</summary>
+    [Fact]
+    public async Task The_compiler_reports_the_typical_mistakes()
+    {
+        var source = RepositoryRoot.Read("tests", "AkkaRaft.Process.Tests", "Mistakes", "Machines.cs");
+
+        var found = await Snippet.Analyze(source);
+
+        found.ShouldAllBe(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning);
+        found.Select(diagnostic => $"{ClassAt(diagnostic.Location.SourceSpan.Start)} {diagnostic.Id}").Distinct()
+            .ShouldBe(
+            [
+                "UsesTheClock AKR001", "MakesAGuid AKR002", "ReadsTheEnvironment AKR003", "UsesHashOrder AKR005",
+                "UsesAHashCode AKR006", "UsesTheCulture AKR007", "CountsInAField AKR009", "DoesNotWriteBack AKR010",
+                "ReturnsATask AKR004",
+            ]);
+
+        string ClassAt(int position) => source[..position].Split(" class ")[^1].Split(' ')[0];
+    }
+}

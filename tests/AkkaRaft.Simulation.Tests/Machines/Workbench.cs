@@ -1,0 +1,48 @@
+namespace AkkaRaft.Simulation.Tests.Machines;
+
+public sealed record Run : IRaftCommand<string?>;
+
+public sealed record Look : IRaftQuery<string?>;
+
+public sealed class Account
+{
+    public int Balance { get; set; }
+}
+
+/// <summary>A table machine whose handlers run what a test gives them.</summary>
+public sealed class Workbench : TableStateMachine
+{
+    public Workbench()
+    {
+        Words = Table<string, int>("words");
+        Sales = Table<(string Buyer, int Year, long Number), Account?>("sales");
+        Main = Cell("main", new Account());
+        Command((Run _) => Next(this)?.ToString());
+        Query((Look _) => Next(this)?.ToString());
+    }
+
+    public Table<string, int> Words { get; }
+
+    public Table<(string Buyer, int Year, long Number), Account?> Sales { get; }
+
+    public Cell<Account> Main { get; }
+
+    public EntryContext Now => Entry;
+
+    public Func<Workbench, object?> Next { get; set; } = _ => null;
+}
+
+internal static class Workbenches
+{
+    public static string? Do(this MachineTester<Workbench> tester, Func<Workbench, object?> handler)
+    {
+        tester.Machine.Next = handler;
+        return tester.Apply(new Run());
+    }
+
+    public static string? Read(this MachineTester<Workbench> tester, Func<Workbench, object?> handler)
+    {
+        tester.Machine.Next = handler;
+        return tester.Query(new Look());
+    }
+}
