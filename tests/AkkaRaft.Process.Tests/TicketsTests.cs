@@ -41,7 +41,7 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
         (await ToolProgram.Run("state", data, "--table", "free-seats")).Output
             .ShouldBe("free-seats  [\"hamlet\",3]  true\nfree-seats  [\"hamlet\",4]  true");
         (await ToolProgram.Run("log", data, "--type", "OpenShow", "--json")).Output
-            .ShouldEndWith("\"value\":{\"Seats\":4,\"Show\":\"hamlet\"}}");
+            .ShouldEndWith("\"value\":{\"Show\":\"hamlet\",\"Seats\":4}}");
         (await ToolProgram.Run("log", data, "--from", "1000")).ExitCode.ShouldBe(1);
 
         string Url(int node, string path) => $"http://127.0.0.1:{port + 2 + node}/{path}";
@@ -49,7 +49,7 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
         ChildProcess Start(int node) => ChildProcess.Start(new("dotnet",
         [
             Path.Combine(sample, "bin", ReadmeUser.Configuration, "net10.0", "tickets.dll"), $"--Raft:NodeId={node}",
-            $"--Raft:DataDir={folder}/{node}", "--urls", Url(node, ""), "--Raft:Client:RequestTimeout=00:01:00",
+            $"--Raft:DataDir={folder}/{node}", "--urls", Url(node, ""),
             .. Enumerable.Range(0, 3).Select(i => $"--Raft:Members:{i}={i + 1}=127.0.0.1:{port + i}"),
         ]) { WorkingDirectory = sample }, new OutputLog(Path.Combine(folder, $"node-{node}.log")));
     });

@@ -264,8 +264,10 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// </returns>
     public async Task<RaftStateCheck> Verify(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        // Without a leader it fails as early as other operations do.
-        if (timeout is null) await FindLeader(null, cancellationToken);
+        // Without a leader it fails as early as other operations do. A leader of release 0.2 would never answer.
+        var leader = await GetLeaderStatus(UntilOf(timeout), cancellationToken);
+        if (FormatOf(leader) is var format and < Formats.Tables)
+            return RaftStateCheck.InOldFormat(leader.Configuration!.Members.Select(member => member.Id), format);
         return await Begin((limit, deadline) => new VerifyOperation(limit, deadline),
             timeout ?? TimeSpan.FromMinutes(10), cancellationToken);
     }
@@ -292,6 +294,9 @@ public sealed partial class RaftClient : IAsyncDisposable
         var leader = await GetLeaderStatus(UntilOfStep(until), cancellationToken);
         var address = NodeAddress.Parse(Known(leader.Configuration!, node).Address);
         Known(leader.Configuration!, from);
+        if (FormatOf(leader) < Formats.Tables)
+            throw new ResyncFailedException($"A resync needs format {Formats.Tables}, and the group has format "
+                + $"{FormatOf(leader)}. Nothing was changed. Upgrade all members first.");
         var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken);
         if (leader.Node == node && leader.Configuration!.Members.Any(
             member => member.Id != node && member.Role == RaftMemberRole.Voter))
@@ -309,6 +314,8 @@ public sealed partial class RaftClient : IAsyncDisposable
         _system.Stop(_actor);
         await _intake.WhenClosed;
     }
+
+    static int FormatOf(RaftStatus leader) => leader.Upgrade?.Format ?? Formats.First;
 
     static ReadOptions OptionsOf(ReadConsistency consistency) => consistency == ReadConsistency.Linearizable
         ? ReadOptions.Default
@@ -348,8 +355,11 @@ public sealed partial class RaftClient : IAsyncDisposable
         try
         {
             Admit(body.GetType(), ref _lastSent);
-            payload = EncodedRequest.Of(_codec, body, _intake.Format,
-                Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
+            var (format, most) = (_intake.Format, Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
+            // An older group takes no fragments, but it may take the same request in a shorter form.
+            payload = EncodedRequest.Of(_codec, body, format, format < Formats.Tables ? Settings.MaxCommandSize : most);
+            if (format < Formats.Tables && payload.Size > Settings.MaxCommandSize && most > Settings.MaxCommandSize)
+                payload = EncodedRequest.Of(_codec, body, Formats.Tables, most);
         }
         catch (Exception cause)
         {

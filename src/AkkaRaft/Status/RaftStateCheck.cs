@@ -16,6 +16,10 @@ public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compar
         Divergence?.ToString() ?? (Compared.Count == 0 ? "no state was compared"
             : $"at index {Index} {Diagnosis.Nodes(Compared)} {(Compared.Count == 1 ? "has no other to compare with"
                 : "have equal states")}")));
+
+    internal static RaftStateCheck InOldFormat(IEnumerable<NodeId> members, int format) => new(LogIndex.Zero, [],
+        [.. members.Select(member => new RaftSkippedReplica(member,
+            $"is in a group of format {format}, and checks need format {Formats.Tables}"))], null);
 }
 
 /// <summary>A member that a check could not compare.</summary>
@@ -44,7 +48,9 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
     /// <summary>What an operator can do.</summary>
     public string Advice => $"Find the handler that is not deterministic (akkaraft log --from {After.Next} --to "
         + $"{Index}) and fix it. Then decide which state is right, and copy it, as in: akkaraft resync "
-        + $"{Replicas[1][0]} --from {Replicas[0][0]}.";
+        + $"{Replicas[1][0]} --from {Replicas[0][0]}."
+        + (Table is not null ? "" : " With state in fields, a snapshot that lists a hash collection differs by node "
+            + "although the states are equal: sort it, or set akka.raft.state-check = off.");
 
     /// <summary>Compares the nodes, not the lists' identities.</summary>
     /// <param name="other">Another divergence.</param>

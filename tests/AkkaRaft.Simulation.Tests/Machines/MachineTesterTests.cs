@@ -18,7 +18,8 @@ public sealed class MachineTesterTests
         using var tester = new MachineTester<Workbench>();
 
         tester.Do(machine => (machine.Now.NewGuid(), machine.Now.Random.Next(1000), machine.Now.Random.NextInt64(),
-            string.Concat(machine.Now.Random.GetItems<char>("abcdef", 8)))).ShouldBe("GOLDEN");
+            string.Concat(machine.Now.Random.GetItems<char>("abcdef", 8))))
+            .ShouldBe("(e3484c0b-4887-4b7a-b5c5-cd4f70648607, 399, 3718605010405808641, ddbaeebc)");
     }
 
     [Fact]

@@ -93,6 +93,19 @@ public sealed class TableTests : IDisposable
     }
 
     [Fact]
+    public void A_lazy_value_that_reads_a_table_is_stored_under_its_own_key()
+    {
+        _tester.Do(machine => machine.Baskets["ann"] = new Basket("abc xyz".Split(' ').Where(Words.ContainsKey)));
+
+        _tester.Machine.Baskets["ann"].Items.ShouldBe(["abc"]);
+    }
+
+    [Fact]
+    public void A_value_that_cannot_be_read_back_fails_the_command_that_writes_it() =>
+        Should.Throw<CommandFailedException>(() => _tester.Do(machine => machine.Baskets["ann"] = new Basket([])))
+            .Message.ShouldContain("could not be read back");
+
+    [Fact]
     public void Only_a_command_writes()
     {
         Should.Throw<QueryFailedException>(() => _tester.Read(machine => machine.Words.TryAdd("a", 1)))

@@ -1,3 +1,5 @@
+using System.Runtime.Serialization;
+
 namespace AkkaRaft.Simulation.Tests.Machines;
 
 public sealed record Run : IRaftCommand<string?>;
@@ -9,6 +11,12 @@ public sealed class Account
     public int Balance { get; set; }
 }
 
+public sealed record Basket(IEnumerable<string> Items)
+{
+    [OnDeserialized]
+    void Check(StreamingContext context) => ArgumentOutOfRangeException.ThrowIfZero(Items.Count());
+}
+
 /// <summary>A table machine whose handlers run what a test gives them.</summary>
 public sealed class Workbench : TableStateMachine
 {
@@ -16,6 +24,7 @@ public sealed class Workbench : TableStateMachine
     {
         Words = Table<string, int>("words");
         Sales = Table<(string Buyer, int Year, long Number), Account?>("sales");
+        Baskets = Table<string, Basket>("baskets");
         Main = Cell("main", new Account());
         Command((Run _) => Next(this)?.ToString());
         Query((Look _) => Next(this)?.ToString());
@@ -24,6 +33,8 @@ public sealed class Workbench : TableStateMachine
     public Table<string, int> Words { get; }
 
     public Table<(string Buyer, int Year, long Number), Account?> Sales { get; }
+
+    public Table<string, Basket> Baskets { get; }
 
     public Cell<Account> Main { get; }
 

@@ -61,6 +61,20 @@ public sealed class DivergenceTests
     }
 
     [Fact]
+    public async Task A_member_that_was_away_is_checked_also_in_an_idle_group()
+    {
+        await using var cluster = new LocalCluster(3, more: "akka.raft.state-check-interval = 200ms");
+        var client = await cluster.StartAll<Bank>();
+        await cluster.Stop(3);
+        await client.Propose(new Slip("ann", PortOf(cluster, 3)), Patience);
+        (await client.Verify(Patience)).Divergence.ShouldBeNull();
+
+        var late = cluster.Start<Bank>(3);
+
+        await Eventually.Holds("an alarm", async () => (await late.GetStatus()).StateCheck.Divergence is not null);
+    }
+
+    [Fact]
     public async Task Fields_are_compared_on_request()
     {
         await using var cluster = new LocalCluster(2);

@@ -69,7 +69,7 @@ public sealed class FailedCommandsTests
         var client = await cluster.StartAll<Tally>();
         await client.Propose<long>(new Increase(2), Patience);
         _ = client.Propose<long>(new Increase(13), Patience);
-        (await Should.ThrowAsync<StateMachineFailedException>(() => cluster.Groups[1].WhenStopped.WaitAsync(Patience)))
+        (await cluster.Groups[1].WhenStopped.WaitAsync(Patience)).Cause!
             .Message.ShouldContain("on-handler-error = fail-command");
         await cluster.Stop(1);
 

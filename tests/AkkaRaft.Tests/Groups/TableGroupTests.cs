@@ -37,7 +37,7 @@ public sealed class TableGroupTests
 
         data.Entries().Where(entry => entry.Kind == "command").Select(entry => (entry.Json, entry.Failure is null))
             .ShouldBe([("""{"Account":"ann","Balance":10}""", true),
-                ("""{"Amount":3,"From":"ann","To":"x"}""", false)]);
+                ("""{"From":"ann","To":"x","Amount":3}""", false)]);
         var row = await data.Rows().SingleAsync();
         (row.Table, row.Key, row.Value).ShouldBe(("accounts", "\"ann\"", "10"));
     }

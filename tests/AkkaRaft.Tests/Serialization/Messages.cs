@@ -343,6 +343,17 @@ internal static class Messages
                 a.Entries.ShouldBe(b.Entries);
                 ChecksumsOf(a.Entries).ShouldBe(ChecksumsOf(b.Entries));
                 break;
+            case (DigestReply a, DigestReply b):
+                (a with { Hashes = b.Hashes, Key = b.Key }).ShouldBe(b);
+                a.Hashes.ShouldBe(b.Hashes);
+                a.Key.ShouldBe(b.Key);
+                break;
+            case (VerifyReply a, VerifyReply b):
+                (a with { Check = b.Check }).ShouldBe(b);
+                (a.Check! with { Compared = b.Check!.Compared, Skipped = b.Check.Skipped }).ShouldBe(b.Check);
+                a.Check.Compared.ShouldBe(b.Check.Compared);
+                a.Check.Skipped.ShouldBe(b.Check.Skipped);
+                break;
             case (StoredRow a, StoredRow b):
                 (a with { Bytes = b.Bytes }).ShouldBe(b);
                 a.Bytes.ToArray().ShouldBe(b.Bytes.ToArray());

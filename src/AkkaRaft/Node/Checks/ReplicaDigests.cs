@@ -17,6 +17,9 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node)
     /// <summary>The time that this node has spent on the latest check.</summary>
     public TimeSpan Took { get; private set; }
 
+    /// <summary>Whether a check has seen this replica's state since the node started.</summary>
+    public bool WasSeen { get; private set; }
+
     public void OnApplied(EntriesApplied applied)
     {
         if (applied.Output?.Captured is { } captured) (_captured, Took) = (captured, captured.Took);
@@ -51,6 +54,7 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node)
         if (reply is not null)
         {
             _asked = null;
+            WasSeen |= _captured?.Check == range.Check;
             leader.Tell(reply, context.Self);
         }
         else if (_making != range)

@@ -28,6 +28,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
     TimeSpan _idleSince = context.Now.Monotonic;
     LogIndex _lastRun;
     LogIndex _lastBegun;
+    TimeSpan _unseenSince = context.Now.Monotonic;
     bool _isWanted;
 
     RaftStateCheckStatus Status => context.Machine.Check;
@@ -71,6 +72,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
 
     public void OnTick()
     {
+        if (IsUnseen()) (_isWanted, _unseenSince) = (true, Now);
         if (_isWanted && node.State is { Role: RaftRole.Follower, Leader: { } leader })
         {
             _isWanted = false;
@@ -102,11 +104,18 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
 
     TimeSpan Now => context.Now.Monotonic;
 
+    bool RunsInBackground => context.Settings.StateCheck != RaftStateCheckMode.Off && IsTrusted
+        && node.State.LastMoment.Format >= Formats.Tables
+        && (node.State.Configuration.Members.Length > 1 || Status.Divergence is not null);
+
+    // A replay or a resync makes the state anew, also in a group that gets no further command.
+    bool IsUnseen() => !node.Digests.WasSeen && Now - _unseenSince >= context.Settings.StateCheckInterval
+        && RunsInBackground && (node.OpenedWith > LogIndex.Zero || Status.CheckedAt > LogIndex.Zero)
+        && node.State.Applied >= node.State.LeaderCommit;
+
     bool IsDue()
     {
-        if (context.Settings.StateCheck == RaftStateCheckMode.Off || !IsTrusted
-            || node.State.LastMoment.Format < Formats.Tables
-            || (node.State.Configuration.Members.Length < 2 && Status.Divergence is null)) return false;
+        if (!RunsInBackground) return false;
         var idle = Now - _idleSince;
         return idle >= node.Digests.Took * IdleFactor && (_isWanted
             ? idle >= context.Settings.ElectionTimeoutMax
@@ -121,8 +130,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
         NodeId[] members = [.. node.State.Configuration.Members.Select(member => member.Id)];
         if (node.State.LastMoment.Format is var format and < Formats.Tables)
         {
-            Answer(new RaftStateCheck(LogIndex.Zero, [], [.. members.Select(member => new RaftSkippedReplica(member,
-                $"is in a group of format {format}, and checks need format {Formats.Tables}"))], null));
+            Answer(RaftStateCheck.InOldFormat(members, format));
             return;
         }
 

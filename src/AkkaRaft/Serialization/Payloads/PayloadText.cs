@@ -15,14 +15,19 @@ internal static class PayloadText
 
     const int MaxDepth = 1000;
 
+    // Akka's serializers.
+    const int Bytes = 4;
+    const int Primitives = 17;
+
     /// <summary>Without assemblies.</summary>
-    public static string TypeOf(Payload payload) =>
-        TypeNames.Parse(TypeNames.PresentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
+    public static string TypeOf(Payload payload) => PlainValue(payload) is { } plain ? plain.GetType().ToString()
+        : TypeNames.Parse(TypeNames.PresentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
 
     /// <summary>What another serializer wrote is shown in base64.</summary>
     public static string Of(Payload? payload, bool raw)
     {
         if (payload is null) return "null";
+        if (PlainValue(payload) is { } plain) return JsonSerializer.Serialize(plain, Options);
         try
         {
             if (payload.SerializerId == JsonPayloadSerializer.Id)
@@ -40,6 +45,15 @@ internal static class PayloadText
 
         return JsonSerializer.Serialize(new { serializer = payload.SerializerId, base64 = payload.Bytes });
     }
+
+    static object? PlainValue(Payload payload) => (payload.SerializerId, payload.Manifest.Split(',')[0]) switch
+    {
+        (Bytes, _) => payload.Bytes.ToArray(),
+        (Primitives, "S" or "System.String") => Encoding.UTF8.GetString(payload.Bytes.Span),
+        (Primitives, "I" or "System.Int32") when payload.Bytes.Length == 4 => BitConverter.ToInt32(payload.Bytes.Span),
+        (Primitives, "L" or "System.Int64") when payload.Bytes.Length == 8 => BitConverter.ToInt64(payload.Bytes.Span),
+        _ => null,
+    };
 
     static string Short(System.Reflection.Metadata.TypeName name) => name switch
     {

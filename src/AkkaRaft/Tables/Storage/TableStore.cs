@@ -60,7 +60,10 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     public void Put(StoredTable table, ReadOnlySpan<byte> key, object? value)
     {
         RequireWriter(table);
-        var row = table.RowOf(key, value is null ? null : Codec.Encode(value, Formats.Tables));
+        // Serializing runs lazy sequences, whose lookups would reuse the key's buffer.
+        Span<byte> ownKey = stackalloc byte[key.Length];
+        key.CopyTo(ownKey);
+        var row = table.RowOf(ownKey, value is null ? null : Encode(table, value));
         Remember((table, row, table.Rows.Put(row), null));
     }
 
@@ -203,6 +206,23 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         }
 
         return false;
+    }
+
+    // A row that cannot be read would stop every node at the next command that reads it. Here it fails this command.
+    Payload Encode(StoredTable table, object value)
+    {
+        var stored = Codec.Encode(value, Formats.Tables);
+        if (value is string or byte[] || value.GetType().IsPrimitive) return stored;
+        try
+        {
+            Codec.Decode(stored);
+            return stored;
+        }
+        catch (PayloadUnreadableException cause)
+        {
+            throw new ArgumentException($"The value for \"{table.Name}\" was not stored, because it could not be read "
+                + $"back: {Protocol.QuotedError.WithoutOutcome(cause.Message)}", cause);
+        }
     }
 
     object? Decode(Payload? stored, Type type)
