@@ -18,7 +18,7 @@ internal abstract record MachineNote
 /// </summary>
 internal sealed record FailureRecord(IReadOnlyList<FailedCommand> Commands) : MachineNote
 {
-    public override int Size => Commands.Sum(command => command.Size) + 8;
+    public override int Size { get; } = Commands.Sum(command => command.Size) + 8;
 
     public bool Equals(FailureRecord? other) => other is not null && Commands.SequenceEqual(other.Commands);
 

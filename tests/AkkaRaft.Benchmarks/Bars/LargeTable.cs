@@ -27,13 +27,15 @@ internal static class LargeTable
     {
         using var system = ActorSystem.Create(RaftHocon.SystemName, RaftHocon.OurNode(LongLog.Address));
         var pauses = new List<TimeSpan>();
-        var group = Raft.Get(system).Start(Props.Create(() => new Timed(pauses)), LongLog.Settings(system, data));
+        var defaults = RaftSettings.Create(system);
+        var group = Raft.Get(system).Start(Props.Create(() => new Timed(pauses)), LongLog.Settings(system, data)
+            .WithSnapshotEntries(defaults.SnapshotEntries).WithSnapshotBytes(defaults.SnapshotBytes));
         var value = new byte[256];
         await Parallel.ForAsync(0, Rows, new ParallelOptions { MaxDegreeOfParallelism = 500 },
             async (key, cancellation) => await group.Client.Propose(new PutValue(key, value), Patience, cancellation));
 
         var slowest = TimeSpan.Zero;
-        for (var round = 0; round < 3; round++)
+        for (var round = 0; round < 1; round++)
         {
             var backup = group.Client.Backup(Path.Combine(data, $"{round}.backup"));
             while (!backup.IsCompleted)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using AkkaRaft.Tables;
 
@@ -37,8 +36,11 @@ public sealed class RowTreeTests
         }
     }
 
-    static byte[] Bytes(int number) => BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness(number));
+    // Sixteen keys share their first eight bytes.
+    static byte[] Bytes(int number) =>
+        [0, 0, 0, 0, 0, 0, (byte)(number >> 12), (byte)(number >> 4), (byte)(number & 15)];
 
-    static KeyValuePair<int, int> Pair(Row row) =>
-        new(BinaryPrimitives.ReadInt32BigEndian(row.Key), BinaryPrimitives.ReadInt32BigEndian(row.Value.Span));
+    static int NumberOf(ReadOnlySpan<byte> bytes) => (bytes[6] << 12) | (bytes[7] << 4) | bytes[8];
+
+    static KeyValuePair<int, int> Pair(Row row) => new(NumberOf(row.Key), NumberOf(row.Value.Span));
 }

@@ -29,6 +29,10 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     readonly HashSet<LogIndex> _unconfirmed = [];
     readonly Queue<(LogIndex Index, TimeSpan Since)> _byAge = [];
 
+    // A round of replication costs as much as fifty entries. So under load a record waits for the next commands, but
+    // only until the next tick.
+    bool _awaitsCommands;
+
     TimeSpan? _reportedAt;
     long _unreported;
 
@@ -40,7 +44,12 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     {
         if (applied.Output is not { } output) return applied.Results;
         if (output.IsInDoubt) node.Checks.AskForCheck();
-        if (!output.Thrown.IsEmpty) OnThrown(output.Thrown);
+        if (!output.Thrown.IsEmpty)
+        {
+            OnThrown(output.Thrown);
+            _awaitsCommands = applied.Results.Count > output.Thrown.Count;
+        }
+
         if (_answers.Count == 0 && output.Recorded.IsEmpty) return applied.Results;
 
         List<EntryResult> ready = new(applied.Results.Count);
@@ -64,13 +73,28 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     /// <summary>Runs after a step, never within one.</summary>
     public void Settle()
     {
-        while (_toRecord.Count > 0 && node.MayPropose)
+        if (!_awaitsCommands) Record([]);
+    }
+
+    /// <summary>Proposes the records that wait, in one write with these commands.</summary>
+    public void Record(IReadOnlyList<Proposal> commands)
+    {
+        _awaitsCommands = false;
+        if (_toRecord.Count > 0 && node.MayPropose)
         {
-            List<FailedCommand> some = [];
-            for (var bytes = 0; _toRecord.TryPeek(out var next) && (bytes += next.Size) <= MaxRecordBytes;)
-                some.Add(_toRecord.Dequeue());
-            node.Propose(new Proposal { Note = new FailureRecord(some) });
+            List<Proposal> all = [];
+            while (_toRecord.Count > 0)
+            {
+                List<FailedCommand> some = [];
+                for (var bytes = 0; _toRecord.TryPeek(out var next) && (bytes += next.Size) <= MaxRecordBytes;)
+                    some.Add(_toRecord.Dequeue());
+                all.Add(new Proposal { Note = new FailureRecord(some), ProposalId = node.Own.Add(null) });
+            }
+
+            commands = [.. all, .. commands];
         }
+
+        if (commands.Count > 0) node.Step(new Propose(commands));
     }
 
     /// <summary>The callers hear that the outcome is unknown, and those with a session ask the next leader.</summary>
@@ -82,6 +106,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
 
     public void OnTick()
     {
+        _awaitsCommands = false;
         while (_byAge.TryPeek(out var oldest)
             && context.Now.Monotonic - oldest.Since >= context.Settings.ElectionTimeoutMax)
         {

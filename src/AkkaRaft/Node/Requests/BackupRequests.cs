@@ -29,7 +29,8 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
         if (_asked.Values.FirstOrDefault(each => each.RequestId == request.RequestId
             && each.Client.Equals(client)) is { } known)
         {
-            known.AskedAt = known.HeardAt = now;
+            // The client repeats its request more often than it is answered.
+            (known.AskedAt, known.HeardAt) = (known.AskedAt ?? now, now);
             if (known.Ready is not null) Answer(known, known.Ready, self);
             return null;
         }

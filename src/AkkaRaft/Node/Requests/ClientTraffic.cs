@@ -52,7 +52,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
         }
 
         var (proposals, reads) = node.Requests.TakeGathered();
-        if (proposals is not null && node.Fragments.TakeLarge(proposals) is { } small) node.Step(small);
+        if (proposals is not null && node.Fragments.TakeLarge(proposals) is { } small)
+            node.Failures.Record(small.Proposals);
         foreach (var read in reads) node.Step(read);
     }
 

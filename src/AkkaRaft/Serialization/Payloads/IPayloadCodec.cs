@@ -10,6 +10,10 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">The type is not registered, or its serializer fails.</exception>
     Payload Encode(object value, int format);
 
+    /// <summary>For a caller that copies the bytes at once: they may be the application's own array.</summary>
+    /// <exception cref="PayloadUnwritableException">As above.</exception>
+    Payload EncodeBorrowed(object value, int format) => Encode(value, format);
+
     /// <summary>Serializes for nodes that may have other versions of the types.</summary>
     /// <exception cref="PayloadUnwritableException">As above, or the readers would read it differently.</exception>
     Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) => Encode(value, format);

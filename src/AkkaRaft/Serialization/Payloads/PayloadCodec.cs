@@ -38,6 +38,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload Encode(object value, int format) => Write(value, format, readers: null);
 
+    public Payload EncodeBorrowed(object value, int format) => Write(value, format, readers: null, borrows: true);
+
     public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
         Readable(Write(value, format, readers), value.GetType(), format);
 
@@ -45,7 +47,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         state, readers is null ? format : Math.Max(format, Formats.Upgrades), readers,
         keepsIdentity: format >= ExtendedJson.Format);
 
-    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false)
+    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false)
     {
         var type = Admitted(value);
         var own = types.Admits(type) ? BoundTo(type) : null;
@@ -65,11 +67,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             if (own is null && !types.Admits(type)) throw ExtendedJson.TooEarly(type);
 
             // A copy: a serializer may return an array that the application goes on using, as Akka's for byte[] does.
-            return Akka.Serialization.Serialization.WithTransport(system, (serializer, value), static written =>
+            return Akka.Serialization.Serialization.WithTransport(system, (serializer, value, borrows), static asked =>
                 new Payload(
-                    written.serializer.Identifier,
-                    Akka.Serialization.Serialization.ManifestFor(written.serializer, written.value),
-                    written.serializer.ToBinary(written.value).AsSpan().ToArray()));
+                    asked.serializer.Identifier,
+                    Akka.Serialization.Serialization.ManifestFor(asked.serializer, asked.value),
+                    asked.serializer.ToBinary(asked.value) is var bytes && asked.borrows ? bytes : [.. bytes]));
         }
         catch (Exception e)
         {

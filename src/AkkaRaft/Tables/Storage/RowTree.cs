@@ -1,8 +1,11 @@
+using System.Buffers.Binary;
+
 namespace AkkaRaft.Tables;
 
 /// <summary>
 /// Rows in the order of their keys: a B+ tree that copies on write. <see cref="Freeze"/> takes constant time, and the
-/// first write to a node after it goes to a copy. docs/performance.md compares it with ImmutableSortedSet.
+/// first write to a node after it goes to a copy. A balanced binary tree would copy a path of twenty
+/// nodes at every write.
 /// </summary>
 internal sealed class RowTree
 {
@@ -137,6 +140,9 @@ internal sealed class RowTree
     /// <summary>In a branch, row i is the lowest key that child i may have; that of child 0 is not used.</summary>
     internal sealed class Node(object owner, bool isLeaf)
     {
+        // The first eight bytes of each key. Most comparisons end here, without a cache miss on the row.
+        readonly ulong[] _heads = new ulong[Width];
+
         public object Owner => owner;
 
         public Row[] Rows { get; } = new Row[Width];
@@ -149,10 +155,12 @@ internal sealed class RowTree
         public int Search(ReadOnlySpan<byte> key)
         {
             var (low, high) = (Children is null ? 0 : 1, Count - 1);
+            var head = HeadOf(key);
             while (low <= high)
             {
                 var middle = (low + high) >>> 1;
-                var order = Rows[middle].Key.SequenceCompareTo(key);
+                var order = _heads[middle] == head ? Rows[middle].Key.SequenceCompareTo(key)
+                    : _heads[middle].CompareTo(head);
                 if (order == 0) return middle;
                 if (order < 0) low = middle + 1;
                 else high = middle - 1;
@@ -174,21 +182,15 @@ internal sealed class RowTree
 
         public void Insert(int place, Row row, Node? child)
         {
-            Array.Copy(Rows, place, Rows, place + 1, Count - place);
-            Rows[place] = row;
-            if (Children is not null)
-            {
-                Array.Copy(Children, place, Children, place + 1, Count - place);
-                Children[place] = child!;
-            }
-
+            Copy(this, place, place + 1, Count - place);
+            Set(place, row);
+            Children?[place] = child!;
             Count++;
         }
 
         public void RemoveAt(int place)
         {
-            Array.Copy(Rows, place + 1, Rows, place, Count - place - 1);
-            if (Children is not null) Array.Copy(Children, place + 1, Children, place, Count - place - 1);
+            Copy(this, place + 1, place, Count - place - 1);
             Truncate(Count - 1);
         }
 
@@ -206,16 +208,31 @@ internal sealed class RowTree
         {
             var (left, seam) = (Children![child], Children[child].Count);
             left.Append(Children[child + 1], 0);
-            if (left.Children is not null) left.Rows[seam] = Rows[child + 1];
+            if (left.Children is not null) left.Set(seam, Rows[child + 1]);
             RemoveAt(child + 1);
         }
 
+        static ulong HeadOf(ReadOnlySpan<byte> key)
+        {
+            if (key.Length >= sizeof(ulong)) return BinaryPrimitives.ReadUInt64BigEndian(key);
+            var head = 0UL;
+            for (var i = 0; i < key.Length; i++) head |= (ulong)key[i] << (56 - (8 * i));
+            return head;
+        }
+
+        void Set(int place, Row row) => (Rows[place], _heads[place]) = (row, row.Exists ? HeadOf(row.Key) : 0);
+
         void Append(Node other, int from)
         {
-            var count = other.Count - from;
-            Array.Copy(other.Rows, from, Rows, Count, count);
-            if (Children is not null) Array.Copy(other.Children!, from, Children, Count, count);
-            Count += count;
+            Copy(other, from, Count, other.Count - from);
+            Count += other.Count - from;
+        }
+
+        void Copy(Node source, int from, int to, int count)
+        {
+            Array.Copy(source.Rows, from, Rows, to, count);
+            Array.Copy(source._heads, from, _heads, to, count);
+            if (Children is not null) Array.Copy(source.Children!, from, Children, to, count);
         }
 
         void Truncate(int count)

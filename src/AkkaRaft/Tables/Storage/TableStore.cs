@@ -1,4 +1,5 @@
 using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
 using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -208,11 +209,12 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         return false;
     }
 
-    // A row that cannot be read would stop every node at the next command that reads it. Here it fails this command.
+    // A row that cannot be read would stop every node at the next command that reads it. Callbacks, converters and
+    // sets can refuse what was written as JSON, so that is tried here, where it fails only this command.
     Payload Encode(StoredTable table, object value)
     {
-        var stored = Codec.Encode(value, Formats.Tables);
-        if (value is string or byte[] || value.GetType().IsPrimitive) return stored;
+        var stored = Codec.EncodeBorrowed(value, Formats.Tables);
+        if (stored.SerializerId != JsonPayloadSerializer.Id) return stored;
         try
         {
             Codec.Decode(stored);

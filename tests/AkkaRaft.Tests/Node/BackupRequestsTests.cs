@@ -1,0 +1,18 @@
+namespace AkkaRaft.Tests.Node;
+
+public sealed class BackupRequestsTests(ITestOutputHelper output) : NodeTestKit(output)
+{
+    [Fact]
+    public void A_client_that_keeps_asking_hears_that_a_long_snapshot_is_in_progress()
+    {
+        var requests = new BackupRequests(Node(1), pieceBytes: 1024);
+
+        for (var now = TimeSpan.Zero; now.TotalSeconds <= 1; now += TimeSpan.FromMilliseconds(100))
+        {
+            requests.Ask(new BackupRequest(Cluster, GroupName, 7), Client, now, TestActor);
+            requests.OnTick(now, TestActor);
+        }
+
+        Client.ExpectMsg<BackupReply>().Outcome.ShouldBe(BackupOutcome.Working);
+    }
+}
