@@ -24,6 +24,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     readonly Queue<(LogIndex UpTo, TimeSpan Since, int Commands)> _uncommitted = [];
 
     Term _led;
+    long _failed;
     volatile RaftRole _role = RaftRole.Recovering;
     volatile Seen? _seen;
 
@@ -31,6 +32,8 @@ internal sealed class NodeMetrics(RaftSettings settings)
     public NodeActivity Activity { get; init; } = new();
 
     public Func<long> CorruptionsFound { get; init; } = () => 0;
+
+    public IEnumerable<Measurement<long>> FailedCommands => [new(Interlocked.Read(ref _failed), _node)];
 
     public IEnumerable<Measurement<long>> Corruptions => [new(CorruptionsFound(), _node)];
 
@@ -100,10 +103,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
         if (RaftMeter.Applied.Enabled) RaftMeter.Applied.Add(entries, _node);
     }
 
-    public void Failed(int commands)
-    {
-        if (RaftMeter.Failed.Enabled) RaftMeter.Failed.Add(commands, _node);
-    }
+    public void Failed(int commands) => Interlocked.Add(ref _failed, commands);
 
     /// <summary>A leader that was silent and is heard again is no new one.</summary>
     public void Follows(Term term)

@@ -39,8 +39,10 @@ internal static class RaftMeter
     public static readonly Counter<long> Refused = Meter.CreateCounter<long>("akkaraft.proposals.refused",
         "{proposal}", "Commands that a leader has refused.");
 
-    public static readonly Counter<long> Failed = Meter.CreateCounter<long>("akkaraft.commands.failed",
-        "{command}", "Commands whose handler threw on a node.");
+    // Observable: it starts at zero, so that an alert sees the first failure.
+    public static readonly ObservableCounter<long> Failed = Meter.CreateObservableCounter<long>(
+        "akkaraft.commands.failed", () => OfAll(node => node.FailedCommands), "{command}",
+        "Commands whose handler threw on a node.");
 
     // Not among the gauges that need a look at each tick: it changes seldom.
     public static readonly ObservableGauge<int> Diverged = Meter.CreateObservableGauge<int>("akkaraft.state.diverged",

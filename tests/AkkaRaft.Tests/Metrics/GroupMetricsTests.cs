@@ -13,6 +13,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
     [
         "akkaraft_apply_lag gauge",
         "akkaraft_client_operation_duration_seconds histogram",
+        "akkaraft_commands_failed_total counter",
         "akkaraft_commit_duration_seconds histogram",
         "akkaraft_entries_applied_total counter",
         "akkaraft_journal_write_duration_seconds histogram",

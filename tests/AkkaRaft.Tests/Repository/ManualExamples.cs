@@ -8,34 +8,6 @@ namespace AkkaRaft.Tests.Repository.Manual;
 // What pages of the manual show. It only has to compile; ReadmeTests finds each example of a page here.
 #pragma warning disable CA1822, IDE0051
 
-/// <summary>docs/state-machines.md</summary>
-public sealed class Stock : RaftStateMachine
-{
-    ImmutableSortedDictionary<string, int> _pieces =
-        ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal);
-
-    public Stock()
-    {
-        Command<Deliver>(command => _pieces = _pieces.SetItem(command.Article, Of(command.Article) + command.Pieces));
-        Command<Take, bool>(command =>
-        {
-            if (Of(command.Article) < command.Pieces) return false;   // a refusal is a result
-            _pieces = _pieces.SetItem(command.Article, Of(command.Article) - command.Pieces);
-            return true;
-        });
-        Query<Count>(query => Of(query.Article));
-        Snapshot(() => _pieces, pieces => _pieces = pieces);
-    }
-
-    int Of(string article) => _pieces.GetValueOrDefault(article);
-}
-
-public sealed record Deliver(string Article, int Pieces);
-
-public sealed record Take(string Article, int Pieces);
-
-public sealed record Count(string Article);
-
 public sealed record Add(long Amount);
 
 public sealed record Get;
