@@ -16,11 +16,11 @@ public sealed class FailureAnswerTests
         { new OutcomeUnknownException("no answer") { IsQuery = true }, 503, 1 },
         { new ResultUnavailableException("too large", new LogIndex(7)), 500, null },
         { new ResultUnavailableException("too large", new LogIndex(7)) { IsQuery = true }, 500, null },
-        { new CommandRejectedException("too large"), 500, null },
+        { new CommandRejectedException("17 MiB"), 500, null },
         { new QueryFailedException("it threw"), 500, null },
         { new QueryFailedException("a new member") { AwaitsUpgrade = true }, 503, 1 },
-        { new QueryFailedException("too large") { IsTooLarge = true }, 413, null },
-        { new CommandRejectedException("too large") { IsTooLarge = true }, 413, null },
+        { new QueryFailedException("17 MiB") { IsTooLarge = true }, 413, null },
+        { new CommandRejectedException("17 MiB") { IsTooLarge = true }, 413, null },
         { new CommandFailedException(RaftOutcome.NotApplied, "it threw", new LogIndex(1), "T", "why"), 500, null },
     };
 

@@ -103,6 +103,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         {
             var faults = Environment.GetEnvironmentVariable("AKKARAFT_HUNT_FAULTS") ?? nameof(Faults.All);
             RunnerOf("map", faults, double.MaxValue).Run(1, count);
+            RunnerOf("tables", faults, double.MaxValue).Run(1, count);
         }
         catch (SimulationFailedException failed)
         {
