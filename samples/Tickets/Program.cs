@@ -2,6 +2,7 @@ using Akka.Hosting;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
 using AkkaRaft.Samples.Tickets;
+using Microsoft.AspNetCore.Mvc;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
@@ -20,7 +21,8 @@ app.MapPut("/shows/{show}", async (string show, int seats, IRaft<BoxOffice> offi
     : Results.Conflict("The show exists."));
 app.MapGet("/shows/{show}/free", (string show, IRaft<BoxOffice> office) => office.Query(new FreeSeats(show)));
 
-app.MapPost("/shows/{show}/bookings", async (string show, string buyer, int[] seat, IRaft<BoxOffice> office) =>
+app.MapPost("/shows/{show}/bookings", async (
+    string show, string buyer, [FromQuery] int[] seat, IRaft<BoxOffice> office) =>
     seat.Length is < 1 or > 20 ? Results.BadRequest("A booking has 1 to 20 seats.")
     : await office.Propose(new Book(show, buyer, seat)) is { } booking ? Results.Ok(booking)
     : Results.Conflict("A seat is taken or does not exist."));

@@ -2,6 +2,15 @@ namespace AkkaRaft.Analyzers.Tests;
 
 public sealed class MistakesTests
 {
+    [Fact]
+    public Task Another_handlers_write_to_a_captured_table_is_no_write_back() =>
+        Snippet.ShouldReport("AKR010", Machines.WithTables("""
+            var table = Table<int, Account>("captured");
+            Command((Ask ask) => { table[1] = new Account(); });
+            Command((Do c) => { [|table[c.Number].Balance|] -= 1; });
+            Command((long n) => { var a = table[1]; var b = table[2]; a.Balance--; [|b.Balance|]++; table[1] = a; });
+            """));
+
     /// <summary>The tenth, ThrowsHalfway, is correct: its command is rolled back.</summary>
     [Fact]
     public async Task The_compiler_reports_the_typical_mistakes()

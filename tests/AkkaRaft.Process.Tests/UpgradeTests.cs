@@ -23,7 +23,8 @@ public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
             await IsRefused(nodes[0], "node 2", "node 3");
             await nodes[1].Become("version2");
             await IsRefused(nodes[0], "node 3");
-            (await nodes[2].Say("status")).ShouldContain("version 2 of the state machine waits for node 3");
+            await Eventually.Holds("the leader to hear node 2", () => nodes[2].Say("status"),
+                status => status.Contains("version 2 of the state machine waits for node 3", StringComparison.Ordinal));
             await nodes[2].Become("version2");
             await Eventually.Holds("the group to go over", () => nodes[2].Say("status"),
                 status => status.EndsWith("state machine version 2", StringComparison.Ordinal));

@@ -67,7 +67,8 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
             return true;
 
         // Any later use of the whole value may store it. Of its parts, only a write to that table does.
-        return origins.OfType<ILocalReferenceOperation>().SelectMany(origin => code.UsesOf(origin.Local))
+        return origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
+            .SelectMany(origin => code.UsesOf(origin.Local))
             .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner
                 && !owner.Is(change.Owner()))
             .Any(use => PassesOn(use, site.Handler) || use.Ancestors().Any(ancestor =>

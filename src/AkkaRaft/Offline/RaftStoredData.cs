@@ -78,13 +78,26 @@ public sealed class RaftStoredData : IDisposable
     /// <summary>Releases the folder or the file.</summary>
     public void Dispose() => _held.Dispose();
 
+    static FolderLock Lock(string place, string path)
+    {
+        try
+        {
+            return FolderLock.Take(place);
+        }
+        catch (RaftStorageException held)
+        {
+            throw new RaftStorageException($"{path} cannot be locked for reading. If its node is running, stop it, or "
+                + "take a backup and read that. Otherwise check the folder's permissions.", held);
+        }
+    }
+
     static RaftStoredData OpenFolder(string path, GroupId? wanted)
     {
         var place = LogStorage.FolderIn(path);
         if (!Directory.Exists(place))
             throw new RaftStorageException($"{path} is no backup, and no folder with a log. Name a backup, or the "
                 + "folder that akka.raft.data-dir names. For a node in SQLite files or a database, make a backup.");
-        var held = FolderLock.Take(place);
+        var held = Lock(place, path);
         LogScan? wal = null;
         try
         {

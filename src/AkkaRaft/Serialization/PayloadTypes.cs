@@ -131,7 +131,8 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     internal bool IsRegistered(Type type) => _registered.Has(type);
 
     internal static SerializationException NotRegistered(string typeName) =>
-        new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}");
+        new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}. A command or query is registered by "
+            + "its handler in the state machine's constructor");
 
     /// <summary>Why AkkaRaft's own serializers do not write a type that is not <see cref="Compatible"/>.</summary>
     internal SerializationException Refusal(Type type)

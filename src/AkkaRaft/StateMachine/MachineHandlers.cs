@@ -47,6 +47,11 @@ internal sealed class MachineHandlers(string kind)
 
         if (!_handlers.TryGetValue(type, out var known)) _types.Add(type);
         _handlers[type] = Insert(known, type, since, call);
+        // Rows of a table are sent as a list.
+        if (resultType is { IsGenericType: true } && resultType.GetGenericTypeDefinition() is var open
+            && (open == typeof(TableRange<,>) || open == typeof(Table<,>)))
+            resultType = typeof(List<>).MakeGenericType(
+                typeof(KeyValuePair<,>).MakeGenericType(resultType.GenericTypeArguments));
         if (resultType is not null && !_resultTypes.Contains(resultType)) _resultTypes.Add(resultType);
     }
 

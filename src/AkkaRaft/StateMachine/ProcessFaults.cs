@@ -6,6 +6,8 @@ internal static class ProcessFaults
     public static bool Includes(Exception? thrown) => thrown switch
     {
         null => false,
+        // An array longer than any process could have.
+        OutOfMemoryException when thrown.Message.StartsWith("Array dimensions", StringComparison.Ordinal) => false,
         OutOfMemoryException or InsufficientExecutionStackException or ThreadInterruptedException
             or TypeLoadException or TypeInitializationException or MissingMemberException or BadImageFormatException
             or FileLoadException or InvalidProgramException or RaftInvariantException => true,

@@ -46,7 +46,7 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
     public string? Key { get; init; }
 
     /// <summary>What an operator can do.</summary>
-    public string Advice => $"Find the handler that is not deterministic (akkaraft log --from {After.Next} --to "
+    public string Advice => $"Find the handler that is not deterministic (akkaraft log DIR --from {After.Next} --to "
         + $"{Index}) and fix it. Then decide which state is right, and copy it, as in: akkaraft resync "
         + $"{Replicas[1][0]} --from {Replicas[0][0]}."
         + (Table is not null ? "" : " With state in fields, a snapshot that lists a hash collection differs by node "

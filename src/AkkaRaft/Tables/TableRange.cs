@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Collections;
+using System.IO.Hashing;
 using AkkaRaft.Tables;
 
 namespace AkkaRaft;
@@ -97,16 +98,18 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
         if (!string.IsNullOrEmpty(continuation))
         {
-            if (!Base64Url.IsValid(continuation))
+            var last = Base64Url.IsValid(continuation, out var length) && length >= sizeof(uint)
+                ? Base64Url.DecodeFromChars(continuation)[sizeof(uint)..]
+                : [];
+            if (ContinuationAfter(last) != continuation)
                 throw new ArgumentException("This is no continuation of a page. Pass the previous page's "
                     + "Continuation unchanged, or null for the first page.", nameof(continuation));
-            var last = Base64Url.DecodeFromChars(continuation);
             return (_isDescending ? Within(null, last) : Within(Successor(last), null)).Page(size);
         }
 
         List<Row> rows = [.. Rows().Take(size == int.MaxValue ? size : size + 1)];
         return new TablePage<TKey, TValue>(rows.Take(size).Select(PairOf).ToArray(),
-            rows.Count > size ? Base64Url.EncodeToString(rows[size - 1].Key) : null);
+            rows.Count > size ? ContinuationAfter(rows[size - 1].Key) : null);
     }
 
     /// <inheritdoc />
@@ -115,6 +118,9 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     private protected TValue ValueOf(Row row) => Store.Decode<TValue>(Stored, row);
+
+    // With a checksum: other text, such as "null", would else be a key, and end the pages early.
+    static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
 
     static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
 

@@ -51,7 +51,8 @@ public abstract class TableStateMachine : RaftStateMachine
     /// <param name="initial">The value until the first write: a constant, the same in every build.</param>
     /// <exception cref="ArgumentException">The name is taken.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
-    protected Cell<T> Cell<T>(string name, T initial = default!) => new(_store, Declare<T>(name, NoKey), initial);
+    protected Cell<T> Cell<T>(string name, T initial = default!) =>
+        new(_store, Declare<T>(name, NoKey, initial), initial);
 
     /// <summary>
     /// Deletes a table or cell, declared or not. A stored one that is no longer declared stays until then.
@@ -67,9 +68,9 @@ public abstract class TableStateMachine : RaftStateMachine
     /// fit.</exception>
     protected void RenameTable(string from, string to) => _store.Rename(from, to);
 
-    StoredTable Declare<TValue>(string name, string keyShape)
+    StoredTable Declare<TValue>(string name, string keyShape, object? initial = null)
     {
         Definition.ToRegister($"\"{name}\"");
-        return _store.Declare(name, keyShape, typeof(TValue));
+        return _store.Declare(name, keyShape, typeof(TValue), initial);
     }
 }

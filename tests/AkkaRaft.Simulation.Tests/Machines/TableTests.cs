@@ -43,6 +43,18 @@ public sealed class TableTests : IDisposable
         first.Rows.Concat(second.Rows).Select(row => row.Key).ShouldBe(["c", "b", "abc", "ab", "a", "B"]);
         second.Continuation.ShouldBeNull();
         Should.Throw<ArgumentException>(() => Words.Page(2, "not one!")).Message.ShouldContain("no continuation");
+        Should.Throw<ArgumentException>(() => Words.Page(2, "null"));
+    }
+
+    [Fact]
+    public void A_query_may_return_a_range() => string.Concat(_tester.Query(new Rows())).ShouldBe("[ab, 2][abc, 3]");
+
+    [Fact]
+    public void An_impossible_array_is_the_commands_fault()
+    {
+        var length = int.MaxValue;
+
+        Should.Throw<CommandFailedException>(() => _tester.Do(_ => new byte[length]));
     }
 
     [Fact]

@@ -6,6 +6,8 @@ public sealed record Run : IRaftCommand<string?>;
 
 public sealed record Look : IRaftQuery<string?>;
 
+public sealed record Rows : IRaftQuery<IEnumerable<KeyValuePair<string, int>>>;
+
 public sealed class Account
 {
     public int Balance { get; set; }
@@ -27,6 +29,7 @@ public sealed class Workbench : TableStateMachine
         Baskets = Table<string, Basket>("baskets");
         Main = Cell("main", new Account());
         Command((Run _) => Next(this)?.ToString());
+        Query((Rows _) => Words.Prefix("ab"));
         Query((Look _) => Next(this)?.ToString());
     }
 

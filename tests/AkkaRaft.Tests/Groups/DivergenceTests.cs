@@ -75,6 +75,17 @@ public sealed class DivergenceTests
     }
 
     [Fact]
+    public async Task Different_initial_values_of_a_cell_are_a_divergence()
+    {
+        await using var cluster = new LocalCluster(2);
+        var client = await cluster.StartAll<RandomStart>();
+
+        var check = await Eventually.Holds("both nodes", () => client.Verify(), check => check.Skipped.Count == 0);
+
+        check.Divergence!.Table.ShouldBe("seed");
+    }
+
+    [Fact]
     public async Task Fields_are_compared_on_request()
     {
         await using var cluster = new LocalCluster(2);
@@ -99,6 +110,11 @@ public sealed class DivergenceTests
 
     static int PortOf(LocalCluster cluster, int node) =>
         int.Parse(cluster.AddressOf(node).Split(':')[1], CultureInfo.InvariantCulture);
+
+    public sealed class RandomStart : TableStateMachine
+    {
+        public RandomStart() => Cell("seed", Guid.NewGuid());
+    }
 
     public sealed class LargerBank : Bank
     {

@@ -30,7 +30,7 @@ public sealed class TableGroupTests
         await client.Propose(new Open("ann", 10), Patience);
         await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Transfer("ann", "x", 3), Patience));
         var folder = Path.GetDirectoryName(cluster.FolderOf(1))!;
-        Should.Throw<RaftStorageException>(() => RaftStoredData.Open(folder));
+        Should.Throw<RaftStorageException>(() => RaftStoredData.Open(folder)).Message.ShouldContain("stop it");
         await cluster.Stop(1);
 
         using var data = RaftStoredData.Open(folder);
@@ -40,6 +40,30 @@ public sealed class TableGroupTests
                 ("""{"From":"ann","To":"x","Amount":3}""", false)]);
         var row = await data.Rows().SingleAsync();
         (row.Table, row.Key, row.Value).ShouldBe(("accounts", "\"ann\"", "10"));
+    }
+
+    [Fact]
+    public async Task A_backup_that_is_cut_or_has_a_flipped_bit_is_refused_and_never_printed_wrong()
+    {
+        await using var cluster = new LocalCluster(1);
+        var client = await cluster.StartAll<Bank>();
+        await client.Propose(new Open("ann", 10), Patience);
+        await client.Backup(cluster.FileNamed("whole"));
+        var (whole, file) = (await File.ReadAllBytesAsync(cluster.FileNamed("whole")), cluster.FileNamed("damaged"));
+
+        for (var place = 0; place < whole.Length; place++)
+        {
+            byte[][] damaged = [whole[..place], [.. whole[..place], (byte)(whole[place] ^ 4), .. whole[(place + 1)..]]];
+            foreach (var bytes in damaged)
+            {
+                await File.WriteAllBytesAsync(file, bytes);
+                (await Record.ExceptionAsync(async () =>
+                {
+                    using var data = RaftStoredData.Open(file);
+                    await foreach (var row in data.Rows()) (row.Key, row.Value).ShouldBe(("\"ann\"", "10"));
+                }) is RaftBackupException or RaftStorageException).ShouldBeTrue($"byte {place} of {bytes.Length}");
+            }
+        }
     }
 
     /// <summary>Were the state serialized beside later commands, the restart would apply those twice.</summary>

@@ -201,7 +201,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         var type = value.GetType();
         return types.Admits(type) || StandIn.ExistsFor(type, types) ? type : throw new PayloadUnwritableException(
             type, $"An object of type \"{TypeNames.Of(type)}\" cannot be sent or stored: the type is not registered, "
-                + $"so no node could read it. Nothing was sent. {PayloadTypes.HowToRegister("it")}.");
+                + $"so no node could read it. Nothing was sent. {PayloadTypes.HowToRegister("it")}. In place of an "
+                + "anonymous type use a record; of a table, cell or grouping, its ToDictionary(), Value or ToList().");
     }
 
     static PayloadUnwritableException Unwritable(Type type, Serializer serializer, Exception e) => new(

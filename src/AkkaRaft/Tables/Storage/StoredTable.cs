@@ -13,6 +13,9 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>Null for a table that is in the state, and that the machine does not declare.</summary>
     public Type? ValueType { get; init; }
 
+    /// <summary>Of a cell: its value while it has no row.</summary>
+    public object? Initial { get; init; }
+
     public RowTree Rows { get; set; } = new();
 
     public Row RowOf(ReadOnlySpan<byte> key, Payload? value)

@@ -29,11 +29,11 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     public IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
-    public StoredTable Declare(string name, string keyShape, Type valueType)
+    public StoredTable Declare(string name, string keyShape, Type valueType, object? initial)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
-        var table = new StoredTable(name, keyShape) { ValueType = valueType };
+        var table = new StoredTable(name, keyShape) { ValueType = valueType, Initial = initial };
         return _tables.TryAdd(name, table) ? table : throw new ArgumentException(
             $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
     }
@@ -167,13 +167,22 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     {
         // The rows of a table that is not declared cannot be decoded.
         List<StoredTable> declared = [.. _tables.Values.Where(table => table.ValueType is not null)];
-        TableImage[] images = [.. declared.Select(table => table.Freeze())];
+        TableImage[] images = [.. declared.Select(table => ToCompare(table, codec))];
         return new ComparableState(
             ComparableState.ContractsOf(codec, Types,
                 declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
             images.Sum(image => image.Rows.Count),
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
                 () => TableImage.ValueOf(row, image.Forms) is { } value ? codec.Decode(value) : null))));
+    }
+
+    // A cell's initial value is stored nowhere, and handlers and queries see it all the same.
+    static TableImage ToCompare(StoredTable table, IPayloadCodec codec)
+    {
+        if (table is not { Initial: { } initial, Rows.Count: 0 }) return table.Freeze();
+        var written = new StoredTable(table.Name, table.KeyShape);
+        written.Rows.Put(written.RowOf([], codec.Encode(initial, Formats.Tables)));
+        return written.Freeze();
     }
 
     // Decodes one row of each layout, so that an incompatible change of the value's type stops the start, and not some
