@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using AkkaRaft.Autopilot;
 using AkkaRaft.Cluster.Claims;
 using AkkaRaft.Cluster.Events;
 using AkkaRaft.Cluster.Piloting;
@@ -148,11 +149,12 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
     {
         _isBusy = false;
         if (status is null) return;   // recovering or stopping, so no leader
-        var (decision, memory) = AutopilotPolicy.Decide(
+        var (decision, memory) = ClusterAutopilot.Decide(
             new AutopilotView
             {
                 Status = status,
-                Cluster = _view,
+                Claims = ClusterAutopilot.ClaimsOf(_view),
+                Disputed = _view.Disputed,
                 Now = Now,
                 SilentAfter = _group.Settings.ElectionTimeoutMax,
                 IsLeaving = _status.IsLeaving,
@@ -182,7 +184,7 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
         {
             // Another change was quicker; this one is not wrong.
             if (failure is not MembershipChangeException { Failure: MembershipChangeFailure.ConfigurationChanged })
-                _memory = _memory.Failed(acted.Action, Now);
+                _memory = _memory.Failed(acted.Action.What, Now);
             _log.Warning("group {0}: autopilot {1}: that failed, and autopilot tries again: {2}",
                 _group.Settings.GroupId,
                 acted.Action.What, failure.Message);

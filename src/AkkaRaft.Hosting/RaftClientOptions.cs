@@ -11,8 +11,11 @@ public sealed class RaftClientOptions
     /// <inheritdoc cref="RaftClientSettings.GroupId" />
     public string? GroupId { get; set; }
 
-    /// <summary>Some nodes, better all, as <c>id=host:port</c>. Required.</summary>
+    /// <summary>Some nodes, better all, as <c>id=host:port</c>. Required without <see cref="Discovery"/>.</summary>
     public IList<string>? ContactPoints { get; set; }
+
+    /// <inheritdoc cref="RaftClientSettings.Discovery" />
+    public string? Discovery { get; set; }
 
     /// <inheritdoc cref="RaftClientSettings.SystemName" />
     public string? SystemName { get; set; }

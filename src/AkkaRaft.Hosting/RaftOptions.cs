@@ -22,6 +22,15 @@ public sealed class RaftOptions
     /// <inheritdoc cref="RaftSettings.Join" />
     public bool? Join { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.AutoJoin" />
+    public bool? AutoJoin { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.ReplaceAfter" />
+    public TimeSpan? ReplaceAfter { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.Discovery" />
+    public string? Discovery { get; set; }
+
     /// <inheritdoc cref="RaftSettings.DataDir" />
     public string? DataDir { get; set; }
 

@@ -181,6 +181,7 @@ public sealed class Raft : IExtension
                 DataPlace = stores.Place,
                 Addresses = stores.Addresses,
                 Activity = activity,
+                Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,
                 FoundAtOpen = stores.FoundAtOpen,

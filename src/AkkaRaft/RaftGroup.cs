@@ -23,6 +23,7 @@ public sealed class RaftGroup
             .WithClusterId(settings.ClusterId)
             .WithGroupId(settings.GroupId)
             .WithSystemName(system.Name)
+            .WithDiscovery(settings.Discovery)
             .WithMaxCommandSize(settings.MaxCommandSize)
             .WithMaxPayloadSize(settings.MaxPayloadSize)
             .WithMaxBatchBytes(Math.Max(client.MaxBatchBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))

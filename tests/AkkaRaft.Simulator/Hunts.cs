@@ -9,6 +9,9 @@ public static class Hunts
     const FaultKinds Everywhere = FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods
         | FaultKinds.LongOutages | FaultKinds.Corruption;
 
+    /// <summary>With auto-join. Corruption beside lost disks would leave few runs with a majority.</summary>
+    static readonly Faults Joins = Faults.Members.Plus(FaultKinds.Disk | (Everywhere & ~FaultKinds.Corruption));
+
     public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables"];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
@@ -22,6 +25,7 @@ public static class Hunts
         [nameof(Faults.Recoveries)] = Faults.Recoveries.Plus(Everywhere),
         [nameof(Faults.Upgrades)] = Faults.Upgrades.Plus(Everywhere),
         [nameof(Faults.All)] = Faults.All.Plus(Everywhere),
+        [nameof(Joins)] = Joins,
     };
 
     static readonly SequentialModel Map = new KeyValueModel(input => input switch
@@ -37,7 +41,11 @@ public static class Hunts
     static readonly SequentialModel Counter = new CounterModel(input => input is Increase more ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
 
     public static Action<Scenario> Of(string machine, Faults faults) =>
-        Define(machine, faults) + (cluster => cluster.HasOldFormats = machine != "tables");
+        Define(machine, faults) + (cluster =>
+        {
+            cluster.HasOldFormats = machine != "tables";
+            if (faults == Joins) cluster.AutoJoin();
+        });
 
     /// <summary>Only the next releases of the map and the tables behave differently.</summary>
     static Action<Scenario> Define(string machine, Faults faults) => machine switch

@@ -49,8 +49,6 @@ internal sealed record GossipView(
         return new GossipView(nodes.ToImmutable(), disputed.ToImmutable(), [.. problems]);
     }
 
-    public bool IsThere(NodeId node) => Nodes.TryGetValue(node, out var member) && member.IsReachable;
-
     // Exiting and Down members claim nothing: a new incarnation may have the name already.
     static bool Counts(ClusterPeer peer, RaftClusterSettings settings) =>
         peer.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up or MemberStatus.Leaving

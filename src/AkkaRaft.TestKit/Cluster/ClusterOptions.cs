@@ -21,6 +21,12 @@ public sealed record ClusterOptions
     /// </summary>
     public int Spares { get; init; }
 
+    /// <summary>
+    /// Whether all nodes have <see cref="RaftSettings.AutoJoin"/>: <see cref="Nodes"/>, at least 3, are the initial
+    /// members, and the <see cref="Spares"/> join by themselves. Default false.
+    /// </summary>
+    public bool AutoJoin { get; init; }
+
     /// <summary>Clients, 1 to 100. Default 1.</summary>
     public int Clients { get; init; } = 1;
 
@@ -80,6 +86,8 @@ public sealed record ClusterOptions
         ArgumentNullException.ThrowIfNull(PayloadTypes);
         if (Nodes is < 1 or > 9)
             throw new ArgumentOutOfRangeException(nameof(Nodes), Nodes, "A simulated cluster has 1 to 9 nodes.");
+        if (AutoJoin && Nodes < 3)
+            throw new ArgumentOutOfRangeException(nameof(Nodes), Nodes, "Auto-join needs at least 3 initial members.");
         if (Spares < 0 || Nodes + Spares > 9)
             throw new ArgumentOutOfRangeException(nameof(Spares), Spares,
                 "A simulated cluster has 9 nodes at most, those that start empty included.");

@@ -138,6 +138,12 @@ public sealed record RunCounters
     /// <summary>Runs that ended waiting, because corruption had left no majority that could elect a leader.</summary>
     public long BeyondRepair { get; set; }
 
+    /// <summary>Bootstrap attempts of auto-join.</summary>
+    public long Bootstraps { get; set; }
+
+    /// <summary>Runs with auto-join that ended waiting, because a majority of the voters had lost its disks.</summary>
+    public long MajoritiesLost { get; set; }
+
     /// <summary>Commands whose failure a committed entry records.</summary>
     public long FailedCommands { get; set; }
 
@@ -197,6 +203,8 @@ public sealed record RunCounters
         Corruptions += run.Corruptions;
         Repairs += run.Repairs;
         BeyondRepair += run.BeyondRepair;
+        Bootstraps += run.Bootstraps;
+        MajoritiesLost += run.MajoritiesLost;
     }
 
     internal void Count(LogEntry committed)
@@ -232,6 +240,7 @@ public sealed record RunCounters
         + $"{Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, "
         + $"{TransfersAsked} transfers asked {TransfersDone} done, {Reconfigurations} reconfigurations, "
         + $"{DisksWiped} disks wiped {WipedRefused} refused, {Recoveries} recoveries, "
+        + $"{Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, "
         + $"{FailedCommands} failed and {LargeCommands} large commands, {StateChecks} state checks, "

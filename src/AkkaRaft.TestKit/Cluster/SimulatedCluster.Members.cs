@@ -11,6 +11,7 @@ public sealed partial class SimulatedCluster
     static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(10);
 
     readonly List<(TimeSpan At, Configuration Target)> _asked = [];
+    readonly Queue<(int Node, TimeSpan After)> _wipesInBootstrap = [];
     long _changes;
 
     /// <summary>
@@ -79,14 +80,18 @@ public sealed partial class SimulatedCluster
     /// <summary>
     /// Crashes a node and empties its disk. The others refuse it until it is removed and added again
     /// (<see cref="StartEmpty"/>). No effect unless a majority without it has all committed entries: no cluster
-    /// survives more.
+    /// survives more. With <see cref="ClusterOptions.AutoJoin"/> it is replaced by itself, and any node may lose its
+    /// disk but the last initial member that still has its first one (<see cref="RunUntilJoined"/>).
     /// </summary>
     /// <param name="node">Its number.</param>
     public void WipeDisk(int node)
     {
         RequireUsable();
         var wiped = NodeAt(node);
-        if (wiped.IsLeftBehind || !CanLose(wiped)) return;
+        var mayLose = _options.AutoJoin
+            ? _nodes.Take(_options.Nodes).Any(initial => initial != wiped && initial.HasFirstDisk)
+            : CanLose(wiped);
+        if (wiped.IsLeftBehind || !mayLose) return;
         Crash(node);
         _trace.Note(Now, $"n{node}", "disk wiped");
         _counters.DisksWiped++;
@@ -95,6 +100,32 @@ public sealed partial class SimulatedCluster
         wiped.History.View.Replace(lost, wiped.View);
         // The only founder would found the cluster again.
         if (_options.Nodes == 1) wiped.Joins = true;
+    }
+
+    /// <summary>
+    /// Does <see cref="WipeDisk"/> and <see cref="Restart"/> while a cluster with auto-join forms. Each call is for
+    /// another acceptance of a bootstrap that some node stores. <see cref="EndFaults"/> cancels it.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="after">The time from that acceptance.</param>
+    public void WipeDiskInBootstrap(int node, TimeSpan after)
+    {
+        RequireDuration(after);
+        _wipesInBootstrap.Enqueue((NodeAt(node).Number, after));
+    }
+
+    void OnAttemptsStored(SimulatedNode node, IReadOnlyList<Configuration> attempts)
+    {
+        var isNew = attempts.Count > node.Attempts.Count;
+        node.Attempts = attempts;
+        if (isNew && node.Number == 1) _counters.Bootstraps++;
+        if (!isNew || !_wipesInBootstrap.TryDequeue(out var wipe)) return;
+        Kernel.After(wipe.After, 0, null, () =>
+        {
+            if (_areFaultsOver) return;
+            WipeDisk(wipe.Node);
+            Restart(wipe.Node);
+        });
     }
 
     /// <summary>Starts a node with a wiped disk, to be added. No effect until its removal is committed.</summary>
@@ -130,6 +161,23 @@ public sealed partial class SimulatedCluster
                     + $"{WhyNotConverged()}");
             ThrowIfFailed();
         }
+    }
+
+    /// <summary>
+    /// With <see cref="ClusterOptions.AutoJoin"/>: lets virtual time pass until every node votes, unless it was removed.
+    /// </summary>
+    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <returns>False if a majority of the voters has lost its disks: then all wait, and say to run recover.</returns>
+    /// <exception cref="SimulationFailedException">Neither happened in time, or the run failed.</exception>
+    public bool RunUntilJoined(TimeSpan? patience = null)
+    {
+        var joins = new JoinOutcome(this);
+        RunUntil(new Condition("every node votes", _ => joins.HaveAllJoined || joins.WaitsForRecovery), patience);
+        if (joins.HaveAllJoined) return true;
+        _counters.MajoritiesLost++;
+        if (joins.WhyNotExplained() is { } why) Fail("explain does not name recover", why);
+        ThrowIfFailed();
+        return false;
     }
 
     bool IsRemoved(NodeId node) => Leader is { } leading && NodeAt(leading).View.State is { } leader

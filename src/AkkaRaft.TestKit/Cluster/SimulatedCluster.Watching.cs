@@ -129,6 +129,7 @@ public sealed partial class SimulatedCluster
                 disk.Compact(compacted.UpTo, number);
                 break;
             case TermChanged change:
+                OnAttemptsStored(node, change.Attempts ?? []);
                 disk.Store(change.Term, change.VotedFor);
                 (disk.Basis, disk.Floor) = (change.Basis, change.Floor);
                 break;
@@ -203,7 +204,8 @@ public sealed partial class SimulatedCluster
     {
         var diskFailed = node.Disk.Counters.Failed + node.Disk.Counters.Rejected + node.Disk.Counters.ReadErrors
             + node.Disk.Counters.TimedOut > 0;
-        var isRefused = node.IsWiped && cause is RaftNodeException { Reason: RaftNodeFailure.StorageReplaced };
+        var isRefused = node.IsWiped && !_options.AutoJoin
+            && cause is RaftNodeException { Reason: RaftNodeFailure.StorageReplaced };
         var isLeftBehind = node.IsLeftBehind
             && cause is RaftNodeException { Reason: RaftNodeFailure.RecoveredWithoutIt };
         var isTooOld = cause is not null && IsTooOld(node, cause);

@@ -398,7 +398,8 @@ public sealed partial class SimulatedCluster : IDisposable
             TimeSpan.FromHours(number) + Random.Between(TimeSpan.Zero, TimeSpan.FromMinutes(50)));
         var disk = new SimulatedDisk(new DiskClock(Kernel, StableHash.Of($"disk {number}")),
             Random.For($"disk of node {number}"));
-        var node = new SimulatedNode(this, number, clock, disk) { Joins = number > _options.Nodes };
+        var node = new SimulatedNode(this, number, clock, disk)
+            { Joins = number > _options.Nodes && !_options.AutoJoin };
         disk.EventStored = (_, number, stored) => OnStored(node, number, (JournalEvent)stored);
         disk.EventsDeleted = (id, upTo) => OnDeleted(node, id, upTo);
         disk.SnapshotStored = (id, number, stored) => OnSnapshotStored(node, id, number, stored);
@@ -410,6 +411,7 @@ public sealed partial class SimulatedCluster : IDisposable
     RaftSettings BaseSettings() => RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))
         .WithClusterId(new ClusterId("simulation"))
         .WithMembers(_nodes.Take(_options.Nodes).Select(node => node.Member))
+        .WithAutoJoin(_options.AutoJoin)
         .WithJournalPluginId(HasDataFolders ? SimulatedStorage.LogPluginId : SimulatedStorage.JournalPluginId)
         .WithSnapshotPluginId(HasDataFolders ? "" : SimulatedStorage.SnapshotPluginId);
 

@@ -55,6 +55,12 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Until it joins again; the others may refuse it.</summary>
     public bool IsWiped { get; set; }
 
+    /// <summary>Whether it has never lost its disk.</summary>
+    public bool HasFirstDisk { get; private set; } = true;
+
+    /// <summary>The bootstrap attempts on its disk.</summary>
+    public IReadOnlyList<Configuration> Attempts { get; set; } = [];
+
     /// <summary>A recovery left it behind: it may stop when it starts.</summary>
     public bool IsLeftBehind { get; set; }
 
@@ -183,7 +189,7 @@ internal sealed class SimulatedNode : INodeObserver
         IsDamaged = IsBeyondRepair = false;
         Corruption.Forget();
         Neighbor?.Forget();
-        IsWiped = true;
+        (IsWiped, HasFirstDisk, Attempts) = (true, false, []);
         View = new NodeView { Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic };
     }
 

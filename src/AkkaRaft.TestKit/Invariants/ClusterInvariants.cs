@@ -28,5 +28,6 @@ internal static class ClusterInvariants
             new BoundedStaleness(),
             new FailuresAreFinal(committed),
             new NoDivergenceAlarm(),
+            new OneCluster(),
         ];
 }

@@ -29,7 +29,7 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
 
         past.Effective = state.Configuration;
         var (index, expected) = past.StartedEmpty && past.Changes.Count == 0
-            ? (LogIndex.Zero, Configuration.Empty)
+            ? (LogIndex.Zero, IsBootstrap(state.Configuration) ? state.Configuration : Configuration.Empty)
             : Last(past.Changes);
         var effective = state.Configurations.EffectiveIndex;
         // A snapshot does not tell the index of its configuration.
@@ -73,6 +73,8 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         for (var index = first; index <= state.Log.Last.Index; index = index.Next)
         {
             if (state.Log[index] is not ConfigurationEntry change) continue;
+            if (IsBootstrap(change.Configuration) && changes.Count == 0)
+                committed.Founders ??= (node.Id, change.Configuration);
             var (before, old) = Last(changes);
             // A recovery gives up the old majorities, and its mark keeps them out.
             Holds(change.Configuration.RecoveryMark != old.RecoveryMark || MajoritiesOverlap(old, change.Configuration),
@@ -97,6 +99,10 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
 
     (LogIndex Index, Configuration Configuration) Last(List<(LogIndex Index, Configuration Configuration)> changes) =>
         changes.Count > 0 ? changes[^1] : (LogIndex.Zero, committed.Founders!.Value.Configuration);
+
+    /// <summary>With auto-join the first member has the first configuration before any log has.</summary>
+    static bool IsBootstrap(Configuration configuration) =>
+        configuration.RecoveryMark != 0 && !Configuration.IsRecovery(configuration.RecoveryMark);
 
     /// <summary>A joint configuration needs all its majorities, so one overlapping pair is enough.</summary>
     static bool MajoritiesOverlap(Configuration left, Configuration right) =>

@@ -36,6 +36,9 @@ internal sealed record RunPlan
     /// <inheritdoc cref="ClusterOptions.UpgradesLibrary" />
     public bool UpgradesLibrary { get; init; }
 
+    /// <inheritdoc cref="ClusterOptions.AutoJoin" />
+    public bool AutoJoin { get; init; }
+
     public bool WipesDisks => Actions.Any(action => action.WipesDisk);
 
     /// <summary>Whether all nodes have the next release at the end.</summary>

@@ -7,14 +7,20 @@ internal static class RunPlanner
         var random = new SimulationRandom(seed, "plan");
         var nodes = scenario.MinNodes > 0
             ? random.Between(scenario.MinNodes, scenario.MaxNodes)
+            : scenario.HasAutoJoin ? random.Pick(3, 3, 3, 3, 4, 5)
             : random.Pick(1, 2, 3, 3, 3, 3, 4, 5, 5);
         var duration = InMicroseconds(scenario.FaultTime ?? random.Between(3.Seconds(), 20.Seconds()));
         // A later addition in its own stream: the rest of a seed stays the same.
-        var spares = (scenario.FaultProfile.Kinds & FaultKinds.Membership) == 0 ? 0
+        var spares = (scenario.FaultProfile.Kinds & FaultKinds.Membership) == 0 && !scenario.HasAutoJoin ? 0
             : Math.Min(9 - nodes, new SimulationRandom(seed, "spares").Between(nodes < 3 ? 1 : 0, 3));
         var upgrades = (scenario.FaultProfile.Kinds & FaultKinds.Upgrades) != 0;
-        var faults = new FaultPlanner(seed, scenario.FaultProfile, nodes + spares, scenario.ClientCount, duration)
-            .Plan().Select(fault => fault with { At = InMicroseconds(fault.At) });
+        var kinds = scenario.FaultProfile.Kinds;
+        var joins = !scenario.HasAutoJoin ? []
+            : new JoinPlanner(new SimulationRandom(seed, "joins"), nodes, nodes + spares, duration).Plan(kinds);
+        if (scenario.HasAutoJoin) kinds &= ~(FaultKinds.Membership | FaultKinds.WipedDisk);
+        var faults = new FaultPlanner(seed, scenario.FaultProfile.With(kinds), nodes + spares, scenario.ClientCount,
+            duration).Plan().Concat(joins).Select(fault => fault with { At = InMicroseconds(fault.At) });
+        var hasOldFormats = scenario.HasOldFormats && !scenario.HasAutoJoin;
         List<PlannedAction> actions = [.. faults.Concat(PlanOperations(scenario, seed, nodes + spares, duration))
             .OrderBy(action => action.At)];
         var plan = new RunPlan
@@ -25,8 +31,10 @@ internal static class RunPlanner
             Clients = scenario.ClientCount,
             Actions = actions,
             LastOperations = PlanLastOperations(scenario, seed),
-            Settings = SettingsPlanner.Plan(seed, mayHoldFormat: scenario.HasOldFormats && !upgrades),
-            UpgradesLibrary = scenario.HasOldFormats && upgrades,
+            Settings = [.. SettingsPlanner.Plan(seed, mayHoldFormat: hasOldFormats && !upgrades),
+                .. scenario.HasAutoJoin ? JoinPlanner.Settings(seed) : []],
+            AutoJoin = scenario.HasAutoJoin,
+            UpgradesLibrary = hasOldFormats && upgrades,
             Upgrades = upgrades,
             SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3),
             // The last fault may end later.

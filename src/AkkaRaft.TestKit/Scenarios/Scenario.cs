@@ -36,6 +36,8 @@ public sealed class Scenario
     /// </summary>
     internal bool HasOldFormats { get; set; }
 
+    internal bool HasAutoJoin { get; private set; }
+
     internal double LocalReadShare { get; private set; }
 
     internal TimeSpan? FaultTime { get; private set; }
@@ -176,6 +178,17 @@ public sealed class Scenario
         return this;
     }
 
+    /// <summary>
+    /// All nodes have <see cref="ClusterOptions.AutoJoin"/>, and start in any order; further nodes join. With
+    /// <see cref="FaultKinds.WipedDisk"/> any of them lose their disks, also during the bootstrap, and
+    /// <see cref="FaultKinds.Membership"/> removes members. At least three nodes are the initial members.
+    /// </summary>
+    public Scenario AutoJoin()
+    {
+        HasAutoJoin = true;
+        return this;
+    }
+
     /// <summary>The virtual time with faults. Default: drawn, 3 to 20 seconds.</summary>
     /// <param name="duration">Above zero.</param>
     public Scenario For(TimeSpan duration)
@@ -205,6 +218,8 @@ public sealed class Scenario
                 "The scenario has upgrades and no next release. Say .NextStateMachine(() => new ...()).");
         }
 
+        if (HasAutoJoin && (MinNodes is 1 or 2 || (FaultProfile.Kinds & FaultKinds.Recovery) != 0))
+            throw new InvalidOperationException("A scenario with auto-join has at least 3 nodes, and no recoveries.");
         if (Workload is null)
             throw new InvalidOperationException("The scenario has no clients. Say .Clients(4, random => "
                 + "random.Pick(...)).");

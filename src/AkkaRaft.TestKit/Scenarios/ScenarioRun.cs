@@ -53,6 +53,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     {
         Nodes = plan.Nodes,
         Spares = plan.Spares,
+        AutoJoin = plan.AutoJoin,
         Clients = plan.Clients,
         StateMachine = scenario.MakeStateMachine!,
         NextStateMachine = scenario.MakeNextStateMachine,
@@ -97,21 +98,23 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     {
         try
         {
-            Heal(cluster);
-            return true;
+            if (Heal(cluster)) return true;
         }
         catch (SimulationFailedException) when (cluster.TryAcceptWaiting())
         {
-            cluster.RunUntil(Conditions.OperationsEnded);
-            return false;
+            // The group must wait, and lose nothing.
         }
+
+        cluster.RunUntil(Conditions.OperationsEnded);
+        return false;
     }
 
-    void Heal(SimulatedCluster cluster)
+    bool Heal(SimulatedCluster cluster)
     {
         cluster.EndFaults();
         var healed = cluster.Now + plan.HealWithin;
         if (plan.Upgrades) cluster.UpgradeAll();
+        if (plan.AutoJoin && !cluster.RunUntilJoined(healed - cluster.Now)) return false;
         cluster.RunUntil(Conditions.LeaderElected, healed - cluster.Now);
         if (plan.Recovers) cluster.MendRecoveries(healed - cluster.Now);
         if (plan.WipesDisks) cluster.MendWipedDisks(healed - cluster.Now);
@@ -120,6 +123,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);
         cluster.RunUntil(Conditions.Converged, healed - cluster.Now);
+        return true;
     }
 
     static void RequireEvents(SimulatedCluster cluster)

@@ -70,6 +70,7 @@ internal static class ScriptText
             $"using var cluster = new SimulatedCluster(seed: {plan.Seed}, new ClusterOptions\n").Append("{\n");
         Option("Nodes", $"{plan.Nodes}");
         Option("Spares", plan.Spares > 0 ? $"{plan.Spares}" : null);
+        Option("AutoJoin", plan.AutoJoin ? "true" : null);
         Option("Clients", $"{plan.Clients}");
         Option("StateMachine", scenario.Code.StateMachine);
         Option("NextStateMachine", scenario.Code.NextStateMachine);
@@ -96,6 +97,7 @@ internal static class ScriptText
         text.Append("cluster.EndFaults();\n");
         text.Append(CultureInfo.InvariantCulture, $"var healed = cluster.Now + {CodeText.Of(plan.HealWithin)};\n");
         if (plan.Upgrades) text.Append("cluster.UpgradeAll();\n");
+        if (plan.AutoJoin) text.Append("if (!cluster.RunUntilJoined(healed - cluster.Now)) return;\n");
         RunUntil(nameof(Conditions.LeaderElected));
         if (plan.Recovers) text.Append("cluster.MendRecoveries(healed - cluster.Now);\n");
         if (plan.WipesDisks) text.Append("cluster.MendWipedDisks(healed - cluster.Now);\n");

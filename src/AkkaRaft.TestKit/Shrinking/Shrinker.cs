@@ -72,7 +72,7 @@ internal sealed class Shrinker
 
         // Fewer founders would renumber the spares.
         if (_plan.Spares > 0) return;
-        for (var nodes = 1; nodes < _plan.Nodes; nodes++)
+        for (var nodes = _plan.AutoJoin ? 3 : 1; nodes < _plan.Nodes; nodes++)
         {
             if (Try(_plan.WithNodes(nodes))) return;
         }

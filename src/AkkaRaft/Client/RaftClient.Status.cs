@@ -60,7 +60,12 @@ public sealed partial class RaftClient
     {
         var answers = new List<RaftExplanation>();
         var silent = new List<RaftSilentNode>();
-        var contacts = Settings.ContactPoints.ToDictionary(contact => contact.Id, contact => contact.Address);
+        // Discovery gives no ids: any node names them, also without a leader.
+        if (Settings.ContactPoints.IsEmpty)
+            await ((Task)FindLeader(timeout, cancellationToken)).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        var contacts = (Settings.ContactPoints.IsEmpty ? _intake.Members : Settings.ContactPoints)
+            .ToDictionary(contact => contact.Id, contact => contact.Address);
         await Gather(contacts);
 
         var others = answers.SelectMany(answer => answer.Status.Peers.Where(peer => answer.Voters.Contains(peer.Node)

@@ -54,9 +54,10 @@ public sealed partial class RaftClient : IAsyncDisposable
         _time = RaftSetup.Of(system).TimeProvider;
         _intake = new OpenOperations(settings, _time);
         Settings = settings;
+        var discovery = ContactDiscovery.Of(system, settings.Discovery, "akka.raft.client.discovery");
         try
         {
-            var props = RaftDispatcher.Run(RaftClientActor.Props(settings, _intake, resolve));
+            var props = RaftDispatcher.Run(RaftClientActor.Props(settings, _intake, resolve, discovery));
             var name = ClientNames.Of(system).Next();
             _actor = isShared
                 ? ((ExtendedActorSystem)system).SystemActorOf(props, $"shared-{name}")

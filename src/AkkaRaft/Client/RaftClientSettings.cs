@@ -32,10 +32,13 @@ public sealed record RaftClientSettings
     public GroupId GroupId { get; private init; } = new("default");
 
     /// <summary>
-    /// The nodes to ask for the leader. Required; in HOCON, empty for <c>akka.raft.members</c>. Name several: a client
-    /// that knows one node is lost while that node is down.
+    /// The nodes to ask for the leader. Required without <see cref="Discovery"/>; in HOCON, empty for
+    /// <c>akka.raft.members</c>. Name several: a client that knows one node is lost while that node is down.
     /// </summary>
     public ImmutableArray<RaftMember> ContactPoints { get; private init; } = [];
+
+    /// <summary>The service in Akka.Discovery that gives further contact points. Default empty: none.</summary>
+    public string Discovery { get; private init; } = "";
 
     /// <summary>The name of the nodes' ActorSystem. Empty, the default, for that of the client's own.</summary>
     public string SystemName { get; private init; } = "";
@@ -131,6 +134,9 @@ public sealed record RaftClientSettings
             ContactPoints = [.. read.ParsedList("contact-points", RaftMember.Parse) is { Count: > 0 } points
                 ? points
                 : outer.ParsedList("members", RaftMember.Parse)],
+            Discovery = read.Text(SettingKeys.Discovery) is { Length: > 0 } service
+                ? service
+                : outer.Text(SettingKeys.Discovery),
             SystemName = read.Text("system-name"),
             RequestTimeout = read.Time("request-timeout"),
             Sessions = read.Switch("sessions"),
@@ -164,6 +170,9 @@ public sealed record RaftClientSettings
     /// <inheritdoc cref="ContactPoints"/>
     public RaftClientSettings WithContactPoints(params IEnumerable<RaftMember> value) =>
         this with { ContactPoints = [.. value] };
+
+    /// <inheritdoc cref="Discovery"/>
+    public RaftClientSettings WithDiscovery(string value) => this with { Discovery = value ?? "" };
 
     /// <inheritdoc cref="SystemName"/>
     public RaftClientSettings WithSystemName(string value) => this with { SystemName = value };
@@ -243,7 +252,7 @@ public sealed record RaftClientSettings
     void CheckContactPoints(List<string> errors)
     {
         const string key = "contact-points";
-        if (ContactPoints.IsEmpty)
+        if (ContactPoints.IsEmpty && Discovery.Length == 0)
             errors.Add(Error(key, "[]", "is empty; name at least one node, as in [\"1=10.0.0.1:4051\"]"));
 
         foreach (var point in ContactPoints)

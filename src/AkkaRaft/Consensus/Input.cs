@@ -109,7 +109,18 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 
     /// <summary>A majority of the voters may be away, or lack the log.</summary>
     public bool Force { get; init; }
+
+    /// <summary>A new learner that has asked to join: no other storage may take its place.</summary>
+    public (NodeId Node, StorageId Storage)? Joiner { get; init; }
+
+    public StorageId? StorageOf(NodeId node) => Joiner is var (id, storage) && id == node ? storage : null;
 }
+
+/// <summary>
+/// For a node with an empty log: all initial members have accepted this configuration, and none of them was in a later
+/// term. The empty configuration takes that back.
+/// </summary>
+internal sealed record Bootstrap(Configuration Configuration, Term Term) : Input;
 
 internal sealed record FounderSeen(NodeId Node, StorageId Storage) : Input;
 

@@ -25,6 +25,9 @@ internal static class Formats
     /// </summary>
     public const int Tables = SelfRepair;
 
+    /// <summary>The same format, for auto-join: configurations remember the storages that were removed.</summary>
+    public const int AutoJoin = SelfRepair;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = SelfRepair;
 }

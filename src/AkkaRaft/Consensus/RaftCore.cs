@@ -91,6 +91,9 @@ internal sealed class RaftCore
             case ClusterHeard:
                 Bootstrapping.OnClusterHeard(_node, effects);
                 break;
+            case Bootstrap bootstrap:
+                Bootstrapping.OnBootstrap(_node, bootstrap, effects);
+                break;
             case ReadsFormat told:
                 FormatSwitch.OnTold(_node, told, effects);
                 break;

@@ -25,6 +25,9 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
     public long Revision { get; init; }
 
     public VoteFloor? Floor { get; init; }
+
+    /// <summary>The bootstrap attempts that the node has accepted, oldest first; null for none.</summary>
+    public IReadOnlyList<Configuration>? Attempts { get; init; }
 }
 
 /// <summary>What a repair must know, and only the lost log would tell.</summary>

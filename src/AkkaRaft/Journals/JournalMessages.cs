@@ -35,6 +35,9 @@ internal sealed record TermJournalRecovered(NodeIdentity? Identity, Term Term, N
 
     public VoteFloor? Floor { get; init; }
 
+    /// <inheritdoc cref="TermChanged.Attempts" />
+    public IReadOnlyList<Configuration>? Attempts { get; init; }
+
     /// <summary>Only one copy has all this: the node must not act on it before <see cref="RewriteTerm"/>.</summary>
     public bool HasOneCopy { get; init; }
 
@@ -49,6 +52,11 @@ internal sealed record TermJournalRecovered(NodeIdentity? Identity, Term Term, N
 internal sealed record StoreLoss(LostRows? Lost) : INoSerializationVerificationNeeded;
 
 internal sealed record LossStored(LostRows? Lost) : INoSerializationVerificationNeeded;
+
+/// <summary>Node to TermJournal; answered by <see cref="AttemptsStored"/>.</summary>
+internal sealed record StoreAttempts(IReadOnlyList<Configuration> Attempts) : INoSerializationVerificationNeeded;
+
+internal sealed record AttemptsStored(int Count) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to TermJournal; answered by <see cref="IdentityStored"/>.</summary>
 internal sealed record StoreIdentity(NodeIdentity Identity) : INoSerializationVerificationNeeded;

@@ -26,6 +26,7 @@ internal sealed class TermJournal : NodeJournal
     RepairBasis? _basis;
     VoteFloor? _floor;
     long _revision;
+    IReadOnlyList<Configuration>? _attempts;
 
     // Of the last event, and what this run has written to the file: what it only read may never have been synced.
     long _journalRevision;
@@ -42,6 +43,7 @@ internal sealed class TermJournal : NodeJournal
     NodeIdentity? _identityToStore;
     PersistTerm? _newestTerm;
     bool _lossToStore;
+    bool _attemptsToStore;
     bool _stateToStore;
     bool _mustRewrite;
 
@@ -115,7 +117,8 @@ internal sealed class TermJournal : NodeJournal
         if (copy is not null) Merge(copy);
         return new TermJournalRecovered(_identity, _term, _vote)
         {
-            Lost = _lost, Basis = _basis, Floor = _floor, HasOneCopy = !isSame || _missing is not null,
+            Lost = _lost, Basis = _basis, Floor = _floor, Attempts = _attempts,
+            HasOneCopy = !isSame || _missing is not null,
             Fault = !isOutdated ? fault
                 : new NodeFault(JournalKind.Log, FaultType.Corrupt, $"the log is older than {_file!.Path}"),
             IsLogOutdated = isOutdated,
@@ -144,6 +147,9 @@ internal sealed class TermJournal : NodeJournal
                 _lost = lost;
                 _lossToStore = true;
                 Revise();
+                return true;
+            case StoreAttempts { Attempts: var attempts }:
+                (_attempts, _attemptsToStore) = (attempts, true);
                 return true;
             case StoreBasis { Basis: var basis }:
                 if (_file is null || _basis == basis) return true;
@@ -186,6 +192,11 @@ internal sealed class TermJournal : NodeJournal
             _lossToStore = false;
             WriteState(new LossStored(_lost));
         }
+        else if (_attemptsToStore)
+        {
+            _attemptsToStore = false;
+            WriteState(new AttemptsStored(_attempts!.Count));
+        }
         else if (_newestTerm is { } change)
         {
             _newestTerm = null;
@@ -208,14 +219,18 @@ internal sealed class TermJournal : NodeJournal
     {
         _identityToStore = null;
         _newestTerm = null;
-        _lossToStore = _stateToStore = _mustRewrite = false;
+        _lossToStore = _attemptsToStore = _stateToStore = _mustRewrite = false;
     }
 
+    // A node with a basis has committed entries, and will never be empty again.
     TermChanged Changed => new(_term, _vote)
-        { Start = ThisStart, Lost = _lost, Basis = _basis, Floor = _floor, Revision = _revision };
+    {
+        Start = ThisStart, Lost = _lost, Basis = _basis, Floor = _floor, Revision = _revision,
+        Attempts = _basis is null ? _attempts : null,
+    };
 
-    void Take(TermChanged state) => (_term, _vote, _lost, _basis, _floor, _revision) =
-        (state.Term, state.VotedFor, state.Lost, state.Basis, state.Floor, state.Revision);
+    void Take(TermChanged state) => (_term, _vote, _lost, _basis, _floor, _revision, _attempts) =
+        (state.Term, state.VotedFor, state.Lost, state.Basis, state.Floor, state.Revision, state.Attempts);
 
     // However often a write fails, the file gets no more than one revision ahead of the journal.
     void Revise()

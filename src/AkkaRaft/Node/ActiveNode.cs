@@ -76,6 +76,7 @@ internal sealed class ActiveNode
         Transfers = new TransferRequests(context, this);
         Members = new MembershipRequests(context, this);
         Quiescence = new Quiescence(context, this);
+        AutoJoin = new AutoJoin(context, this, ready);
     }
 
     public NodeState State => _core.State;
@@ -112,6 +113,8 @@ internal sealed class ActiveNode
     public MembershipRequests Members { get; }
 
     public Quiescence Quiescence { get; }
+
+    public AutoJoin AutoJoin { get; }
 
     public FragmentFeed Fragments { get; }
 
@@ -152,6 +155,7 @@ internal sealed class ActiveNode
         // The part of the log that told the history may be lost.
         if (ready.Recovered.Floor is not null) FromPeers.Keep(ready.Basis!.Value.History);
         FromPeers.FollowConfiguration();
+        AutoJoin.Begin();
         _context.News.Joined(State);
         _context.Options.Observer?.Joined(_core);
         Peers.GreetAll(ReadySince, _context.Self);
@@ -178,6 +182,7 @@ internal sealed class ActiveNode
         _context.Options.Activity.Gather(_context.Now.Utc);
         Peers.Watch(Now, State.Role == RaftRole.Leader, _context.Self);
         if (_context.Hints.Moved.Count > 0) Members.SettleMoves();
+        AutoJoin.OnTick();
         Backups.OnTick();
         Clients.WatchClients();
         _context.News.TellFormat(State);
@@ -205,6 +210,15 @@ internal sealed class ActiveNode
                 break;
             case HistoryKept kept when sender.Equals(Children.LogJournal):
                 FromPeers.KeptHistory = kept.History;
+                break;
+            case JoinProbe probe:
+                AutoJoin.OnProbe(probe);
+                break;
+            case AttemptsStored stored when sender.Equals(Children.TermJournal):
+                AutoJoin.OnStored(stored);
+                break;
+            case Discovered found:
+                AutoJoin.OnDiscovered(found.Addresses);
                 break;
             case EntriesApplied applied when sender.Equals(Children.Machine):
                 OnApplied(applied);

@@ -37,6 +37,7 @@ internal sealed class MembershipNews(NodeContext context)
     public void TellOfMembership(NodeState state)
     {
         var configuration = state.Configuration;
+        if (context.Settings.AutoJoin && !configuration.Names(context.Id, state.Storage)) return;   // AutoJoin tells
         if (configuration.Members.IsEmpty)
             context.Log.Info("node {0}: it belongs to no group yet, and waits until the members of one add it as "
                 + "{0}={1}", context.Id, context.Address);

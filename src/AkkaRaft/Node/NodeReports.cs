@@ -53,7 +53,7 @@ internal sealed class NodeReports(NodeContext context, JournalTrouble trouble)
                 Release = node.Peers.ReleaseOf(peer.Node, node.Agreement.ToldBy(peer.Node)),
             })],
             Upgrade = node.Upgrades.Status(),
-            Bootstrap = node.Admission.BootstrapAt(now),
+            Bootstrap = node.AutoJoin.AddTo(node.Admission.BootstrapAt(now)),
             Dropped = [.. node.Peers.Dropped.OrderBy(kind => kind.Key, StringComparer.Ordinal)
                 .Select(kind => new RaftDroppedMessages(kind.Key, kind.Value))],
         };

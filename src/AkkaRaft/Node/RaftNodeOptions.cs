@@ -52,6 +52,8 @@ internal sealed record RaftNodeOptions
     /// <summary>What was corrupt, and is written again, when the node's folder was opened.</summary>
     public NodeFault? FoundAtOpen { get; init; }
 
+    public ContactDiscovery? Discovery { get; init; }
+
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Null for a node that never rests.</summary>

@@ -35,6 +35,9 @@ internal abstract record StartupStep
 
         /// <summary>Null if the node cannot repair itself yet.</summary>
         public RepairBasis? Basis { get; init; }
+
+        /// <summary>See <see cref="AcceptedAttempts"/>.</summary>
+        public IReadOnlyList<Configuration> Attempts { get; init; } = [];
     }
 
     /// <summary>A step of the <paramref name="Plan"/>, whose first one begins it.</summary>
@@ -162,7 +165,10 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         CheckSnapshots(_machine, _snapshots.Newest);
         return PutTogether(_log, _snapshots.Newest) ?? new StartupStep.Ready(_identity, Recovered(_term, _identity),
             new MachineTypes(_machine, Codec), _machine.TakesSnapshots && hasSnapshots)
-                { History = _log.History, Agreed = _agreed, Obsolete = _obsolete, Basis = _term.Basis };
+        {
+            History = _log.History, Agreed = _agreed, Obsolete = _obsolete, Basis = _term.Basis,
+            Attempts = _term.Attempts ?? [],
+        };
     }
 
     /// <summary>Null if nothing is corrupt.</summary>
@@ -290,8 +296,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
 
         if (_storing) return StartupStep.Wait.Instance;
         _storing = true;
-        return new StartupStep.Store(new NodeIdentity(
-            settings.ClusterId, settings.GroupId, settings.NodeId, storage, settings.ToFirstConfiguration()));
+        return new StartupStep.Store(new NodeIdentity(settings.ClusterId, settings.GroupId, settings.NodeId, storage,
+            settings.AutoJoin ? Configuration.Empty : settings.ToFirstConfiguration()));
     }
 
     void Check(NodeIdentity stored)
@@ -306,11 +312,12 @@ internal sealed class Startup(RaftSettings settings, string address, string data
                 + $"node \"{settings.NodeId}\" of group \"{settings.GroupId}\"", WayOut);
         // The settings do not know of a recovery.
         var configured = settings.ToFirstConfiguration(stored.FirstConfiguration.RecoveryMark);
-        // Join only decides what an empty folder becomes.
-        if (settings.Join || stored.FirstConfiguration.Equals(configured)) return;
+        // Join and auto-join only decide what an empty folder becomes.
+        if (settings.Join || settings.AutoJoin || stored.FirstConfiguration.Equals(configured)) return;
         throw stored.FirstConfiguration.Members.IsEmpty
             ? Refuse($"it joined its cluster, the configuration says that it founded one with the members {configured}",
-                $"Set {settings.PathOf(SettingKeys.Join)} = on, and members to [].")
+                $"Set {settings.PathOf(SettingKeys.Join)} = on, and members to []; or set "
+                + $"{settings.PathOf(SettingKeys.AutoJoin)} = on.")
             : Refuse($"its cluster was founded with the members {stored.FirstConfiguration}, the configuration says "
             + $"{configured}",
             "Name the members that the cluster was founded with, the same on each node; the log has the current "

@@ -77,7 +77,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
-        settings = settings.WithMembers().WithJoin(true);
+        settings = settings.WithMembers().WithAutoJoin(false).WithJoin(true);
         settings.Validate();
         if (settings.JournalPluginId.Length == 0 && !NodeStorage.Exists(settings.DataDir, settings.GroupId))
             throw NothingThere(settings,

@@ -100,6 +100,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
                         Last = WireChecks.Index(lost.Last.Value, "last entry that was lost").Value,
                     };
                 if (changed.VotedFor is { } votedFor) written.VotedFor = WireChecks.Node(votedFor.Value).Value;
+                written.Attempts.Add((changed.Attempts ?? []).Select(EntryFormat.Write));
                 if (changed.Basis is not { } basis) return written;
                 // Release 0.2 must refuse it: it would ignore the floor, and not update the second copy.
                 written.Version = Formats.SelfRepair;
@@ -179,6 +180,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
             Revision = e.Revision,
             Basis = e.Version >= Formats.SelfRepair ? new RepairBasis(e.History, e.IsOnlyVoter) : null,
             Floor = e.Floor is { } floor ? new VoteFloor(EntryFormat.Read(floor, "floor")) : null,
+            Attempts = e.Attempts.Count == 0 ? null : [.. e.Attempts.Select(one => EntryFormat.Read(one, "attempt"))],
         };
     }
 

@@ -28,6 +28,7 @@ internal static class WireMessages
         Of<Pulse>("PU", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Pulse>.Read(bytes))),
         Of<IdentityRefused>("NX", PeerFormat.Write, bytes =>
             PeerFormat.Read(Parser<Proto.IdentityRefused>.Read(bytes))),
+        Of<JoinProbe>("JP", JoinFormat.Write, bytes => JoinFormat.Read(Parser<Proto.JoinProbe>.Read(bytes))),
 
         OfParts<ProposeBatch>("PB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
             ClientFormat.ReadProposals),

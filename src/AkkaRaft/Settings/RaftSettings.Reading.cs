@@ -59,6 +59,9 @@ public sealed partial class RaftSettings
         NodeId = reader.Parsed(SettingKeys.NodeId, AkkaRaft.NodeId.Parse, default);
         Members = reader.ParsedList(SettingKeys.Members, RaftMember.Parse);
         Join = reader.Switch(SettingKeys.Join);
+        AutoJoin = reader.Switch(SettingKeys.AutoJoin);
+        ReplaceAfter = reader.Time(SettingKeys.ReplaceAfter);
+        Discovery = reader.Text(SettingKeys.Discovery);
         DataDir = reader.Place(SettingKeys.DataDir);
         HeartbeatInterval = reader.Time(SettingKeys.HeartbeatInterval);
         ElectionTimeoutMin = reader.Time(SettingKeys.ElectionTimeoutMin);

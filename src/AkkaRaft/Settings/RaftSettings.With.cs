@@ -21,6 +21,16 @@ public sealed partial class RaftSettings
     /// <inheritdoc cref="Join" />
     public RaftSettings WithJoin(bool value) => With(SettingKeys.Join, copy => copy.Join = value);
 
+    /// <inheritdoc cref="AutoJoin" />
+    public RaftSettings WithAutoJoin(bool value) => With(SettingKeys.AutoJoin, copy => copy.AutoJoin = value);
+
+    /// <inheritdoc cref="ReplaceAfter" />
+    public RaftSettings WithReplaceAfter(TimeSpan value) =>
+        With(SettingKeys.ReplaceAfter, copy => copy.ReplaceAfter = value);
+
+    /// <inheritdoc cref="Discovery" />
+    public RaftSettings WithDiscovery(string value) => With(SettingKeys.Discovery, copy => copy.Discovery = value ?? "");
+
     /// <inheritdoc cref="DataDir" />
     public RaftSettings WithDataDir(string value) => With(SettingKeys.DataDir, copy => copy.DataDir = value);
 

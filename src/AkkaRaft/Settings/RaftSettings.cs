@@ -38,14 +38,30 @@ public sealed partial class RaftSettings
     /// <summary>The replicated state machine's name. Default <c>default</c>.</summary>
     public GroupId GroupId { get; private set; }
 
-    /// <summary>This node's stable name. Required.</summary>
-    public NodeId NodeId { get; private set; }
+    /// <summary>This node's stable name. Required; with <see cref="AutoJoin"/> the default is the host name.</summary>
+    public NodeId NodeId
+    {
+        get => field.Value is null && AutoJoin ? OwnPlace.NodeIdOfHost : field;
+        private set;
+    }
 
     /// <summary>The whole first configuration, the same on each node. Required unless <see cref="Join"/>.</summary>
     public IReadOnlyList<RaftMember> Members { get; private set; } = [];
 
     /// <summary>Whether the node waits until <c>RaftClient.AddMember</c> adds it to a group. Default false.</summary>
     public bool Join { get; private set; }
+
+    /// <summary>
+    /// Whether all nodes have one configuration: <see cref="Members"/> are three or more initial members, which
+    /// bootstrap the cluster once, and any empty node joins it by itself. Default false.
+    /// </summary>
+    public bool AutoJoin { get; private set; }
+
+    /// <summary>How long a member must be silent before a new storage of its name replaces it. Default 10 s.</summary>
+    public TimeSpan ReplaceAfter { get; private set; }
+
+    /// <summary>The service in Akka.Discovery that gives further addresses of nodes. Default empty: none.</summary>
+    public string Discovery { get; private set; } = "";
 
     /// <summary>This node's folder for its journals. Required without <see cref="JournalPluginId"/>.</summary>
     public string DataDir { get; private set; } = "";

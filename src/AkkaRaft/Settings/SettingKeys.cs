@@ -8,6 +8,9 @@ internal static class SettingKeys
     public const string NodeId = "node-id";
     public const string Members = "members";
     public const string Join = "join";
+    public const string AutoJoin = "auto-join";
+    public const string ReplaceAfter = "replace-after";
+    public const string Discovery = "discovery";
     public const string DataDir = "data-dir";
     public const string HeartbeatInterval = "heartbeat-interval";
     public const string ElectionTimeoutMin = "election-timeout-min";

@@ -23,6 +23,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             .Select(pair => pair.Value));
         CheckIdentity();
         CheckMembers();
+        CheckAutoJoin();
         CheckTimes();
         CheckSizes();
         CheckCounts();
@@ -61,7 +62,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
 
     void CheckMembers()
     {
-        if (!WasRead(SettingKeys.Members)) return;
+        if (!WasRead(SettingKeys.Members) || (settings.AutoJoin && (settings.Join || settings.Members.Count == 0))) return;
         if (settings.Join && settings.Members.Count > 0)
         {
             Error(SettingKeys.Join, "on",
@@ -94,9 +95,21 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             Error(SettingKeys.Members, shown,
                 $"address \"{address}\" is named twice; each member has an address of its own.");
 
-        if (settings.NodeId.Value is { Length: > 0 } node && settings.Self is null)
+        if (settings.NodeId.Value is { Length: > 0 } node && settings is { Self: null, AutoJoin: false })
             Error(SettingKeys.Members, shown,
                 $"it does not name this node, {settings.PathOf(SettingKeys.NodeId)} = {Of(node)}.");
+    }
+
+    void CheckAutoJoin()
+    {
+        if (!settings.AutoJoin) return;
+        var key = settings.PathOf(SettingKeys.AutoJoin);
+        if (settings.Join) Error(SettingKeys.Join, "on", $"with {key} = on a node joins by itself. Remove one of them.");
+        else if (WasRead(SettingKeys.Members) && settings.Members.Count < 3)
+            Error(SettingKeys.Members, $"[{settings.Members.Count} members]", $"with {key} = on it names at least three "
+                + "initial members, as \"id=host:port\". With fewer, a lost disk could start a second cluster.");
+        if (settings.MaxFormat is >= Formats.First and < Formats.AutoJoin)
+            Error(SettingKeys.MaxFormat, Number(settings.MaxFormat), $"{key} = on needs format {Formats.AutoJoin}.");
     }
 
     /// <summary>The error for too many members in the first configuration, or null.</summary>
@@ -126,6 +139,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckTime(SettingKeys.ElectionTimeoutMin, settings.ElectionTimeoutMin);
         CheckTime(SettingKeys.ElectionTimeoutMax, settings.ElectionTimeoutMax);
         CheckTime(SettingKeys.TickInterval, settings.TickInterval);
+        CheckTime(SettingKeys.ReplaceAfter, settings.ReplaceAfter);
         CheckTime(SettingKeys.RestAfter, settings.RestAfter);
         CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
         CheckTime(SettingKeys.StateCheckInterval, settings.StateCheckInterval);

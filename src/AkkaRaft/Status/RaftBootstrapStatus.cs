@@ -23,4 +23,13 @@ public sealed record RaftBootstrapStatus
     /// the last 30 seconds. Else null.
     /// </summary>
     public RaftMember? OtherCluster { get; init; }
+
+    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the node's storage. Else null.</summary>
+    public StorageId? Storage { get; init; }
+
+    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: why the node is not a member yet. Else null.</summary>
+    public string? Waiting { get; init; }
+
+    /// <summary>Whether the node waits for a bootstrap, and has heard of no node with data of its group.</summary>
+    public bool IsNewGroup { get; init; }
 }

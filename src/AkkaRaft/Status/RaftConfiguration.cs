@@ -88,6 +88,6 @@ public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOn
         }),
     ])
     {
-        RecoveryMark = configuration.RecoveryMark,
+        RecoveryMark = Consensus.Configuration.IsRecovery(configuration.RecoveryMark) ? configuration.RecoveryMark : 0,
     };
 }

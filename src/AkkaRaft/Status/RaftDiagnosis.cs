@@ -154,4 +154,10 @@ public enum RaftCause
 
     /// <summary>Replicas have different states after the same entries.</summary>
     StateDiverged,
+
+    /// <summary>A node with auto-join is not a member yet.</summary>
+    NodeWaitsToJoin,
+
+    /// <summary>So many voters have lost their storage that the others are no majority.</summary>
+    MajorityLost,
 }

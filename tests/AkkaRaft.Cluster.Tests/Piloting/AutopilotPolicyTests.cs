@@ -228,7 +228,7 @@ public sealed class AutopilotPolicyTests
         scene.Run(9);
         scene.Leads = false;
         scene.Look(1).Reason.ShouldBe("node 1 does not lead");
-        scene.Memory.ShouldBe(AkkaRaft.Cluster.Piloting.AutopilotMemory.Empty);
+        scene.Memory.ShouldBe(Autopilot.AutopilotMemory.Empty);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Akka.Cluster;
+using AkkaRaft.Autopilot;
 using AkkaRaft.Cluster.Claims;
 using AkkaRaft.Cluster.Piloting;
 
@@ -106,6 +107,10 @@ internal sealed class Scene
         get
         {
             foreach (var node in _nodes.Values.Where(node => node.Talks)) node.HeardAt = Now;
+            var cluster = GossipView.Of(_nodes.SelectMany(node => node.Value.Claims.Select(claim =>
+                new ClusterPeer(claim.Address, claim.Status, claim.IsReachable,
+                    [Settings.Role, $"{Settings.NodeRolePrefix}{node.Key}",
+                        .. node.Value.StaysLearner ? new[] { Settings.LearnerRole } : []]))), Settings);
             return new AutopilotView
             {
                 Status = new RaftStatus(Id(1), Leads ? RaftRole.Leader : RaftRole.Follower, new Term(Term), Leads ? Id(1) : null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero, LogIndex.Zero)
@@ -120,8 +125,8 @@ internal sealed class Scene
                         }),
                     ],
                 },
-                Cluster = GossipView.Of(_nodes.SelectMany(node => node.Value.Claims.Select(claim => new ClusterPeer(claim.Address, claim.Status, claim.IsReachable,
-                    [Settings.Role, $"{Settings.NodeRolePrefix}{node.Key}", .. node.Value.StaysLearner ? new[] { Settings.LearnerRole } : []]))), Settings),
+                Claims = ClusterAutopilot.ClaimsOf(cluster),
+                Disputed = cluster.Disputed,
                 Now = Now,
                 SilentAfter = TimeSpan.FromSeconds(1.2),
                 IsLeaving = IsLeaving,
@@ -133,7 +138,7 @@ internal sealed class Scene
     public RaftAutopilotDecision Look(double seconds = 0)
     {
         Now += TimeSpan.FromSeconds(seconds);
-        (var decision, Memory) = AutopilotPolicy.Decide(View, Memory, Settings);
+        (var decision, Memory) = ClusterAutopilot.Decide(View, Memory, Settings);
         return decision;
     }
 

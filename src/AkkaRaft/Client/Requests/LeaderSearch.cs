@@ -9,9 +9,14 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
         NodeAddress.Parse(p.Address)))];
     (NodeId Id, NodeAddress Address)[] _contacts = [.. settings.ContactPoints.Select(p => (p.Id,
         NodeAddress.Parse(p.Address)))];
+    IReadOnlyList<NodeAddress> _discovered = [];
     int _turn;
     TimeSpan _heardAt;
     bool _owesAnswer;
+
+    /// <summary>The addresses of the settings and of discovery.</summary>
+    public IReadOnlyList<NodeAddress> ContactPoints { get; private set; } =
+        [.. settings.ContactPoints.Select(contact => NodeAddress.Parse(contact.Address))];
 
     /// <summary>Also slows down loops between nodes that disagree.</summary>
     public TimeSpan NextAskAt { get; private set; }
@@ -44,7 +49,15 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
         if (learned.Count == 0) return;
         // The oldest learned members go first; those of the settings stay.
         _contacts = [.. _given, .. _contacts.Skip(_given.Length).Concat(learned).TakeLast(MaxLearned)];
-        _turn %= _contacts.Length;
+    }
+
+    /// <returns>The addresses that are new.</returns>
+    public IReadOnlyList<NodeAddress> Discover(IReadOnlyList<string> addresses)
+    {
+        var before = _discovered;
+        _discovered = [.. addresses.Select(NodeAddress.Parse)];
+        ContactPoints = [.. _given.Select(contact => contact.Address).Union(_discovered)];
+        return [.. _discovered.Except(before)];
     }
 
     /// <summary>The address that was learned last, else that of the settings.</summary>
@@ -70,10 +83,12 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
             view.SuspectAsked();
         }
 
-        for (var tries = 0; tries < _contacts.Length; tries++)
+        var count = _contacts.Length + _discovered.Count;
+        for (var tries = 0; tries < count; tries++)
         {
-            var next = _contacts[_turn].Address;
-            _turn = (_turn + 1) % _contacts.Length;
+            _turn %= count;
+            var next = _turn < _contacts.Length ? _contacts[_turn].Address : _discovered[_turn - _contacts.Length];
+            _turn = (_turn + 1) % count;
             if (asked.Contains(next)) continue;
 
             asked.Add(next);

@@ -6,16 +6,14 @@ namespace AkkaRaft.Client;
 /// Queries to one named node, or to the contact points in turn, whoever leads. Queries change nothing: they are sent
 /// again until any copy is answered.
 /// </summary>
-internal sealed class NodeReads(RaftClientSettings settings, OperationTable numbers, Func<NodeId, NodeAddress?> placeOf)
+internal sealed class NodeReads(RaftClientSettings settings, OperationTable numbers, LeaderSearch search,
+    Func<NodeId, NodeAddress?> placeOf)
 {
     /// <summary>Each try waits twice as long, so that a slow network gets an answer through.</summary>
     const int MostDoublings = 4;
 
     /// <summary>Replies to older copies are ignored, so a query without a time-out needs bounded memory.</summary>
     const int MostFlights = 32;
-
-    readonly NodeAddress[] _contacts =
-        [.. settings.ContactPoints.Select(contact => NodeAddress.Parse(contact.Address))];
 
     // Sorted: the order of messages must be the same in each simulated run.
     readonly SortedDictionary<long, NodeRead> _open = [];
@@ -25,6 +23,8 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable numb
 
     /// <summary>When something must be sent again, or earlier.</summary>
     public TimeSpan? NextAt { get; private set; }
+
+    public bool IsBusy => _open.Count > 0;
 
     public bool HasReady => _ready.Count > 0;
 
@@ -130,8 +130,9 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable numb
     NodeAddress? NextPlace(NodeRead read)
     {
         if (read.Operation.From.Id is { } id) return placeOf(id);
-        _turn = (_turn + 1) % _contacts.Length;
-        return _contacts[_turn];
+        if (search.ContactPoints.Count == 0) return null;   // discovery has not answered yet
+        _turn = (_turn + 1) % search.ContactPoints.Count;
+        return search.ContactPoints[_turn];
     }
 
     // The node must answer before the client gives up.
@@ -174,7 +175,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable numb
         else DueAt(read, now + settings.LeaderPollInterval);
     }
 
-    bool HasOthers(NodeRead read) => read.Operation.From.Id is null && read.Tries % _contacts.Length != 0;
+    bool HasOthers(NodeRead read) => read.Operation.From.Id is null && read.Tries % search.ContactPoints.Count != 0;
 
     void Ready(long sequence, NodeRead read)
     {

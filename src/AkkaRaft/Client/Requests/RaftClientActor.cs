@@ -26,6 +26,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     readonly string _nodesSystem;
     readonly LeaderView _view = new();
     readonly LeaderSearch _search;
+    readonly ContactDiscovery? _discovery;
     readonly OperationTable _table = new();
     readonly NodeReads _nodeReads;
     readonly DeadlineQueue _deadlines = new();
@@ -34,21 +35,23 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     TimeSpan? _wakeAt;
     bool _flushing;
 
-    public RaftClientActor(RaftClientSettings settings, OpenOperations intake, Func<NodeAddress, ICanTell> resolve)
+    public RaftClientActor(RaftClientSettings settings, OpenOperations intake, Func<NodeAddress, ICanTell> resolve,
+        ContactDiscovery? discovery)
     {
+        _discovery = discovery;
         _settings = settings;
         _intake = intake;
         _resolve = resolve;
         _nodesSystem = settings.SystemName.Length > 0 ? settings.SystemName : Context.System.Name;
         _search = new LeaderSearch(settings);
         _session = new ClientSession(settings);
-        _nodeReads = new NodeReads(settings, _table, PlaceOf);
+        _nodeReads = new NodeReads(settings, _table, _search, PlaceOf);
         _metrics = new OperationMetrics(settings, intake);
     }
 
     public static Props Props(RaftClientSettings settings, OpenOperations intake,
-        Func<NodeAddress, ICanTell> resolve) =>
-        Akka.Actor.Props.Create(typeof(RaftClientActor), settings, intake, resolve);
+        Func<NodeAddress, ICanTell> resolve, ContactDiscovery? discovery) =>
+        Akka.Actor.Props.Create(() => new RaftClientActor(settings, intake, resolve, discovery));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -101,7 +104,11 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case LeaderReply reply:
                 if (reply.WhyNone is { } why) _view.LastRefusal = ClientErrors.Quoted(reply.From, why);
                 _search.Learn(reply.Members);
+                if (_discovery is not null && reply.Members.Count > 0) _intake.Members = reply.Members;
                 OnHint(reply.From, reply.Leader);
+                break;
+            case Discovered found:
+                foreach (var address in _search.Discover(found.Addresses)) AskWhoLeads(address);
                 break;
             case PieceRequest request:
                 Sender.Tell(request.AnswerFrom((_nodeReads.InFlight(request.Id)
@@ -414,10 +421,10 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         var now = _intake.Now;
         while (_deadlines.Due(now) is { } late) Fail(late, Late(late));
 
+        if (_discovery is not null && (MustSearch(now) || _nodeReads.IsBusy)) _discovery.LookUp(Self, now);
         if (MustSearch(now) && now >= _search.NextAskAt)
         {
-            foreach (var address in _search.Ask(_view, now))
-                _resolve(address).Tell(new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId), Self);
+            foreach (var address in _search.Ask(_view, now)) AskWhoLeads(address);
         }
 
         foreach (var request in _requests)
@@ -431,6 +438,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
 
         Arm(now);
     }
+
+    void AskWhoLeads(NodeAddress address) =>
+        _resolve(address).Tell(new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId), Self);
 
     Exception Late(Operation operation) => operation switch
     {

@@ -14,5 +14,20 @@ internal static class Bootstrapping
             RoleChanges.BecomeFollower(node, node.Term, "its cluster exists already", effects);
     }
 
+    /// <summary>
+    /// Auto-join: the configuration is only in this node's memory until it wins an election and writes it to the log.
+    /// That election is in a later term than any that a member knew before, so nothing that an earlier attempt's leader
+    /// said counts any more.
+    /// </summary>
+    public static void OnBootstrap(NodeState node, Bootstrap bootstrap, Effects effects)
+    {
+        Invariant.Holds(node.Log.Last == EntryId.Zero);
+        var term = bootstrap.Term > node.Term ? bootstrap.Term : node.Term;
+        if (node.Role != RaftRole.Follower || term > node.Term)
+            RoleChanges.BecomeFollower(node, term, "a bootstrap begins", effects);
+        node.Configurations.Restart(LogIndex.Zero, bootstrap.Configuration);
+        node.ElectionDeadline = node.Now.Monotonic;
+    }
+
     public static bool IsRefused(NodeState node) => node.HasHeardOfCluster && node.Log.Last == EntryId.Zero;
 }

@@ -11,6 +11,12 @@ internal sealed class Configuration : IEquatable<Configuration>
     /// <summary>A configuration must always fit into one message.</summary>
     public const int MaxMembers = 64;
 
+    /// <summary>So many removals are remembered, in 8 bytes each.</summary>
+    public const int MaxRemoved = 1024;
+
+    const int BootstrapBits = 40;
+    const ulong BootstrapPrefix = 0xB00757;
+
     public static readonly Configuration Empty = new([]);
 
     /// <summary>
@@ -59,14 +65,27 @@ internal sealed class Configuration : IEquatable<Configuration>
     public bool StaysJoint { get; init; }
 
     /// <summary>
-    /// The fence between histories: 0 since the founding, another number since a recovery without a majority or a
-    /// restore from a backup. Later configurations keep it; nodes with another mark are ignored.
+    /// The fence between histories: 0 since the founding, another number since a recovery without a majority, a restore
+    /// from a backup or a bootstrap by auto-join. Later configurations keep it; nodes with another mark are ignored.
     /// </summary>
     public ulong RecoveryMark { get; init; }
 
+    /// <summary>
+    /// From format 5 on: hashes of the storages that were members, oldest first. Auto-join does not add them again.
+    /// They decide no quorum, and are no part of equality.
+    /// </summary>
+    public ImmutableArray<ulong> Removed { get; init; } = [];
+
     public Quorum Quorum { get; }
 
-    public int Size => Members.Sum(member => member.Size) + Outgoing.Sum(id => id.Value.Length + 2) + 13;
+    public int Size => Members.Sum(member => member.Size) + Outgoing.Sum(id => id.Value.Length + 2) + 13
+        + (Removed.IsEmpty ? 0 : 3 + (Removed.Length * sizeof(ulong)));
+
+    public static ulong BootstrapMark(ulong random) =>
+        (BootstrapPrefix << BootstrapBits) | (random >> (64 - BootstrapBits));
+
+    /// <summary>Whether a history began with a recovery or a restore, and not with a bootstrap of either kind.</summary>
+    public static bool IsRecovery(ulong mark) => mark != 0 && mark >> BootstrapBits != BootstrapPrefix;
 
     public bool IsVoter(NodeId node) => Quorum.Contains(node);
 
@@ -100,7 +119,19 @@ internal sealed class Configuration : IEquatable<Configuration>
 
     public Configuration With(Func<Member, Member> changed) =>
         new(Voters.Select(changed), Learners.Select(changed), Leaving.Select(changed), Outgoing)
-            { StaysJoint = StaysJoint, RecoveryMark = RecoveryMark };
+            { StaysJoint = StaysJoint, RecoveryMark = RecoveryMark, Removed = Removed };
+
+    public bool Names(NodeId node, StorageId? storage) => storage is not null && Find(node)?.Storage == storage;
+
+    public bool HasRemoved(StorageId storage) => Removed.Contains(HashOf(storage));
+
+    /// <summary>A copy that remembers the removals up to <paramref name="before"/>, and those since.</summary>
+    public Configuration After(Configuration before) => new(Voters, Learners, Leaving, Outgoing)
+    {
+        StaysJoint = StaysJoint,
+        RecoveryMark = RecoveryMark,
+        Removed = [.. before.Removed.Concat(before.Hashes).Except(Hashes).TakeLast(MaxRemoved)],
+    };
 
     public int VotersUnlike(Configuration other) =>
         Voters.Count(voter => !other.VotesAfter(voter.Id)) + other.Voters.Count(voter => !VotesAfter(voter.Id));
@@ -126,6 +157,10 @@ internal sealed class Configuration : IEquatable<Configuration>
         string.Join(",", Voters) + (Learners.IsEmpty ? "" : $" learners {string.Join(",", Learners)}")
         + (IsJoint ? $" joint with voters {string.Join(",", Outgoing.Select(Find))}" : "")
         + (RecoveryMark == 0 ? "" : $" recovery {RecoveryMark:x16}");
+
+    IEnumerable<ulong> Hashes => Members.Select(member => member.Storage).OfType<StorageId>().Select(HashOf);
+
+    static ulong HashOf(StorageId storage) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(storage.Value));
 
     static ImmutableArray<Member> Sorted(IEnumerable<Member> members) => [.. members.OrderBy(member => member.Id)];
 }

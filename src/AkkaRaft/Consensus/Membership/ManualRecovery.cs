@@ -46,6 +46,7 @@ internal static class ManualRecovery
             stamp = state.Log[last.Index].Time;
         var term = new Term(state.Term.Value + TermsAhead);
         return new ConfigurationEntry(new EntryId(last.Index.Next, term), stamp,
-            new Configuration([self], others) { RecoveryMark = mark }) { Moment = state.LastMoment };
+            new Configuration([self], others) { RecoveryMark = mark, Removed = state.Configuration.Removed })
+            { Moment = state.LastMoment };
     }
 }

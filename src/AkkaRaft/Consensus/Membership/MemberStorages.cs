@@ -62,11 +62,13 @@ internal static class MemberStorages
 
     /// <summary>
     /// The no-op, and in the same write the storages that the log lacks. They change no quorum, so they need not wait
-    /// for the no-op: the founders are bound before anything is committed.
+    /// for the no-op: the founders are bound before anything is committed. After a bootstrap by auto-join no other node
+    /// has the configuration at all.
     /// </summary>
     public static IReadOnlyList<LogEntry> FirstEntries(NodeState node, NoOpEntry noOp)
     {
-        if (node.Configurations.EffectiveIndex > node.CommitIndex || !HasNews(node)) return [noOp];
+        var isUnwritten = node.Log.Last == EntryId.Zero && node.Configuration.Names(node.Self, node.Storage);
+        if (node.Configurations.EffectiveIndex > node.CommitIndex || !(isUnwritten || HasNews(node))) return [noOp];
         return [noOp, new ConfigurationEntry(new EntryId(noOp.Index.Next, noOp.Term), noOp.Time,
             Bind(node, node.Configuration)) { Moment = noOp.Moment }];
     }

@@ -153,11 +153,11 @@ internal static class Membership
     static bool IsWellFormed(ChangeMembership request) =>
         !request.Voters.Concat(request.Learners).GroupBy(member => member.Id).Any(same => same.Count() > 1);
 
-    /// <summary>What is wanted, with the storages that the log names.</summary>
+    /// <summary>What is wanted, with the storages that the log names. A node that asked to join brings its own.</summary>
     static Configuration TargetOf(Configuration current, ChangeMembership request) =>
         new Configuration(request.Voters.Select(voter => voter with { PromoteWhenCaughtUp = false }), request.Learners)
             { RecoveryMark = current.RecoveryMark }
-            .With(member => member with { Storage = current.Find(member.Id)?.Storage });
+            .With(member => member with { Storage = current.Find(member.Id)?.Storage ?? request.StorageOf(member.Id) });
 
     static Configuration Promote(Configuration current, NodeId learner)
     {
@@ -172,8 +172,9 @@ internal static class Membership
         Invariant.Holds(MayChange(node, leader));   // one at a time (thesis 4.1)
         Invariant.Holds(configuration.RecoveryMark == node.Configuration.RecoveryMark);
         var id = new EntryId(node.Log.Last.Index.Next, node.Term);
-        var entry = new ConfigurationEntry(id, Proposals.Stamp(node), MemberStorages.Bind(node, configuration))
-            { Moment = GroupClock.Next(node) };
+        var next = MemberStorages.Bind(node, configuration);
+        if (node.LastMoment.Format >= Formats.AutoJoin) next = next.After(node.Configuration);
+        var entry = new ConfigurationEntry(id, Proposals.Stamp(node), next) { Moment = GroupClock.Next(node) };
         LeaderReplication.Append(node, [entry], effects);
     }
 

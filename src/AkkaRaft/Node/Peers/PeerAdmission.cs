@@ -35,6 +35,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
 
     public bool HasData { get; set; }
 
+    /// <inheritdoc cref="AcceptedAttempts.Follows" />
+    public ulong? Attempt { get; set; }
+
     /// <summary>The configuration's index if it names this node with this storage, else 0.</summary>
     public LogIndex NamedBy { get; private set; }
 
@@ -42,9 +45,10 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     public bool IsNamed => Founders != 0 || NamedBy != LogIndex.Zero;
 
     /// <summary>
-    /// The history of this node's data. An empty node has none until it is named, unless it is a founder.
+    /// The history of this node's data. An empty node has none until it is named, unless it is a founder or has
+    /// accepted a bootstrap.
     /// </summary>
-    public ulong? OwnHistory => HasData ? History ?? _recoveryMark : IsNamed ? _recoveryMark : null;
+    public ulong? OwnHistory => HasData ? History ?? _recoveryMark : IsNamed ? _recoveryMark : Attempt;
 
     public void Follow(LogIndex index, Configuration configuration)
     {
@@ -85,8 +89,17 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         if (IsOfOtherHistory(header))
         {
             var own = OwnHistory ?? 0;
-            var leftBehind = header.RecoveryMark == 0 ? $"Node \"{header.From}\""
-                : own == 0 ? "This node"
+            var (here, there) = (Configuration.IsRecovery(own), Configuration.IsRecovery(header.RecoveryMark));
+            if (!here && !there)
+            {
+                return new(RaftDroppedMessages.OfOtherHistory(header.From),
+                    $"{MessageOf(header)} was dropped: the two nodes belong to different bootstraps of group "
+                    + $"\"{me.Group}\". While a cluster forms, that passes. If all initial members have lost their "
+                    + "data, there are two clusters: keep one, and empty the folders of the other.");
+            }
+
+            var leftBehind = !there ? $"Node \"{header.From}\""
+                : !here ? "This node"
                 : "The node that was left behind";
             return new(RaftDroppedMessages.OfOtherHistory(header.From),
                 $"{MessageOf(header)} was dropped: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered or "
@@ -134,9 +147,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         OtherCluster = _otherCluster is var (node, at) && now - at < OtherClusterIsRecentFor ? node : null,
     };
 
-    /// <summary>A newcomer has no history yet, and sends only answers.</summary>
+    /// <summary>A newcomer without a mark has no history yet, and sends only answers.</summary>
     public bool IsOfOtherHistory(PeerHeader header) =>
-        OwnHistory is { } own && header.RecoveryMark != own && !header.IsNewcomer;
+        OwnHistory is { } own && header.RecoveryMark != own && header is not { IsNewcomer: true, RecoveryMark: 0 };
 
     /// <summary>Then the sender logs why it is refused.</summary>
     public bool MustHearOfHistory(PeerHeader header) =>
@@ -160,7 +173,8 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     /// <summary>A recovery by mistake must not stop a living majority, not even during an election.</summary>
     public RaftNodeException? WhyLeftBehind(PeerHeader header, bool isOfLivingMajority)
     {
-        var isLeftBehind = OwnHistory == 0 && IsOfOtherHistory(header) && !IsOfOtherFounders(header)
+        var isLeftBehind = (HasData || IsNamed) && !Configuration.IsRecovery(OwnHistory!.Value)
+            && Configuration.IsRecovery(header.RecoveryMark) && !IsOfOtherFounders(header)
             && IsOfGroup(header) && header.To == me.Node;
         if (!isLeftBehind || isOfLivingMajority) return null;
         return new RaftNodeException(RaftNodeFailure.RecoveredWithoutIt,

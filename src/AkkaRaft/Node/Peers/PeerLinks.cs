@@ -350,7 +350,7 @@ internal sealed class PeerLinks
         return _nodes[address] = _nodeAt(address);
     }
 
-    PeerHeader HeaderTo(NodeId to, StorageId? storage = null) =>
+    public PeerHeader HeaderTo(NodeId to, StorageId? storage = null) =>
         new(_me.Cluster, _me.Group, to, _me.Node, _me.Storage, _address, _incarnation, _admission.Founders)
         {
             ToStorage = storage ?? _admission.StorageOf(to),

@@ -115,8 +115,10 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
             || context.Now.Monotonic - node.State.LeaderContact
                 < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
 
-    // During a repair the configuration here is too old to tell whether the peer lags.
-    public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null ? null
+    // During a repair the configuration here is too old to tell whether the peer lags. With auto-join, a storage that
+    // has never been a member is the one that replaces the other.
+    public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null
+        || (context.Settings.AutoJoin && !node.State.Configurations.WasEverMember(context.Id, node.State.Storage)) ? null
         : node.Admission.WhyReplaced(
             refused, hasLeader: node.State.Leader is not null, node.State.Configurations.EffectiveIndex);
 

@@ -62,11 +62,14 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node)
         var next = configuration.With(member =>
             found.TryGetValue(member.Id, out var address) ? member with { Address = address } : member);
         // If the change fails, a later tick proposes it again.
-        node.Step(new ChangeMembership(++_lastChange, next.Voters, next.Learners)
-        {
-            Expected = state.Configurations.EffectiveIndex,
-        });
+        Change(next.Voters, next.Learners);
     }
+
+    /// <summary>A change of the node's own, to the configuration in force.</summary>
+    public void Change(IReadOnlyList<Member> voters, IReadOnlyList<Member> learners,
+        (NodeId, StorageId)? joiner = null) =>
+        node.Step(new ChangeMembership(++_lastChange, voters, learners)
+            { Expected = node.State.Configurations.EffectiveIndex, Joiner = joiner });
 
     void KeepMoves(IReadOnlyList<MovedMember> open)
     {

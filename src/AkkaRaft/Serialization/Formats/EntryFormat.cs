@@ -108,6 +108,7 @@ internal static class EntryFormat
     {
         var written = new Proto.Configuration
             { StaysJoint = configuration.StaysJoint, RecoveryMark = configuration.RecoveryMark };
+        written.Removed.Add(configuration.Removed);
         written.Voters.Add(configuration.Voters.Select(Write));
         written.Learners.Add(configuration.Learners.Select(Write));
         written.Leaving.Add(configuration.Leaving.Select(Write));
@@ -124,6 +125,7 @@ internal static class EntryFormat
         {
             StaysJoint = configuration.StaysJoint,
             RecoveryMark = configuration.RecoveryMark,
+            Removed = [.. configuration.Removed],
         };
     }
 

@@ -254,7 +254,7 @@ internal static class PeerFormat
             throw WireChecks.Bad($"its entry {last} is of a later term than its leader's, {m.Term}");
     }
 
-    static Proto.PeerHeader Write(PeerHeader header) => new()
+    public static Proto.PeerHeader Write(PeerHeader header) => new()
     {
         Cluster = WireChecks.Cluster(header.Cluster.Value).Value,
         Group = WireChecks.Group(header.Group.Value).Value,
@@ -271,7 +271,7 @@ internal static class PeerFormat
         HasData = header.HasData,
     };
 
-    static PeerHeader Read(Proto.PeerHeader? header)
+    public static PeerHeader Read(Proto.PeerHeader? header)
     {
         WireChecks.Present(header, "header");
         return new PeerHeader(

@@ -258,7 +258,13 @@ internal static class StatusFormat
     static Proto.BootstrapStatus Write(RaftBootstrapStatus bootstrap)
     {
         var written = new Proto.BootstrapStatus
-            { PreventedBy = Write(bootstrap.PreventedBy), OtherCluster = Write(bootstrap.OtherCluster) };
+        {
+            PreventedBy = Write(bootstrap.PreventedBy),
+            OtherCluster = Write(bootstrap.OtherCluster),
+            Storage = EntryFormat.Storage(bootstrap.Storage),
+            IsNewGroup = bootstrap.IsNewGroup,
+        };
+        if (bootstrap.Waiting is { } waiting) written.Waiting = waiting;
         if (bootstrap.Checksum is { } checksum) written.Checksum = checksum;
         return written;
     }
@@ -268,6 +274,9 @@ internal static class StatusFormat
         Checksum = bootstrap.HasChecksum ? bootstrap.Checksum : null,
         PreventedBy = Read(bootstrap.PreventedBy),
         OtherCluster = Read(bootstrap.OtherCluster),
+        Storage = EntryFormat.Storage(bootstrap.Storage),
+        Waiting = bootstrap.HasWaiting ? bootstrap.Waiting : null,
+        IsNewGroup = bootstrap.IsNewGroup,
     };
 
     static Proto.BootstrapStatus.Types.Node? Write(RaftMember? member) => member is { } node

@@ -8,7 +8,7 @@ internal static class Diagnosis
         var evidence = new GroupEvidence([.. answers.OrderBy(answer => answer.Status.Node)],
             [.. silent.OrderBy(node => node.Node)]);
         // What one cluster's nodes say of votes and majorities means nothing beside another's.
-        var noLeader = ClustersDiagnosis.Of(evidence) ?? LeaderDiagnosis.Of(evidence);
+        var noLeader = ClustersDiagnosis.Of(evidence) ?? JoinDiagnosis.Of(evidence) ?? LeaderDiagnosis.Of(evidence);
         return new RaftDiagnosis(noLeader, CommitDiagnosis.Of(evidence, noLeader), evidence.Answers, evidence.Silent)
             { OddNodes = NodesDiagnosis.Of(evidence, noLeader) };
     }
@@ -16,7 +16,8 @@ internal static class Diagnosis
     /// <summary>The members, as the node with the latest log knows them; null if none does.</summary>
     public static RaftConfiguration? MembersOf(IEnumerable<RaftExplanation> answers) =>
         answers.Select(answer => answer.Status).Where(status => status.Configuration is not null)
-            .OrderBy(status => status.Term).ThenBy(status => status.LastEntry.Index).LastOrDefault()?.Configuration;
+            .OrderBy(status => status.Configuration!.Members.Count > 0).ThenBy(status => status.Term)
+            .ThenBy(status => status.LastEntry.Index).LastOrDefault()?.Configuration;
 
     public static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Order());
 

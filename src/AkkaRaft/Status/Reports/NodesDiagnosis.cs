@@ -7,7 +7,8 @@ internal static class NodesDiagnosis
     {
         // Of these nodes it is said already that they take no part.
         var told = noLeader.Findings.Where(finding => finding.Cause is RaftCause.NoMajority or RaftCause.NodeStopped
-                or RaftCause.NodeRecovering or RaftCause.LeaderNotReachedFromHere)
+                or RaftCause.NodeRecovering or RaftCause.LeaderNotReachedFromHere or RaftCause.NodeWaitsToJoin
+                or RaftCause.MajorityLost)
             .SelectMany(finding => finding.Evidence).Select(fact => fact.Node).ToHashSet();
         // A node that was removed need not answer.
         var members = Diagnosis.MembersOf(group.Answers);
@@ -82,6 +83,9 @@ internal static class NodesDiagnosis
         if (status.Bootstrap.PreventedBy is not null)
             yield return Finding(RaftCause.BootstrapRefused, "does not bootstrap a cluster, because one exists.",
                 ClustersDiagnosis.InsteadOfBootstrap, HeardOfCluster(status));
+        if (status.Bootstrap.Waiting is { } waiting && !isTold)
+            yield return Finding(RaftCause.NodeWaitsToJoin, "is not a member yet.",
+                "It joins by itself, unless the reason names something to do.", waiting);
         if (status.IsRemoved)
             yield return Finding(RaftCause.NodeWasRemoved, "is no member any more, and still runs.",
                 "Stop it; its data folder is no longer needed.", "was removed from the group");

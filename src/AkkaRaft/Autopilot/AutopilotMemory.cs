@@ -1,4 +1,4 @@
-namespace AkkaRaft.Cluster.Piloting;
+namespace AkkaRaft.Autopilot;
 
 /// <summary>The memory of an autopilot, since when each state holds. Each term begins with an empty one.</summary>
 internal sealed record AutopilotMemory(
@@ -9,8 +9,8 @@ internal sealed record AutopilotMemory(
         Term.Zero, ImmutableSortedDictionary<NodeId, TimeSpan>.Empty, ImmutableSortedDictionary<NodeId, TimeSpan>.Empty,
         ImmutableDictionary<string, TimeSpan>.Empty);
 
-    public AutopilotMemory Failed(RaftAutopilotAction action, TimeSpan now) =>
-        this with { FailedAt = FailedAt.SetItem(action.What, now) };
+    public AutopilotMemory Failed(string what, TimeSpan now) =>
+        this with { FailedAt = FailedAt.SetItem(what, now) };
 
     /// <summary>Each node keeps its time from before; a new one gets <paramref name="now"/>.</summary>
     public static ImmutableSortedDictionary<NodeId, TimeSpan> Since(ImmutableSortedDictionary<NodeId, TimeSpan> before,

@@ -1,0 +1,48 @@
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>Judges how a cluster with auto-join ends up once its faults are over.</summary>
+internal sealed class JoinOutcome(SimulatedCluster cluster)
+{
+    /// <summary>Long enough for several elections, and for each node to hear all others.</summary>
+    static readonly TimeSpan LeaderlessFor = TimeSpan.FromSeconds(20);
+
+    TimeSpan _ledAt = cluster.Now;
+
+    public bool HaveAllJoined => cluster.Leader is { } number && cluster.AllNodes[number - 1].View.State is { } leader
+        && leader.Configurations.EffectiveIndex <= leader.CommitIndex && leader.CommitIndex >= leader.Leadership!.FirstIndex
+        && cluster.AllNodes.All(node => node.View.State?.Storage is { } storage
+            && (leader.Configuration.HasRemoved(storage)
+                || (leader.Configuration.Names(node.Id, storage) && leader.Configuration.IsVoter(node.Id))));
+
+    public bool WaitsForRecovery
+    {
+        get
+        {
+            if (cluster.Leader is not null) _ledAt = cluster.Now;
+            return cluster.Now - _ledAt >= LeaderlessFor && States.Count() == cluster.Nodes && IsMajorityLost;
+        }
+    }
+
+    IEnumerable<NodeState> States => cluster.AllNodes.Select(node => node.View.State).OfType<NodeState>();
+
+    // By the latest log; without any, by a bootstrap that a node has accepted.
+    bool IsMajorityLost => States.Where(state => state.Log.Last != EntryId.Zero)
+        .MaxBy(state => (state.Log.Last.Term, state.Log.Last.Index)) is { } latest
+            ? LacksMajority(latest.Configuration)
+            : cluster.AllNodes.SelectMany(node => node.Attempts).Any(LacksMajority);
+
+    /// <summary>Null if the diagnosis that <c>akkaraft explain</c> prints names <c>recover</c>.</summary>
+    public string? WhyNotExplained()
+    {
+        var asker = cluster.AllNodes[0];
+        Task<RaftDiagnosis> asked = null!;
+        cluster.Kernel.RunAs(asker.Host!, () => asked = asker.Group!.Client.Diagnose());
+        cluster.RunUntil(new Condition("the diagnosis", _ => asked.IsCompleted));
+        var answer = asked.GetAwaiter().GetResult().NoLeader;
+        return $"{answer}".Contains("recover ", StringComparison.Ordinal) ? null : $"{answer}";
+    }
+
+    bool LacksMajority(Configuration configuration) =>
+        !configuration.Quorum.Holds(voter => States.Any(state =>
+            state.Self == voter && configuration.Names(voter, state.Storage)));
+}

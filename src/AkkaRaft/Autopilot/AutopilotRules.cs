@@ -1,0 +1,21 @@
+namespace AkkaRaft.Autopilot;
+
+/// <summary>The limits of <see cref="AutopilotPolicy"/>. By default it only answers requests to join.</summary>
+internal sealed record AutopilotRules
+{
+    public int MinVoters { get; init; } = 1;
+
+    public int MaxVoters { get; init; } = Configuration.MaxMembers;
+
+    public long MaxLag { get; init; }
+
+    public TimeSpan StableAfter { get; init; }
+
+    public bool RemoveDead { get; init; }
+
+    public TimeSpan RemoveDeadAfter { get; init; }
+
+    public TimeSpan ReplaceAfter { get; init; }
+
+    public TimeSpan RetryAfter { get; init; }
+}

@@ -1,0 +1,59 @@
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// An empty node's half of a bootstrap: which attempts it accepts, and which cluster it may follow. Pure. An attempt is
+/// a first configuration that names the storage of each initial member, with a random mark. It is complete when all of
+/// them have accepted it; only then may its cluster hold an election.
+/// </summary>
+/// <remarks>
+/// <para>Of two complete attempts the earlier one never commits an entry, if one initial member keeps its storage.
+/// That holds whatever is delayed or restarted, also while a replaced process still runs under its name:</para>
+/// <list type="number">
+/// <item>A node accepts an attempt only if it has accepted none since the report that the attempt was made from. So all
+/// nodes that accept both X and Y do it in the same order; say X first.</item>
+/// <item>It accepts Y only if the storages that Y shares with X leave no majority of X. The member that kept its
+/// storage has accepted both, and so has checked this.</item>
+/// <item>All of Y's storages were empty when they accepted Y. From then on such a node follows X only if it hears that
+/// X has committed, or that a storage named in Y durably holds entries of X. Neither can be true before the first of
+/// them takes an entry of X. So none ever does, and X has no majority.</item>
+/// </list>
+/// </remarks>
+internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnlyList<Configuration> stored)
+{
+    bool _followsCommitted;
+
+    /// <summary>Oldest first. Nothing may be reported of the last one before it is durable.</summary>
+    public IReadOnlyList<Configuration> All { get; private set; } = stored;
+
+    /// <summary>The only history whose messages the node may take while it is empty; null for any.</summary>
+    public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryMark : null;
+
+    /// <summary>The last offer lacked too many storages of an earlier attempt, whose cluster may have had data.</summary>
+    public bool HasLostMajority { get; private set; }
+
+    public JoinReport Report(JoinData data, Term term) =>
+        new(data, All is [.., var last] ? last.RecoveryMark : 0, All.Count, term);
+
+    /// <summary>Only while the node is empty.</summary>
+    public bool TryAccept(BootstrapOffer offer)
+    {
+        var attempt = offer.Attempt;
+        if (offer.After != All.Count || !attempt.Names(self, storage)) return false;
+        HasLostMajority = All.Any(earlier => earlier.Quorum.Holds(id => !attempt.Names(id, earlier.Find(id)!.Storage)));
+        if (HasLostMajority) return false;
+        (All, Follows, _followsCommitted) = ([.. All, attempt], attempt.RecoveryMark, false);
+        return true;
+    }
+
+    /// <summary>Lets the node follow the sender's cluster, if no attempt that it accepted later can complete.</summary>
+    public void Hear(NodeId from, StorageId fromStorage, JoinReport report)
+    {
+        if (All.Count == 0 || !report.HasData) return;
+        var isCommitted = report.Data == JoinData.Committed;
+        var later = All.Reverse().TakeWhile(attempt => attempt.RecoveryMark != report.History);
+        if (isCommitted || (!_followsCommitted && later.All(attempt => attempt.Names(from, fromStorage))))
+            (Follows, _followsCommitted) = (report.History, isCommitted);
+    }
+}

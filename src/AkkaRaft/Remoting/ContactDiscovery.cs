@@ -1,0 +1,81 @@
+using Akka.Actor;
+using Akka.Discovery;
+using Akka.Event;
+using AkkaRaft.Node;
+
+namespace AkkaRaft;
+
+/// <summary>What a lookup has found, as <c>host:port</c>.</summary>
+internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+/// <summary>Finds the addresses of nodes through Akka.Discovery, for one actor.</summary>
+internal sealed class ContactDiscovery
+{
+    /// <summary>For methods that know several ports of a service.</summary>
+    const string PortName = "raft";
+
+    const int MaxAddresses = 256;
+
+    static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    readonly ActorSystem _system;
+    readonly ServiceDiscovery _method;
+    readonly string _service;
+
+    Task _last = Task.CompletedTask;
+    TimeSpan _nextAt;
+
+    ContactDiscovery(ActorSystem system, ServiceDiscovery method, string service) =>
+        (_system, _method, _service) = (system, method, service);
+
+    /// <summary>Null for an empty <paramref name="service"/>, which the setting <paramref name="key"/> gives.</summary>
+    /// <exception cref="RaftSettingsException">The system has no usable discovery method.</exception>
+    public static ContactDiscovery? Of(ActorSystem system, string service, string key)
+    {
+        if (service.Length == 0) return null;
+        try
+        {
+            return new ContactDiscovery(system, Discovery.Get(system).Default, service);
+        }
+        catch (ArgumentException unusable)
+        {
+            throw new RaftSettingsException("Akka.Discovery cannot be used. Nothing was started.",
+                [$"{key} = \"{service}\": it needs akka.discovery.method. {unusable.Message}"]);
+        }
+    }
+
+    /// <summary>Sends <see cref="Discovered"/> to the actor, unless a lookup is in flight or was made just now.</summary>
+    public void LookUp(IActorRef actor, TimeSpan now)
+    {
+        if (!_last.IsCompleted || now < _nextAt) return;
+        _nextAt = now + Pause;
+        _last = Find(actor);
+    }
+
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "A plug-in may throw anything.")]
+    async Task Find(IActorRef actor)
+    {
+        try
+        {
+            var found = await _method.Lookup(new Lookup(_service, PortName), Timeout).ConfigureAwait(false);
+            // A node is reached only by the name that it gives itself, which may be either.
+            List<string> addresses = [.. found.Addresses
+                .SelectMany(target => new[] { $"{target.Host}:{target.Port}", $"{target.Address}:{target.Port}" })
+                .Where(RaftMember.IsAddress).Distinct().Take(MaxAddresses)];
+            if (addresses.Count == 0) Warn("it has found no host with a port");
+            else actor.Tell(new Discovered(addresses), ActorRefs.NoSender);
+        }
+        catch (Exception failure)
+        {
+            Warn(failure.Message.TrimEnd('.'));
+        }
+    }
+
+    void Warn(string why)
+    {
+        var warning = $"Akka.Discovery gives no node of service \"{_service}\": {why}. The lookup is retried while no "
+            + "leader is known. Check the service's name and akka.discovery.";
+        if (Notices.Of(_system).IsNew(warning)) Logging.GetLogger(_system, typeof(Raft)).Warning("{0}", warning);
+    }
+}

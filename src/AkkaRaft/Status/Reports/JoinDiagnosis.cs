@@ -1,0 +1,48 @@
+namespace AkkaRaft;
+
+/// <summary>Why nodes with auto-join have no leader, where the rules of elections would mislead.</summary>
+internal static class JoinDiagnosis
+{
+    /// <summary>Null unless the group waits for its bootstrap, or for a recovery.</summary>
+    public static RaftAnswer? Of(GroupEvidence group)
+    {
+        if (group.Leader is not null) return null;
+        var nodes = group.Answers.Select(answer => answer.Status).ToList();
+        if (Diagnosis.MembersOf(group.Answers) is { Members.Count: > 0 }) return LostMajority(group, nodes);
+        var waiting = nodes.FindAll(node => node.Bootstrap.Waiting is not null);
+        return waiting.Count == 0 ? null : new RaftAnswer("There is no leader.",
+        [
+            new RaftFinding(RaftCause.NodeWaitsToJoin, "No node that answers has data.",
+                waiting.TrueForAll(node => node.Bootstrap.IsNewGroup)
+                    ? "Start all initial members, and let them reach each other before they are ready."
+                    : "Start the nodes with data. If their storage is lost, run recover on a survivor or restore a "
+                    + "backup (docs/recovery.md). To start without data, empty all folders and restart all nodes.",
+                [.. waiting.Select(node => new RaftEvidence(node.Node, node.Bootstrap.Waiting!)),
+                    .. group.Silent.SelectMany(silent => group.SilenceOf(silent.Node))]),
+        ]);
+    }
+
+    /// <summary>Survivors may go by different configurations; one with a majority left can still elect.</summary>
+    static RaftAnswer? LostMajority(GroupEvidence group, List<RaftStatus> nodes)
+    {
+        var survivors = group.Answers.Where(answer => answer.Status.Configuration is { Members.Count: > 0 })
+            .OrderBy(answer => answer.Status.LastEntry.Term).ThenBy(answer => answer.Status.LastEntry.Index).ToList();
+        var latest = survivors[^1];
+        var members = latest.Status.Configuration!;
+        var lost = nodes.FindAll(node => latest.Quorum.Contains(node.Node) && node.Bootstrap.Storage is { } storage
+            && (members.Find(node.Node)!.Storage is { } known ? known != storage : node.LastEntry == EntryId.Zero));
+        if (latest.Quorum.Holds(voter => lost.TrueForAll(node => node.Node != voter))) return null;
+        return new RaftAnswer("There is no leader, and none can be elected.",
+        [
+            new RaftFinding(RaftCause.MajorityLost,
+                $"Of {latest.Quorum.Voters.Length} voters, {Diagnosis.Nodes(lost.Select(node => node.Node))} no longer "
+                + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are no majority.",
+                $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
+                + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "
+                + "are lost.",
+                [.. lost.Select(node => new RaftEvidence(node.Node, $"answers with a new storage, {node.Bootstrap.Storage}")),
+                    .. survivors.Select(answer =>
+                        new RaftEvidence(answer.Status.Node, $"has a log up to {answer.Status.LastEntry}"))]),
+        ]);
+    }
+}
