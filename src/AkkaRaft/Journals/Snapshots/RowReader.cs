@@ -5,7 +5,7 @@ namespace AkkaRaft.Journals;
 /// <summary>Reads rows. Keeps the last one, which holds the next chunks, and reads one ahead.</summary>
 internal sealed class RowReader(SnapshotPlugin plugin, Func<int, string> slotId)
 {
-    readonly Queue<(SnapshotSlot Slot, int Number, Action<ReadOnlyMemory<byte>, Exception?> Done)> _waiting = new();
+    readonly LinkedList<(SnapshotSlot Slot, int Number, Action<ReadOnlyMemory<byte>, Exception?> Done)> _waiting = [];
 
     bool _reading;
     Row _last;
@@ -17,8 +17,14 @@ internal sealed class RowReader(SnapshotPlugin plugin, Func<int, string> slotId)
         plugin.Load(slotId(slot), long.MaxValue,
             (found, failure) => done((int)(found?.Metadata.SequenceNr ?? 0), failure));
 
-    /// <summary>Reads a chunk, also across rows.</summary>
-    public void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done)
+    /// <summary>
+    /// Reads a chunk, also across rows. Chunks complete in the order of their requests: one that overtook another would
+    /// look like a gap to the follower, and each gap makes the leader request both again.
+    /// </summary>
+    public void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done) =>
+        Read(slot, offset, length, done, isRest: false);
+
+    void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done, bool isRest)
     {
         if (length == 0)
         {
@@ -38,21 +44,23 @@ internal sealed class RowReader(SnapshotPlugin plugin, Func<int, string> slotId)
 
             var first = row[from..];
             Read(slot, offset + first.Length, length - first.Length,
-                (rest, cause) => done(cause is null ? Joined(first, rest) : default, cause));
-        });
+                (rest, cause) => done(cause is null ? Joined(first, rest) : default, cause), isRest: true);
+        }, isRest);
     }
 
-    public void ReadRow(SnapshotSlot slot, int number, Action<ReadOnlyMemory<byte>, Exception?> done)
+    public void ReadRow(SnapshotSlot slot, int number, Action<ReadOnlyMemory<byte>, Exception?> done, bool first = false)
     {
-        _waiting.Enqueue((slot, number, done));
+        if (first) _waiting.AddFirst((slot, number, done));
+        else _waiting.AddLast((slot, number, done));
         ReadNext();
     }
 
     // One after the other: most requests are for the same row.
     void ReadNext()
     {
-        while (!_reading && _waiting.TryDequeue(out var next))
+        while (!_reading && _waiting.First is { Value: var next })
         {
+            _waiting.RemoveFirst();
             if (IsKept(next.Slot, next.Number))
             {
                 next.Done(_last.Bytes, null);
