@@ -3,7 +3,7 @@ namespace AkkaRaft.Hosting;
 /// <summary>The settings of a client, in code or from an <c>IConfiguration</c>. What is null has the value of
 /// <c>akka.raft.client</c> in HOCON, or its default.</summary>
 /// <remarks>hocon/raft.conf explains each setting.</remarks>
-public sealed class RaftClientOptions
+public sealed class RaftClientOptions : RaftRemotingOptions
 {
     /// <inheritdoc cref="RaftClientSettings.ClusterId" />
     public string? ClusterId { get; set; }

@@ -27,6 +27,7 @@ public static class RaftHostingExtensions
         if (services.All(service => service.ServiceType != typeof(HostDrain)))
         {
             SettingsCheck.AddTo(services);
+            DevelopmentDefaults.AddTo(services);
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }
 
@@ -36,10 +37,25 @@ public static class RaftHostingExtensions
         return services;
     }
 
+    /// <summary>
+    /// For tests: each group of <c>WithRaft</c> becomes a single node in memory, at a free port on loopback, whatever
+    /// its settings say about members, storage, TLS and backups. Such hosts can run in parallel.
+    /// </summary>
+    /// <param name="services">The application's services, after <c>AddAkka</c>.</param>
+    /// <exception cref="InvalidOperationException"><c>AddAkka</c> has not been called.</exception>
+    public static IServiceCollection UseInMemoryRaft(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        InMemoryRaft.AddTo(services);
+        return services;
+    }
+
     /// <summary>Runs this process's node of a group, with settings in code and in HOCON.</summary>
     /// <remarks>
     /// <para>The node starts with the ActorSystem. The host's start does not wait until it is ready, and fails if the
     /// settings cannot work.</para>
+    /// <para>With <c>AddRaft</c> in the Development environment, settings without members and a node id run a durable
+    /// single node on loopback.</para>
     /// <para>Three health checks, with the tags <c>live</c>, <c>ready</c> and <c>state</c>, tell how the node
     /// is.</para>
     /// <para>Akka.Remote is set up as nodes need it, where nothing else is said before this call.</para>

@@ -3,7 +3,7 @@ namespace AkkaRaft.Hosting;
 /// <summary>The settings of a node, in code or from an <c>IConfiguration</c>. What is null has the value of
 /// <c>akka.raft</c> in HOCON, or its default.</summary>
 /// <remarks>hocon/raft.conf explains each setting.</remarks>
-public sealed class RaftOptions
+public sealed class RaftOptions : RaftRemotingOptions
 {
     /// <inheritdoc cref="RaftSettings.ClusterId" />
     public string? ClusterId { get; set; }
@@ -33,6 +33,14 @@ public sealed class RaftOptions
 
     /// <inheritdoc cref="RaftSettings.DataDir" />
     public string? DataDir { get; set; }
+
+    /// <summary>Scheduled backups.</summary>
+    public RaftBackupScheduleOptions Backup { get; } = new();
+
+    /// <summary>
+    /// The name of <c>AddAkka</c>. Only the tool <c>akkaraft</c> needs it, and only if it is not the cluster's id.
+    /// </summary>
+    public string? SystemName { get; set; }
 
     /// <inheritdoc cref="RaftSettings.HeartbeatInterval" />
     public TimeSpan? HeartbeatInterval { get; set; }

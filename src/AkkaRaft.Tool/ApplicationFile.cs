@@ -13,6 +13,10 @@ static class ApplicationFile
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
 
+    /// <summary>A command that names neither a file nor a cluster takes the settings of the service beside it.</summary>
+    public static FileInfo? Of(FileInfo? named, bool namesCluster) =>
+        named ?? (namesCluster ? null : ServiceSettings.Here);
+
     /// <summary><paramref name="ours"/> wins over the file.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static Config ForClient(Config ours, FileInfo? file)
@@ -46,6 +50,12 @@ static class ApplicationFile
             ? RaftClientSettings.Default
             : RaftClientSettings.Create(raft);
 
+    /// <summary>Null if the file names no node.</summary>
+    /// <exception cref="FormatException">The file is unusable.</exception>
+    public static NodeId? Node(FileInfo? file) =>
+        file is not null && ConfigFile.ReadAny(file).GetConfig("akka.raft") is { IsEmpty: false } raft
+        && RaftSettings.Create(raft).NodeId is { Value: not null } node ? node : null;
+
     /// <summary><paramref name="open"/> returns an error for what neither command line nor file says.</summary>
     public static void Complete(CommandResult result, FileInfo? file, Func<RaftClientSettings, string?> open)
     {
@@ -70,7 +80,7 @@ static class ApplicationFile
         isTold || said.ClusterId.Value is { Length: > 0 }
             ? null
             : "Which cluster? Name it: --cluster NAME, or --config FILE with the application's own "
-                + "akka.raft.cluster-id.";
+                + "akka.raft.cluster-id. Or run this beside a service's appsettings.json, with its Raft:ClusterId.";
 
     static Config Parts(Config config, params string[] names)
     {

@@ -67,8 +67,8 @@ public sealed class ClientOptionSet
             CustomParser = Parsed.As(DurationText.Parse),
         };
         _config = ConfigFile.Option(app.ServesAnyGroup
-            ? "The application's HOCON file, of a node or a client. It has the TLS settings, and all that the options "
-                + "do not set."
+            ? "The application's HOCON file or appsettings.json, of a node or a client. It has the TLS settings, and "
+                + "all that the options do not set. [default without --cluster: ./appsettings.json and the environment]"
             : "A HOCON file with settings of the client, such as hocon/tls.conf: clients of nodes with TLS need it "
                 + "too.");
         _log = CommonOptions.Log(LogLevel.WarningLevel);
@@ -89,7 +89,7 @@ public sealed class ClientOptionSet
             command.Validators.Add(result =>
             {
                 if (asksNobody?.Invoke(result) == true) return;
-                ApplicationFile.Complete(result, result.GetValue(_config), said => Open(result, said));
+                ApplicationFile.Complete(result, FileOf(result), said => Open(result, said));
             });
         }
 
@@ -103,8 +103,11 @@ public sealed class ClientOptionSet
     {
         ArgumentNullException.ThrowIfNull(result);
         var said = _app.ServesAnyGroup ? OfAnyGroup(result) : OfOneApplication(result);
-        return said with { ConfigFile = result.GetValue(_config) };
+        return said with { ConfigFile = FileOf(result.CommandResult) };
     }
+
+    FileInfo? FileOf(CommandResult result) =>
+        ApplicationFile.Of(result.GetValue(_config), !_app.ServesAnyGroup || result.GetResult(_cluster) is not null);
 
     string? Open(CommandResult result, RaftClientSettings said) =>
         ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, said)
@@ -122,7 +125,7 @@ public sealed class ClientOptionSet
 
     ClientOptions OfAnyGroup(ParseResult result)
     {
-        var said = ApplicationFile.Client(result.GetValue(_config));
+        var said = ApplicationFile.Client(FileOf(result.CommandResult));
         var cluster = result.Or(_cluster, said.ClusterId);
         return new ClientOptions(
             result.Or(_peers, said.ContactPoints),

@@ -63,7 +63,8 @@ public static class ConfigFile
 
     /// <summary>An application's file may set all keys.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
-    internal static Config ReadAny(FileInfo file) => Read(file.ToString(), Defaults(), []);
+    internal static Config ReadAny(FileInfo file) =>
+        ServiceSettings.Is(file) ? ServiceSettings.Read(file) : Read(file.ToString(), Defaults(), []);
 
     static Config Defaults() =>
         ConfigurationFactory.FromResource<Raft>("AkkaRaft.reference.conf").WithFallback(ConfigurationFactory.Default());

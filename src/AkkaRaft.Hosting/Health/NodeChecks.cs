@@ -12,10 +12,15 @@ internal static class NodeChecks
     // A node that does not answer for so long is neither ready nor alive.
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    public static void Add(AkkaConfigurationBuilder akka, string group, DeclaredGroup declared)
+    public static void Add(AkkaConfigurationBuilder akka, string group, DeclaredGroup declared,
+        IReadOnlyList<DeclaredGroup> all)
     {
         Add("live", new NodeCheck(declared, Liveness.WhyNot));
-        Add("ready", new NodeCheck(declared, Readiness.WhyNot) { EndsWithHost = true });
+        Add("ready", new NodeCheck(declared, (node, cancellation) =>
+            Readiness.WhyNot(node, all.Select(other => other.Node).OfType<RaftGroup>(), cancellation))
+        {
+            EndsWithHost = true,
+        });
         // Neither a restart nor less traffic would help.
         Add("state", new NodeCheck(declared, WhyDiverged), HealthStatus.Degraded);
 
@@ -39,9 +44,8 @@ internal sealed class NodeCheck(DeclaredGroup declared, Func<RaftGroup?, Cancell
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context,
         CancellationToken cancellationToken)
     {
-        var node = declared.WhenStarted.IsCompletedSuccessfully ? (await declared.WhenStarted).Node : null;
         return (EndsWithHost && IsStopping(context) ? "The host is about to stop."
-                : await whyNot(node, cancellationToken)) is { } why
+                : await whyNot(declared.Node, cancellationToken)) is { } why
             ? new HealthCheckResult(context.Registration.FailureStatus, why)
             : HealthCheckResult.Healthy();
     }

@@ -9,9 +9,24 @@ internal static class Readiness
     // Under load a follower is always a little behind.
     static readonly TimeSpan OldestState = TimeSpan.FromSeconds(10);
 
-    public static async Task<string?> WhyNot(RaftGroup? node, CancellationToken cancellationToken) => node is null
-        ? "The node has not started."
-        : WhyNot(await node.GetProgress(cancellationToken), TimeToBeHeard(node.Settings));
+    /// <summary>
+    /// A release may add a group. Its bootstrap needs all initial members to run that release, so a rolling update
+    /// would wait for ever at the first one: such a group holds back no process in which another group is ready.
+    /// </summary>
+    public static async Task<string?> WhyNot(RaftGroup? node, IEnumerable<RaftGroup> ofProcess,
+        CancellationToken cancellationToken)
+    {
+        if (node is null) return "The node has not started.";
+        var progress = await node.GetProgress(cancellationToken);
+        var why = WhyNot(progress, TimeToBeHeard(node.Settings));
+        if (!progress.Status.Bootstrap.IsNewGroup || !(progress.Silence >= TimeToBeHeard(node.Settings))) return why;
+        foreach (var other in ofProcess.Where(other => other != node))
+        {
+            if (WhyNot(await other.GetProgress(cancellationToken), TimeToBeHeard(other.Settings)) is null) return null;
+        }
+
+        return why;
+    }
 
     /// <param name="progress">How far the node is.</param>
     /// <param name="timeToBeHeard">A leader that is silent for so long is not there.</param>
@@ -30,12 +45,16 @@ internal static class Readiness
             return $"There are two clusters of this name: node {other.Id} at {other.Address} has other initial members "
                 + $"than node {status.Node}. {ClustersDiagnosis.ToMerge}";
         if (status.IsRemoved) return $"Node {status.Node} was removed from its group.";
+        if (status.Bootstrap.Waiting is { } waiting) return $"Node {status.Node} is not a member yet: {waiting}.";
 
         var isBehind = status.Leader is { } leader && leader != status.Node && !(progress.Age <= OldestState);
         if (isBehind || status.Snapshot.IsRestoring)
             return $"Node {status.Node} is behind its leader: it has applied the log up to {status.AppliedIndex}.";
         if (status.Configuration is { } members && members.Find(status.Node) is null)
             return $"Node {status.Node} is not a member of its group.";
+        // A rolling update would go on, and stop one of the voters that the group needs meanwhile.
+        if (status.Configuration?.Find(status.Node) is { PromoteWhenCaughtUp: true })
+            return $"Node {status.Node} is a learner, and waits to become a voter.";
 
         // A leader may have gone just now: what counts is how old the node's state was then.
         var isTooEarly = progress.Silence < timeToBeHeard && !(progress.Age - progress.Silence <= OldestState);

@@ -8,20 +8,19 @@ internal sealed class HoconBlock
 {
     readonly HoconObject _root = new();
 
-    public void Set(string path, string value) => Set(path, Literal(value));
+    public void Set(string path, string value) => Set(path.Split('.'), Literal(value));
 
     public void Set(string path, IEnumerable<string> list)
     {
         var array = new HoconArray();
         array.AddRange(list.Select(Literal));
-        Set(path, new HoconValue([array]));
+        Set(path.Split('.'), new HoconValue([array]));
     }
 
     public Config ToConfig() => new(new HoconRoot(new HoconValue([_root])));
 
-    void Set(string path, HoconValue value)
+    public void Set(string[] names, HoconValue value)
     {
-        var names = path.Split('.');
         var block = _root;
         foreach (var name in names[..^1])
         {

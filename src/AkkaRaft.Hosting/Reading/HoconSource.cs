@@ -15,6 +15,7 @@ internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blo
 
     /// <summary>The options over HOCON. What neither has is called as the options call it.</summary>
     public GivenSettings With(OptionSource options) => new(options.Values, options.Keys
+        .Where(option => option.Scope == OptionScope.Group)
         .Where(option => options.Given.Contains(option) || PathOf(option.Key) is null)
         .ToDictionary(option => option.Key, options.PathOf));
 
@@ -26,7 +27,7 @@ internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blo
     {
         foreach (var option in options.Given)
         {
-            if (PathOf(option.Key) is not { } path) continue;
+            if (option.Scope != OptionScope.Group || PathOf(option.Key) is not { } path) continue;
             var setting = all.GetType().GetProperty(option.Name)!;
             var (here, there) = (setting.GetValue(all), setting.GetValue(byHocon));
             if (!AreSame(here, there))

@@ -7,7 +7,7 @@ namespace AkkaRaft.Hosting.Reading;
 /// <summary>The options that an application gives, as HOCON.</summary>
 internal sealed class OptionSource
 {
-    readonly HoconBlock _block = new();
+    readonly HoconBlock[] _blocks = [.. Enum.GetValues<OptionScope>().Select(_ => new HoconBlock())];
     readonly List<OptionKey> _given = [];
     readonly List<string> _errors = [];
     readonly Func<string, string> _pathOf;
@@ -23,8 +23,13 @@ internal sealed class OptionSource
     /// <summary>What is wrong with the options' names; <see cref="RaftSettings"/> checks the values.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>By the keys of HOCON.</summary>
-    public Config Values => _block.ToConfig();
+    /// <summary>Those of the node or client, by the keys of HOCON.</summary>
+    public Config Values => ValuesOf(OptionScope.Group);
+
+    public Config ValuesOf(OptionScope scope) => _blocks[(int)scope].ToConfig();
+
+    /// <summary>What the user calls the option with this key.</summary>
+    public string PathOf(string key) => PathOf(Keys.First(option => option.Key == key));
 
     /// <summary>What the user calls an option.</summary>
     public string PathOf(OptionKey option) => _pathOf(option.Name);
@@ -32,10 +37,10 @@ internal sealed class OptionSource
     /// <summary>From code: an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
     public static OptionSource Of(object options, IReadOnlyList<OptionKey> keys)
     {
-        var source = new OptionSource(keys, name => $"{options.GetType().Name}.{name}");
+        var source = new OptionSource(keys, name => $"{options.GetType().Name}.{name.Replace(':', '.')}");
         foreach (var option in keys)
         {
-            if (option.Property.GetValue(options) is not { } value) continue;
+            if (option.ValueIn(options) is not { } value) continue;
             if (value is IEnumerable<string> list) source.Set(option, list);
             else source.Set(option, TextOf(value));
         }
@@ -47,14 +52,23 @@ internal sealed class OptionSource
     public static OptionSource Of(IConfigurationSection section, IReadOnlyList<OptionKey> keys)
     {
         var source = new OptionSource(keys, name => $"{section.Path}:{name}");
+        source.ReadAll(section, "");
+        return source;
+    }
+
+    void ReadAll(IConfigurationSection section, string prefix)
+    {
+        const StringComparison AnyCase = StringComparison.OrdinalIgnoreCase;
         foreach (var child in section.GetChildren())
         {
-            var option = keys.FirstOrDefault(key => key.Name.Equals(child.Key, StringComparison.OrdinalIgnoreCase));
-            if (option is null) source.RefuseUnknown(child);
-            else source.Read(option, child);
+            var name = prefix + child.Key;
+            if (Keys.FirstOrDefault(key => key.Name.Equals(name, AnyCase)) is { } option) Read(option, child);
+            else if (Keys.FirstOrDefault(key => name.Equals(key.Parent?.Name, AnyCase)) is not { } inner)
+                RefuseUnknown(child, name);
+            else if (child.Value is { Length: > 0 })
+                _errors.Add($"{child.Path} = {child.Value}: it must be a section, with settings such as {PathOf(inner)}.");
+            else ReadAll(child, $"{name}:");
         }
-
-        return source;
     }
 
     void Read(OptionKey option, IConfigurationSection value)
@@ -79,21 +93,21 @@ internal sealed class OptionSource
                 : option.Type == typeof(TimeSpan) ? TimeOf(text) : text);
     }
 
-    void RefuseUnknown(IConfigurationSection child) => _errors.Add($"{child.Path}: there is no such setting."
-        + $"{NearestKey.Hint(child.Key, Keys.Select(key => key.Name))}");
+    void RefuseUnknown(IConfigurationSection child, string name) => _errors.Add($"{child.Path}: there is no such setting."
+        + NearestKey.Hint(name, Keys.Select(key => key.Name).Concat(Keys.Select(key => key.Parent?.Name).OfType<string>())));
 
     // Empty means the default in HOCON, and nothing in an environment variable.
     void Set(OptionKey option, string text)
     {
         if (text.Length == 0) return;
         _given.Add(option);
-        _block.Set(option.Key, text);
+        _blocks[(int)option.Scope].Set(option.Key, text);
     }
 
     void Set(OptionKey option, IEnumerable<string> list)
     {
         _given.Add(option);
-        _block.Set(option.Key, list);
+        _blocks[(int)option.Scope].Set(option.Key, list);
     }
 
     static string TextOf(object value) => value switch

@@ -5,8 +5,7 @@ using Akka.DependencyInjection;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Health;
 using AkkaRaft.Hosting.Reading;
-using AkkaRaft.Hosting.Stopping;
-using AkkaRaft.Settings;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -18,25 +17,23 @@ internal static class GroupStarts
     public static AkkaConfigurationBuilder AddNode<TMachine>(AkkaConfigurationBuilder akka, OptionSource options)
         where TMachine : RaftStateMachine
     {
-        RemotingDefaults.AddAddress(akka, options);
-        var declared = new DeclaredGroup(typeof(TMachine), config => NodeSettings(config, akka, options));
-        NodeChecks.Add(akka, NameOf(akka, options), declared);
-        return Add(akka, declared, (system, resolver) =>
-        {
-            // Made anew by the resolver whenever the node starts its state machine again.
-            var group = Raft.Get(system)
-                .Start(resolver.Props<TMachine>(), NodeSettings(system.Settings.Config, akka, options));
-            if (resolver.GetService(typeof(NodeFailures)) is NodeFailures failures) _ = failures.Watch(group);
-            return new HostedGroup(group.Settings.GroupId, group.Client, group);
-        });
+        var node = new NodeDeclaration(akka, options);
+        var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { UseDevelopment = node.UseDevelopment };
+        NodeChecks.Add(akka, node.Group.Value, declared, Declared.GetOrCreateValue(akka));
+        // The resolver makes the state machine anew whenever the node starts it again.
+        return Add(akka, declared, (system, resolver) => node.Start(system, resolver, resolver.Props<TMachine>()));
     }
 
-    public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options) =>
-        Add(akka, new DeclaredGroup(typeof(T), config => ClientSettings(config, akka, options)), (system, _) =>
+    public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options)
+    {
+        var remoting = RemotingDefaults.AddOptions(akka, options, null);
+        var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config, akka, options, remoting));
+        return Add(akka, declared, (system, _) =>
         {
-            var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config, akka, options));
+            var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config, akka, options, remoting));
             return new HostedGroup(client.Settings.GroupId, client, null);
         });
+    }
 
     /// <summary>The groups with a node in this process, when all have started.</summary>
     public static async Task<IReadOnlyList<RaftGroup>> NodesOf(AkkaConfigurationBuilder akka)
@@ -45,11 +42,18 @@ internal static class GroupStarts
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 
+    /// <summary>Makes each node without settings a cluster of its own.</summary>
+    public static void UseDevelopment(AkkaConfigurationBuilder akka, IHostEnvironment environment)
+    {
+        foreach (var declared in Declared.GetOrCreateValue(akka)) declared.UseDevelopment?.Invoke(environment);
+    }
+
     /// <summary>Checks the settings of all groups without an ActorSystem, which would open its port.</summary>
     /// <exception cref="RaftSettingsException">Lists the errors of the first group that has any.</exception>
-    public static void Validate(AkkaConfigurationBuilder akka)
+    public static void Validate(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
-        foreach (var declared in Declared.GetOrCreateValue(akka)) declared.Validate(RemotingDefaults.HoconOf(akka));
+        foreach (var declared in Declared.GetOrCreateValue(akka))
+            declared.Validate(RemotingDefaults.HoconOf(akka), services.GetService);
     }
 
     static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder akka, DeclaredGroup declared,
@@ -67,31 +71,17 @@ internal static class GroupStarts
         });
     }
 
-    static string NameOf(AkkaConfigurationBuilder akka, OptionSource options) =>
-        options.Values.GetString(SettingKeys.GroupId, null)
-        ?? RemotingDefaults.HoconOf(akka).GetString($"akka.raft.{SettingKeys.GroupId}", "default");
-
-    static RaftSettings NodeSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options)
-    {
-        var group = options.Values.GetString(SettingKeys.GroupId, null);
-        var byHocon = RaftSettings.Create(system, group, null);
-        var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), $"akka.raft.groups.\"{byHocon.GroupId}\"",
-            "akka.raft");
-        var settings = RaftSettings.Create(system, group, hocon.With(options));
-        Refuse(settings.Refusal, options.Errors, hocon.Contradictions(options, byHocon, settings), settings.Errors());
-        return settings;
-    }
-
-    static RaftClientSettings ClientSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options)
+    static RaftClientSettings ClientSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options,
+        IReadOnlyList<string> remotingErrors)
     {
         var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), "akka.raft.client");
         var settings = RaftClientSettings.OfSystem(system, hocon.With(options));
-        Refuse("The client refuses to start:", options.Errors,
+        Refuse("The client refuses to start:", options.Errors, remotingErrors,
             hocon.Contradictions(options, RaftClientSettings.OfSystem(system, null), settings), settings.Errors());
         return settings;
     }
 
-    static void Refuse(string refusal, params IEnumerable<IEnumerable<string>> errors)
+    public static void Refuse(string refusal, params IEnumerable<IEnumerable<string>> errors)
     {
         if (errors.SelectMany(some => some).ToList() is { Count: > 0 } all)
             throw new RaftSettingsException($"{refusal} {all.Count} of its settings cannot be used. Nothing was "

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -6,16 +7,22 @@ namespace AkkaRaft.Hosting.Starting;
 internal sealed record HostedGroup(GroupId Id, RaftClient Client, RaftGroup? Node);
 
 /// <summary>One call of <c>WithRaft</c> or <c>WithRaftClient</c>.</summary>
-internal sealed class DeclaredGroup(Type type, Action<Config> validate)
+internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?>> validate)
 {
     readonly TaskCompletionSource<HostedGroup> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Type Type => type;
 
+    /// <summary>Null for a client.</summary>
+    public Action<IHostEnvironment>? UseDevelopment { get; init; }
+
     public Task<HostedGroup> WhenStarted => _started.Task;
 
+    /// <summary>Null for a client, and until it has started.</summary>
+    public RaftGroup? Node => WhenStarted.IsCompletedSuccessfully ? WhenStarted.Result.Node : null;
+
     /// <exception cref="RaftSettingsException">The group cannot start with this configuration.</exception>
-    public void Validate(Config system) => validate(system);
+    public void Validate(Config system, Func<Type, object?> services) => validate(system, services);
 
     public void Started(HostedGroup group) => _started.SetResult(group);
 }

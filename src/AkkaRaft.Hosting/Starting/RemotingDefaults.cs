@@ -13,7 +13,7 @@ namespace AkkaRaft.Hosting.Starting;
 internal static class RemotingDefaults
 {
     const string Provider = "akka.actor.provider";
-    const string Remoting = "akka.remote.dot-netty.tcp";
+    const string Remoting = OptionKeys.Tcp;
     const string Detector = "akka.remote.transport-failure-detector";
 
     static readonly TimeSpan LongestOfNodes = TimeSpan.FromMinutes(1);
@@ -36,15 +36,26 @@ internal static class RemotingDefaults
         akka.AddHocon(defaults.ToConfig().WithFallback(Raft.RemotingConfig()), HoconAddMode.Append);
     }
 
-    /// <summary>Lets a node listen at the address by which the first configuration knows it.</summary>
-    public static void AddAddress(AkkaConfigurationBuilder akka, OptionSource options)
+    /// <summary>Adds the address and TLS that the options of a node or client give.</summary>
+    /// <returns>What is wrong with them.</returns>
+    public static IReadOnlyList<string> AddOptions(AkkaConfigurationBuilder akka, OptionSource options, RaftSettings? node)
     {
-        if (OwnAddress(options.Values, HoconOf(akka)) is not { } address) return;
-        var colon = address.LastIndexOf(':');
-        var defaults = new HoconBlock();
-        defaults.Set($"{Remoting}.hostname", address[..colon]);
-        defaults.Set($"{Remoting}.port", address[(colon + 1)..]);
-        akka.AddHocon(defaults.ToConfig(), HoconAddMode.Append);
+        var remoting = new RemotingOptions(options, HoconOf(akka), node);
+        List<string> errors = [.. remoting.Errors()];
+        if (errors.Count > 0) return errors;
+        if (!remoting.Given.IsEmpty) akka.AddHocon(remoting.Given, HoconAddMode.Prepend);
+        if (!remoting.Defaults.IsEmpty) akka.AddHocon(remoting.Defaults, HoconAddMode.Append);
+        return errors;
+    }
+
+    /// <summary>A free port on loopback without TLS, whatever the application says.</summary>
+    public static void AddInMemory(AkkaConfigurationBuilder akka)
+    {
+        var local = new HoconBlock();
+        foreach (var key in (string[])[OptionKeys.BindHost, OptionKeys.Host]) local.Set(key, SingleNode.Host);
+        foreach (var key in (string[])[OptionKeys.BindPort, OptionKeys.Port]) local.Set(key, "0");
+        local.Set($"{Remoting}.applied-adapters", []);
+        akka.AddHocon(local.ToConfig(), HoconAddMode.Prepend);
     }
 
     /// <summary>Warns where Akka.Cluster was set up too late for <see cref="Add"/> to see it.</summary>
@@ -74,12 +85,4 @@ internal static class RemotingDefaults
             ? akka.ActorRefProvider.Value is ProviderSelection.Cluster
             : HoconOf(akka).GetString(Provider, "").Contains("cluster", StringComparison.OrdinalIgnoreCase);
 
-    static string? OwnAddress(Config options, Config hocon)
-    {
-        var section = hocon.IsEmpty ? null : hocon.GetConfig("akka.raft");
-        var all = new GivenSettings(options, ImmutableDictionary<string, string>.Empty).Over(section ?? Config.Empty);
-        return all.IsEmpty || RaftSettings.Create(all).Self is not { } self || !RaftMember.IsAddress(self.Address)
-            ? null
-            : self.Address;
-    }
 }

@@ -15,6 +15,14 @@ public static class Parsed
         return value;
     };
 
+    /// <summary>A parser for an argument of several words.</summary>
+    internal static Func<ArgumentResult, T[]?> AsMany<T>(Func<string, T> parse) => result =>
+    {
+        T[]? values = null;
+        Check(result, () => values = [.. result.Tokens.Select(token => parse(token.Value))]);
+        return values;
+    };
+
     /// <summary>An option's value, or the default.</summary>
     public static T Or<T>(this ParseResult result, Option<T> option, T unlessTold) =>
         result.GetResult(option) is null ? unlessTold : result.GetRequiredValue(option);

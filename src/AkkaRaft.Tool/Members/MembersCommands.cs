@@ -93,18 +93,28 @@ public static class MembersCommands
     static Command Remove(OperatorProgram app)
     {
         var node = NodeArgument("id", "The node.");
+        var more = new Argument<NodeId[]>("more")
+        {
+            Description = "Further nodes, which are removed one after the other.",
+            Arity = ArgumentArity.ZeroOrMore,
+            CustomParser = Parsed.AsMany(NodeId.Parse),
+        };
         var force = new Option<bool>("--force")
         {
             Description = "Even if a majority of the remaining voters does not answer: nothing is committed until "
                 + "it does.",
         };
         return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed.",
-            [node], [force],
+            [node, more], [force],
             (result, said, json) =>
         {
-            var gone = result.GetRequiredValue(node);
-            return Run(app, said, json, $"removes node {gone}",
-                (client, _) => client.RemoveMember(gone, result.GetValue(force), said.Timeout));
+            NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
+            return Run(app, said, json, $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}",
+                async (client, _) =>
+            {
+                foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), said.Timeout);
+                return await client.RemoveMember(gone[^1], result.GetValue(force), said.Timeout);
+            });
         });
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace AkkaRaft.Tool;
 
@@ -32,11 +33,13 @@ public sealed class OfflineOptionSet
     {
         ArgumentNullException.ThrowIfNull(app);
         _app = app;
+        if (app.ServesAnyGroup)
+            (_id.Arity, _id.Description) = (ArgumentArity.ZeroOrOne, "The node's id. [default: that of --config]");
         _data = CommonOptions.Data(app);
         _cluster = CommonOptions.Cluster(app);
         _config = ConfigFile.Option(
-            "A HOCON file with the settings of the node, as it is started with: data-dir, or the journal plug-in of "
-            + "another database.");
+            $"A HOCON file {(app.ServesAnyGroup ? "or appsettings.json " : "")}with the settings of the node, as it is "
+            + "started with: data-dir, or the journal plug-in of another database.");
     }
 
     /// <summary>Adds the options to a command.</summary>
@@ -50,23 +53,30 @@ public sealed class OfflineOptionSet
         if (!_app.ServesAnyGroup) return;
 
         command.Add(_group);
-        command.Validators.Add(result => ApplicationFile.Complete(result, result.GetValue(_config), said =>
+        command.Validators.Add(result => ApplicationFile.Complete(result, FileOf(result), said =>
             ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, said)
-            ?? (result.GetResult(_data) is null && result.GetResult(_config) is null
+            ?? (result.GetResult(_data) is null && FileOf(result) is null
                 ? "Where is the node's data? Say --data DIR, or --config FILE with the node's own akka.raft.data-dir."
+                : !NamesNode(result) && ApplicationFile.Node(FileOf(result)) is null ? "Which node? Name its id."
                 : null)));
     }
+
+    bool NamesNode(CommandResult result) => result.GetResult(_id) is { Tokens.Count: > 0 };
+
+    FileInfo? FileOf(CommandResult result) =>
+        ApplicationFile.Of(result.GetValue(_config), !_app.ServesAnyGroup || result.GetResult(_cluster) is not null);
 
     /// <summary>Reads the options.</summary>
     public OfflineOptions Read(ParseResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
-        var node = result.GetRequiredValue(_id);
+        var file = FileOf(result.CommandResult);
+        var node = NamesNode(result.CommandResult) ? result.GetRequiredValue(_id) : ApplicationFile.Node(file)!.Value;
         ClusterId? cluster = result.GetResult(_cluster) is not null ? result.GetRequiredValue(_cluster)
             : _app.ServesAnyGroup ? null
             : ClusterId.Parse(_app.Name);
         var data = _app.DataOf is { } folder ? folder(result, node) : result.GetValue(_data);
-        return new OfflineOptions(node, cluster, data, result.GetValue(_config))
+        return new OfflineOptions(node, cluster, data, file)
         {
             Group = _app.ServesAnyGroup ? result.GetValue(_group) : null,
         };

@@ -15,8 +15,9 @@ public static class RestoreCommand
         {
             Description = "The nodes that found the new cluster, this one included, as "
                 + $"{(app.ServesAnyGroup ? "ID=HOST:PORT" : "for server")}; each is restored from the same backup. "
-                + "Or only this node: the others are added later.",
-            Arity = ArgumentArity.OneOrMore,
+                + "Or only this node: the others are added later."
+                + (app.ServesAnyGroup ? " [default: the members of --config]" : ""),
+            Arity = app.ServesAnyGroup ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
         };
         var command = new Command("restore",
             "Makes the data of a node of a new cluster from a backup, in an empty folder. Give the new cluster a name "
@@ -26,12 +27,16 @@ public static class RestoreCommand
         command.Add(peers);
         command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), async (system, settings) =>
         {
-            var founders = settings.WithMembers(PeerList.Parse(result.GetRequiredValue(peers), app.BasePort))
-                .WithJoin(false);
+            var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
+            var founders = named is null ? settings
+                : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).WithAutoJoin(false);
             var path = result.GetRequiredValue(file).FullName;
             StderrLogger.Say($"makes the data of node {settings.NodeId} of cluster {settings.ClusterId} from {path}");
             await using var node = await RaftOfflineNode.Restore(system, founders, path);
-            StderrLogger.Say($"Done. When all of its nodes are restored, start each: {Start(app, founders)}");
+            StderrLogger.Say(named is null
+                ? $"Done. Restore each of {string.Join(", ", founders.Members.Select(member => member.Id))} from this "
+                    + "file, and start the service with these settings."
+                : $"Done. When all of its nodes are restored, start each: {Start(app, founders)}");
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "
                 + "name: nodes and clients would otherwise confuse the two clusters.");

@@ -14,7 +14,9 @@ internal sealed class NodeMetrics(RaftSettings settings)
     static readonly (RaftRole Role, string Name)[] AllRoles =
         [.. Enum.GetValues<RaftRole>().Select(role => (role, NameOf(role)))];
 
-    readonly KeyValuePair<string, object?>[] _node =
+    readonly KeyValuePair<string, object?>[] _node = TagsOf(settings);
+
+    public static KeyValuePair<string, object?>[] TagsOf(RaftSettings settings) =>
     [
         new("akkaraft.cluster", settings.ClusterId.Value),
         new("akkaraft.group", settings.GroupId.Value),

@@ -69,6 +69,12 @@ internal static class RaftMeter
         "akkaraft.storage.corruptions", () => OfAll(node => node.Corruptions), "{fault}",
         "Times that a node has found corrupt or unreadable data.");
 
+    public static readonly ObservableGauge<double> BackupAge = Meter.CreateObservableGauge("akkaraft.backup.age",
+        () => BackupMetrics.Ages, "s", "Age of the newest verified backup in a node's backup folder.");
+
+    public static readonly ObservableGauge<double> BackupOverdue = Meter.CreateObservableGauge("akkaraft.backup.overdue",
+        () => BackupMetrics.Delays, "s", "Time since the next backup was due in a node's backup folder, else 0.");
+
     /// <summary>Whether somebody wants what a node tells at each tick.</summary>
     public static bool WantsLook => ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
 

@@ -1,0 +1,73 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Event;
+using AkkaRaft.Metrics;
+
+namespace AkkaRaft.Hosting.Backups;
+
+/// <summary>
+/// The leader takes a backup whenever its folder lacks the last scheduled one. The folder is the only state: so a time
+/// that a restart or a failover has missed is made up for, and nodes that share a folder take each backup once.
+/// </summary>
+internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule, TimeProvider time, ILoggingAdapter log)
+{
+    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
+    readonly BackupFolder _folder = new(schedule.Folder, group.Settings.ClusterId, group.Settings.GroupId);
+    readonly DateTimeOffset _started = time.GetUtcNow();
+
+    /// <summary>Ends with the node.</summary>
+    public async Task Run()
+    {
+        using var stop = new CancellationTokenSource();
+        using var metrics = new BackupMetrics(group.Settings, time, _started);
+        var loop = Loop(metrics, stop.Token);
+        await group.WhenStopped;
+        await stop.CancelAsync();
+        await loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "No failure may end the schedule.")]
+    async Task Loop(BackupMetrics metrics, CancellationToken stop)
+    {
+        // The folder may be a mount that hangs: the host's start must not wait for it.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (true)
+        {
+            var pause = RetryAfter;
+            try
+            {
+                pause = await Look(metrics, stop);
+            }
+            catch (Exception failure) when (!stop.IsCancellationRequested)
+            {
+                log.Error("{0}", $"The scheduled backup of group \"{group.Settings.GroupId}\" to {schedule.Folder} failed, "
+                    + $"and is retried in a minute. Earlier backups are kept. {failure.Message}");
+            }
+
+            await Task.Delay(pause, time, stop);
+        }
+    }
+
+    /// <returns>The time until the next look.</returns>
+    async Task<TimeSpan> Look(BackupMetrics metrics, CancellationToken stop)
+    {
+        var now = time.GetUtcNow();
+        var newest = _folder.Newest(now);
+        var due = newest is { } last ? schedule.After(last) : _started;
+        metrics.Set(newest, due);
+        if (newest is not null && now < due) return due - now < LookEvery ? due - now + TimeSpan.FromMilliseconds(1) : LookEvery;
+        if ((await group.GetProgress(stop)).Status.Role != RaftRole.Leader) return LookEvery;
+
+        var file = _folder.Begin(now);
+        // Failures must not fill the folder.
+        _folder.Prune(int.MaxValue, now);
+        await group.Client.Backup(file, cancellationToken: stop);
+        var backup = RaftBackup.Verify(file, stop);
+        log.Info("group {0}: the scheduled backup {1} is verified: {2} bytes, up to entry {3}", group.Settings.GroupId,
+            _folder.Complete(now), backup.FileBytes, backup.LastEntry.Index);
+        metrics.Set(now, schedule.After(now));
+        _folder.Prune(schedule.Keep, now);
+        return TimeSpan.Zero;
+    }
+}

@@ -1,0 +1,24 @@
+namespace AkkaRaft.Hosting;
+
+/// <summary>The address and TLS of this process, which all its nodes and clients share.</summary>
+public abstract class RaftRemotingOptions
+{
+    private protected RaftRemotingOptions()
+    {
+    }
+
+    /// <summary>The host by which others reach this process. For a node the default is that of its member.</summary>
+    public string? Host { get; set; }
+
+    /// <summary>The port by which others reach this process. For a node the default is that of its member.</summary>
+    public int? Port { get; set; }
+
+    /// <summary>Where the process listens, such as <c>0.0.0.0</c>. Default <see cref="Host"/>.</summary>
+    public string? BindHost { get; set; }
+
+    /// <summary>The port at which the process listens. Default <see cref="Port"/>.</summary>
+    public int? BindPort { get; set; }
+
+    /// <summary>Mutual TLS. It is on as soon as one of its settings has a value.</summary>
+    public RaftTlsOptions Tls { get; } = new();
+}

@@ -1,0 +1,26 @@
+namespace AkkaRaft.Hosting;
+
+/// <summary>Mutual TLS for all remoting of the process. hocon/tls.conf explains each setting.</summary>
+public sealed class RaftTlsOptions
+{
+    /// <summary>The PEM file of this process's certificate, which names its host. Required.</summary>
+    public string? Certificate { get; set; }
+
+    /// <summary>The PEM file of the certificate's private key. Required.</summary>
+    public string? PrivateKey { get; set; }
+
+    /// <summary>The password of an encrypted private key.</summary>
+    public string? PrivateKeyPassword { get; set; }
+
+    /// <summary>The PEM file of the only authority that is trusted. Required.</summary>
+    public string? Authority { get; set; }
+
+    /// <summary>Whether a peer's certificate must name the address that it connects from. Default true.</summary>
+    public bool? CheckClientHost { get; set; }
+
+    /// <summary>The longest handshake. Default 10 s.</summary>
+    public TimeSpan? HandshakeTimeout { get; set; }
+
+    /// <summary>How long before its expiry the certificate causes a warning. Default 14 days.</summary>
+    public TimeSpan? WarnBeforeExpiry { get; set; }
+}

@@ -1,0 +1,80 @@
+using Akka.Configuration;
+using AkkaRaft.Settings;
+using Microsoft.Extensions.Configuration;
+
+namespace AkkaRaft.Hosting.Reading;
+
+/// <summary>A service's configuration as HOCON, for the tool, which does not see its calls of <c>WithRaft</c>.</summary>
+internal static class AppSettings
+{
+    const string UsualSection = "Raft";
+
+    /// <summary>
+    /// The section <c>Raft</c>, or else the first one with a cluster id, becomes <c>akka.raft</c>; further sections of
+    /// nodes become its groups.
+    /// </summary>
+    /// <returns>Empty if no section is of AkkaRaft.</returns>
+    /// <exception cref="FormatException">A setting has an unknown name or the wrong form.</exception>
+    public static Config ToHocon(IConfiguration configuration)
+    {
+        var sections = SectionsOf(configuration)
+            .OrderBy(section => !section.Path.Equals(UsualSection, StringComparison.OrdinalIgnoreCase)).ToList();
+        if (sections is not [var first, ..]) return Config.Empty;
+        if (IsOfClient(first)) return OfClient(Read(first, OptionKeys.OfClient));
+
+        var hocon = OfNode(Read(first, OptionKeys.OfNode));
+        foreach (var other in sections.Skip(1).Where(section => !IsOfClient(section)))
+        {
+            var values = Read(other, OptionKeys.OfNode).Values;
+            var block = new HoconBlock();
+            block.Set(["akka", "raft", "groups", values.GetString(SettingKeys.GroupId, "default")], values.Root);
+            if (other[nameof(RaftOptions.GroupId)] != first[nameof(RaftOptions.GroupId)])
+                hocon = hocon.WithFallback(block.ToConfig());
+        }
+
+        return hocon;
+    }
+
+    static IEnumerable<IConfigurationSection> SectionsOf(IConfiguration parent) => parent.GetChildren()
+        .SelectMany(child => IsOfRaft(child) ? [child] : SectionsOf(child));
+
+    static bool IsOfRaft(IConfigurationSection section) => section[nameof(RaftOptions.ClusterId)] is not null
+        && (section.Key.Equals(UsualSection, StringComparison.OrdinalIgnoreCase) || IsOfClient(section)
+            || section.GetSection(nameof(RaftOptions.Members)).Exists());
+
+    static bool IsOfClient(IConfigurationSection section) =>
+        section.GetSection(nameof(RaftClientOptions.ContactPoints)).Exists();
+
+    static OptionSource Read(IConfigurationSection section, IReadOnlyList<OptionKey> keys) =>
+        OptionSource.Of(section, keys) is var options && options.Errors.Count == 0
+            ? options
+            : throw new FormatException(string.Join(" ", options.Errors));
+
+    static Config OfClient(OptionSource options)
+    {
+        var block = new HoconBlock();
+        block.Set(["akka", "raft", "client"], options.Values.Root);
+        return block.ToConfig().WithFallback(new RemotingOptions(options, Config.Empty, null).Given);
+    }
+
+    static Config OfNode(OptionSource options)
+    {
+        var node = RaftSettings.Create(options.Values);
+        var remoting = new RemotingOptions(options, Config.Empty, SingleNode.IsWanted(node) ? SingleNode.At(node) : node);
+        var (block, defaults) = (new HoconBlock(), new HoconBlock());
+        block.Set(["akka", "raft"], options.Values.Root);
+        if (options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, null) is { } system)
+            defaults.Set($"akka.raft.client.{OptionKeys.SystemName}", system);
+        // The certificate names the node's host.
+        if (remoting.Given.HasPath(Tls.TlsSettings.Section) && remoting.PublicHost is { } host)
+            defaults.Set(OptionKeys.Host, host);
+        if (SingleNode.IsWanted(node))
+        {
+            defaults.Set($"akka.raft.{SettingKeys.NodeId}", SingleNode.Id);
+            defaults.Set($"akka.raft.{SettingKeys.DataDir}", SingleNode.DataDir);
+            defaults.Set($"akka.raft.{SettingKeys.Members}", [$"{SingleNode.Id}={remoting.PublicHost}:{remoting.PublicPort}"]);
+        }
+
+        return block.ToConfig().WithFallback(remoting.Given).WithFallback(defaults.ToConfig());
+    }
+}

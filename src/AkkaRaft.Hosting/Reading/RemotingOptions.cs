@@ -1,0 +1,96 @@
+using Akka.Configuration;
+using AkkaRaft.Settings;
+using AkkaRaft.Tls;
+
+namespace AkkaRaft.Hosting.Reading;
+
+/// <summary>The address and TLS of the process, by the options of one node or client.</summary>
+/// <param name="options">The options.</param>
+/// <param name="hocon">What the application had said before them.</param>
+/// <param name="node">The node's settings; null for a client.</param>
+internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSettings? node)
+{
+    const string AdaptersKey = OptionKeys.Tcp + ".applied-adapters";
+
+    readonly Config _given = options.ValuesOf(OptionScope.System);
+
+    bool HasTls => _given.HasPath(TlsSettings.Section);
+
+    /// <summary>What the options say. It stands over the application's HOCON.</summary>
+    public Config Given
+    {
+        get
+        {
+            if (!HasTls || Node.OpenPortWarning.IsMutual(hocon)) return _given;
+            var tls = new HoconBlock();
+            tls.Set("akka.remote.adapters.raft-tls", $"{typeof(TlsAdapterProvider).FullName},AkkaRaft");
+            tls.Set(AdaptersKey, [.. hocon.GetStringList(AdaptersKey, []), "raft-tls"]);
+            return _given.WithFallback(tls.ToConfig());
+        }
+    }
+
+    /// <summary>Lets the process listen at the address by which others know it, where nothing else is said.</summary>
+    public Config Defaults
+    {
+        get
+        {
+            var defaults = new HoconBlock();
+            Add(OptionKeys.BindHost, OptionKeys.Host, PublicHost);
+            Add(OptionKeys.BindPort, OptionKeys.Port, PublicPort);
+            return defaults.ToConfig();
+
+            void Add(string bindKey, string publicKey, string? value)
+            {
+                if (value is not null) defaults.Set(_given.HasPath(bindKey) ? publicKey : bindKey, value);
+            }
+        }
+    }
+
+    public string? PublicHost => _given.GetString(OptionKeys.Host, null) ?? OwnAddress?[..OwnAddress.LastIndexOf(':')];
+
+    // A further node takes the port of the initial members.
+    public string? PublicPort => _given.GetString(OptionKeys.Port, null)
+        ?? (OwnAddress ?? (node is { AutoJoin: true, Members: [var first, ..] } ? first.Address : null))?.Split(':')[^1];
+
+    string? OwnAddress => node is not null && OwnPlace.AddressOf(node) is var address && RaftMember.IsAddress(address)
+        ? address
+        : null;
+
+    public IEnumerable<string> Errors()
+    {
+        foreach (var option in options.Given.Where(option => option.Scope == OptionScope.System))
+        {
+            var value = _given.GetString(option.Key, "");
+            var shown = $"{options.PathOf(option)}{(option.Key == TlsSettings.PasswordKey ? "" : $" = {value}")}";
+            if (option.Type == typeof(int) && !(ushort.TryParse(value, CultureInfo.InvariantCulture, out var port)
+                && (port > 0 || node is null)))
+                yield return $"{shown}: it must be a port, from {(node is null ? 0 : 1)} to 65535.";
+            else if (option.Key is OptionKeys.Host or OptionKeys.BindHost && Uri.CheckHostName(value) == default)
+                yield return $"{shown}: it must be a host name or an IP address, without a port.";
+            else if (hocon.HasPath(option.Key) && hocon.GetString(option.Key, "") is { Length: > 0 } other && other != value)
+                yield return $"{shown}: {option.Key} says something else, by HOCON or by the options of another group. "
+                    + "Remove one of them.";
+        }
+
+        if (node is { AutoJoin: true, Members.Count: > 0 } && PublicHost is null
+            && !hocon.HasPath(OptionKeys.Host) && !hocon.HasPath(OptionKeys.BindHost))
+            yield return $"{options.PathOf(OptionKeys.Host)} is required: node \"{node.NodeId}\" is not an initial "
+                + "member, and its address does not follow from theirs. It would if each had its id as the first "
+                + "label of its host, as in \"orders-0=orders-0.orders:4051\".";
+        foreach (var error in TlsErrors()) yield return error;
+    }
+
+    IEnumerable<string> TlsErrors()
+    {
+        try
+        {
+            if (HasTls) TlsSettings.Create(_given.WithFallback(hocon));
+            return [];
+        }
+        catch (RaftSettingsException refused)
+        {
+            return refused.Errors.Select(error => TlsSettings.Keys.Where(key => error.StartsWith($"{key} ", StringComparison.Ordinal))
+                .Select(key => options.PathOf(key) + error[key.Length..]).FirstOrDefault(error));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+namespace AkkaRaft.Hosting.Reading;
+
+/// <summary>Groups of one node, for development and for tests.</summary>
+internal static class SingleNode
+{
+    public const string Id = "1";
+    public const string Host = "127.0.0.1";
+    public const string Address = Host + ":4051";
+    public const string DataDir = "raft-data";
+
+    /// <summary>Whether the settings say nothing about who the nodes are.</summary>
+    public static bool IsWanted(RaftSettings settings) =>
+        settings is { NodeId.Value: null, Members.Count: 0, Join: false, AutoJoin: false };
+
+    /// <summary>Fills in what the settings lack.</summary>
+    public static RaftSettings ForDevelopment(RaftSettings settings, string system, string address, string folder) =>
+        Alone(settings, system, address)
+            .WithDataDir(settings.DataDir.Length > 0 ? settings.DataDir : Path.Combine(folder, DataDir));
+
+    /// <summary>With the usual address, which options may change.</summary>
+    public static RaftSettings At(RaftSettings settings, string address = Address) =>
+        settings.WithNodeId(new NodeId(Id)).WithMembers(new RaftMember(new NodeId(Id), address));
+
+    /// <summary>Replaces all that says where the group runs and keeps its data.</summary>
+    public static RaftSettings InMemory(RaftSettings settings, string system, string address) =>
+        Alone(settings, system, address).WithJoin(false).WithAutoJoin(false).WithDiscovery("").WithDataDir("")
+            .WithTraceFile("").WithAllowInMemoryJournal(true).WithJournalPluginId("akka.persistence.journal.inmem")
+            .WithSnapshotPluginId("akka.persistence.snapshot-store.inmem");
+
+    static RaftSettings Alone(RaftSettings settings, string system, string address) => At(settings, address)
+        .WithClusterId(settings.ClusterId.Value is null ? new ClusterId(system) : settings.ClusterId);
+}

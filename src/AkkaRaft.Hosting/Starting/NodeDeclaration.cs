@@ -1,0 +1,92 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.DependencyInjection;
+using Akka.Event;
+using Akka.Hosting;
+using AkkaRaft.Hosting.Backups;
+using AkkaRaft.Hosting.Reading;
+using AkkaRaft.Hosting.Stopping;
+using AkkaRaft.Settings;
+using Microsoft.Extensions.Hosting;
+
+namespace AkkaRaft.Hosting.Starting;
+
+/// <summary>One call of <c>WithRaft</c>: the node's settings by options, HOCON and environment, and its start.</summary>
+internal sealed class NodeDeclaration
+{
+    readonly AkkaConfigurationBuilder _akka;
+    readonly OptionSource _options;
+    readonly IReadOnlyList<string> _remotingErrors;
+
+    string? _developmentFolder;
+
+    /// <summary>Also gives the ActorSystem the node's address.</summary>
+    public NodeDeclaration(AkkaConfigurationBuilder akka, OptionSource options)
+    {
+        (_akka, _options) = (akka, options);
+        Group = Known.GroupId;
+        _remotingErrors = RemotingDefaults.AddOptions(akka, options, Known);
+    }
+
+    public GroupId Group { get; }
+
+    string? GroupOfOptions => _options.Values.GetString(SettingKeys.GroupId, null);
+
+    /// <summary>By what the application has said until now.</summary>
+    RaftSettings Known => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
+        new GivenSettings(_options.Values, ImmutableDictionary<string, string>.Empty));
+
+    /// <summary>When the application has said all, and before the ActorSystem is made.</summary>
+    public void UseDevelopment(IHostEnvironment environment)
+    {
+        if (!SingleNode.IsWanted(Known)) return;
+        _developmentFolder = environment.ContentRootPath;
+        if (_remotingErrors.Count == 0) RemotingDefaults.AddOptions(_akka, _options, SingleNode.At(Known));
+    }
+
+    /// <exception cref="RaftSettingsException">Lists all errors.</exception>
+    public void Validate(Config hocon, Func<Type, object?> services) => Read(hocon, null, SingleNode.Address, services);
+
+    public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine)
+    {
+        var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
+        var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}", resolver.GetService);
+        var group = Raft.Get(system).Start(machine, settings);
+        var log = Logging.GetLogger(system, typeof(Raft));
+        if (_developmentFolder is not null)
+            log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "
+                + $"it as a single node at {settings.Self!.Address}"
+                + (settings.JournalPluginId.Length == 0 ? $", with its data in {Path.GetFullPath(settings.DataDir)}" : "")
+                + $". Nothing is replicated. For a cluster, set {settings.PathOf(SettingKeys.Members)}.");
+        if (resolver.GetService(typeof(NodeFailures)) is NodeFailures failures) _ = failures.Watch(group);
+        if (backups is not null)
+            _ = new ScheduledBackups(group, backups, RaftSetup.Of(system).TimeProvider, log).Run();
+        return new HostedGroup(Group, group.Client, group);
+    }
+
+    // The ActorSystem's name is null until it exists.
+    (RaftSettings, BackupSchedule?) Read(Config system, string? name, string address, Func<Type, object?> services)
+    {
+        var byHocon = RaftSettings.Create(system, GroupOfOptions, null);
+        var hocon = new HoconSource(RemotingDefaults.HoconOf(_akka), $"akka.raft.groups.\"{byHocon.GroupId}\"",
+            "akka.raft");
+        var settings = RaftSettings.Create(system, GroupOfOptions, hocon.With(_options));
+        List<string> errors = [.. _options.Errors, .. hocon.Contradictions(_options, byHocon, settings)];
+        if (services(typeof(InMemoryRaft)) is not null)
+            return (Checked(SingleNode.InMemory(settings, name ?? "any", address), errors), null);
+
+        if (_developmentFolder is { } folder) settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
+        errors.AddRange(_remotingErrors);
+        if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var said
+            && said != name)
+            errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {said}: AddAkka calls the system \"{name}\".");
+        var backups = BackupSchedule.Read(_options, settings, errors);
+        return (Checked(settings, errors), backups);
+    }
+
+    static RaftSettings Checked(RaftSettings settings, List<string> errors)
+    {
+        GroupStarts.Refuse(settings.Refusal, errors, settings.Errors());
+        return settings;
+    }
+}

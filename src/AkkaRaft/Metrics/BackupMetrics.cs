@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+
+namespace AkkaRaft.Metrics;
+
+/// <summary>What a node with scheduled backups tells the <see cref="RaftMeter"/>, until it is disposed of.</summary>
+internal sealed class BackupMetrics : IDisposable
+{
+    static readonly ConcurrentDictionary<BackupMetrics, bool> Nodes = [];
+
+    readonly KeyValuePair<string, object?>[] _node;
+    readonly TimeProvider _time;
+
+    volatile Known _known;
+
+    public BackupMetrics(RaftSettings settings, TimeProvider time, DateTimeOffset due)
+    {
+        (_node, _time, _known) = (NodeMetrics.TagsOf(settings), time, new Known(null, due));
+        Nodes[this] = true;
+    }
+
+    public static IEnumerable<Measurement<double>> Ages =>
+        Nodes.Keys.SelectMany(node => node.Since(node._known.Newest));
+
+    public static IEnumerable<Measurement<double>> Delays => Nodes.Keys.SelectMany(node => node.Since(node._known.Due));
+
+    public void Set(DateTimeOffset? newest, DateTimeOffset due) => _known = new Known(newest, due);
+
+    public void Dispose() => Nodes.TryRemove(this, out _);
+
+    IEnumerable<Measurement<double>> Since(DateTimeOffset? moment) =>
+        moment is { } then ? [new(Math.Max(0, (_time.GetUtcNow() - then).TotalSeconds), _node)] : [];
+
+    sealed record Known(DateTimeOffset? Newest, DateTimeOffset Due);
+}
