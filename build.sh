@@ -75,7 +75,20 @@ need_browser() {
 need_process_tools() {
   [ -x /usr/bin/strace ] || install strace "with which a process test watches what a node syncs to its disk"
   { command -v ip && command -v tc; } >/dev/null 2>&1 || install iproute2 "with which process tests make networks of their own and cut nodes off"
+  need_deploy_tools
   [ "$(id -u)" -eq 0 ] || echo "build.sh: not root: the process tests that mount a small tmpfs to fill it up, and those that make networks, will fail." >&2
+}
+
+# Each file of samples/deploy is validated by a real tool.
+need_deploy_tools() {
+  local packages=(kubernetes-models@4.5.1 dockerfile-utils@0.16.3 yaml@2.9.1)
+  command -v docker-compose >/dev/null 2>&1 || install docker-compose "which validates the compose file"
+  command -v systemd-analyze >/dev/null 2>&1 || install systemd "whose systemd-analyze validates the unit file"
+  command -v npm >/dev/null 2>&1 || install npm "which installs the validators of the manifest and the Dockerfile"
+  [ ! -d "$artifacts/tools/node_modules/kubernetes-models" ] || return 0
+  echo "build.sh: installing the npm packages ${packages[*]} into artifacts/tools, to validate samples/deploy" >&2
+  npm install --prefix "$artifacts/tools" --ignore-scripts --no-audit --no-fund "${packages[@]}" >&2 \
+    || echo "build.sh: they could not be installed; those tests will fail." >&2
 }
 
 # ss says what a node has sent. Peers are measured beside us; their packages start servers of their own, which would take ports and CPU.

@@ -90,6 +90,22 @@ public static class RaftHostingExtensions
         return GroupStarts.AddNode<TMachine>(akka, OptionSource.Of(section, OptionKeys.OfNode));
     }
 
+    /// <summary>Runs a node of a further group, with the same section as another group.</summary>
+    /// <param name="akka">The builder of <c>AddAkka</c>.</param>
+    /// <param name="section">Has the names of <see cref="RaftOptions"/>.</param>
+    /// <param name="groupId">The group's name, in place of the section's <c>GroupId</c>.</param>
+    /// <inheritdoc cref="WithRaft{TMachine}(AkkaConfigurationBuilder, Action{RaftOptions})"
+    ///   path="/remarks|/typeparam"/>
+    public static AkkaConfigurationBuilder WithRaft<TMachine>(this AkkaConfigurationBuilder akka,
+        IConfigurationSection section, string groupId)
+        where TMachine : RaftStateMachine
+    {
+        ArgumentNullException.ThrowIfNull(akka);
+        ArgumentNullException.ThrowIfNull(section);
+        ArgumentException.ThrowIfNullOrEmpty(groupId);
+        return GroupStarts.AddNode<TMachine>(akka, OptionSource.Of(section, OptionKeys.OfNode).ForGroup(groupId));
+    }
+
     /// <summary>Connects this process to a group that runs elsewhere, with settings in code and in HOCON.</summary>
     /// <remarks>Akka.Remote is set up as clients need it, where nothing else is said before this call. Nodes must reach
     /// this process at its address, too.</remarks>

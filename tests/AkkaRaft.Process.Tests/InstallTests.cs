@@ -8,6 +8,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     public Task From_packages() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.In(folder);
+        await user.Run("install");
+        await TheTemplateRuns(user);
         await user.Run("packages");
         // The analyzer's finding must not break a build with warnings as errors, until the project asks for it.
         File.WriteAllText(Path.Combine(user.Folder, "seats", "Ids.cs"), """
@@ -42,6 +44,58 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
             """);
         await TheSeatsSurviveTheirLeader(user);
     });
+
+    async Task TheTemplateRuns(ReadmeUser user)
+    {
+        await user.Run("template");
+        var (port, project) = (FreePorts.InARow(8), Path.Combine(user.Folder, "Orders"));
+        using var http = new HttpClient();
+
+        await Serve(["run", "--project", "Service", "--no-build", "--", $"--urls=http://localhost:{port}", $"--Raft:Port={port + 1}"], async service =>
+        {
+            await Answers(port, "ready", "Healthy");
+            (await http.PutAsync($"http://localhost:{port}/seats/A1?buyer=ann", null)).EnsureSuccessStatusCode();
+            await Answers(port, "metrics", "akkaraft_node_role");
+            await Answers(port, "raft", "<html");
+            service.Output.Lines.ShouldContain(line => line.Contains("runs it as a single node"));
+        });
+        await Serve(["run", "cluster.cs", "--", $"{port + 2}", $"{port + 5}"], async _ =>
+        {
+            for (var node = 0; node < 3; node++) await Answers(port + 5 + node, "ready", "Healthy");
+            (await http.PutAsync($"http://localhost:{port + 5}/seats/A1?buyer=bob", null)).EnsureSuccessStatusCode();
+            await Answers(port + 7, "seats/A1", "bob");
+        });
+
+        async Task Serve(string[] arguments, Func<ChildProcess, Task> use)
+        {
+            var start = user.Start("dotnet", arguments);
+            start.WorkingDirectory = project;
+            await using var program = ChildProcess.Start(start);
+            try
+            {
+                await use(program);
+            }
+            finally
+            {
+                // dotnet run passes it on.
+                program.Terminate();
+                await program.Exited.WaitAsync(Patience);
+                Report.WriteLine(string.Join('\n', program.Output.Lines.Concat(program.Errors.Lines)));
+            }
+        }
+
+        Task Answers(int at, string path, string part) => Eventually.Holds($"{part} at {at}/{path}", async () =>
+        {
+            try
+            {
+                return await http.GetStringAsync($"http://localhost:{at}/{path}");
+            }
+            catch (HttpRequestException failure)
+            {
+                return failure.Message;
+            }
+        }, text => text.Contains(part, StringComparison.Ordinal), 3 * Patience);
+    }
 
     async Task TheSeatsSurviveTheirLeader(ReadmeUser user)
     {

@@ -56,6 +56,14 @@ internal sealed class OptionSource
         return source;
     }
 
+    public OptionSource ForGroup(string group)
+    {
+        var option = Keys.First(key => key.Key == SettingKeys.GroupId);
+        _given.Remove(option);
+        Set(option, group);
+        return this;
+    }
+
     void ReadAll(IConfigurationSection section, string prefix)
     {
         const StringComparison AnyCase = StringComparison.OrdinalIgnoreCase;

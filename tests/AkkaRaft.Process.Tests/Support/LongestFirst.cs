@@ -5,7 +5,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     static readonly string[] s_long =
     [
-        nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(ReleasesTests), nameof(ReleasedSamplesTests),
+        nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(Deploy.StatefulSetTests),
+        nameof(ReleasesTests), nameof(ReleasedSamplesTests),
         nameof(MeasuringTests), nameof(LeaderKillTests),
     ];
 

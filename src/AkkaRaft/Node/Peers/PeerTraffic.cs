@@ -115,10 +115,10 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
             || context.Now.Monotonic - node.State.LeaderContact
                 < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
 
-    // During a repair the configuration here is too old to tell whether the peer lags. With auto-join, a storage that
-    // has never been a member is the one that replaces the other.
+    // During a repair the configuration here is too old to tell whether the peer lags. A storage that has never
+    // been a member waits to be added: the peer may lag, or be of a history that a recovery has ended.
     public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null
-        || (context.Settings.AutoJoin && !node.State.Configurations.WasEverMember(context.Id, node.State.Storage)) ? null
+        || !node.State.Configurations.WasEverMember(context.Id, node.State.Storage) ? null
         : node.Admission.WhyReplaced(
             refused, hasLeader: node.State.Leader is not null, node.State.Configurations.EffectiveIndex);
 

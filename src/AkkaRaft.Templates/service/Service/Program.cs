@@ -1,0 +1,29 @@
+using Akka.Hosting;
+using AkkaRaft.AspNetCore;
+using AkkaRaft.Dashboard;
+using AkkaRaft.Hosting;
+using OpenTelemetry.Metrics;
+using Raft.Service1;
+
+var builder = WebApplication.CreateBuilder(args);
+var raft = builder.Configuration.GetSection("Raft");
+builder.Services.AddHealthChecks();
+builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("AkkaRaft").AddPrometheusExporter());
+builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
+// The tool akkaraft expects the ActorSystem to have the cluster's name.
+builder.Services.AddAkka(raft["ClusterId"] ?? "the-cluster", akka => akka
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+    .WithRaft<SeatMachine>(raft));
+
+var app = builder.Build();
+app.UseRaft();
+app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapPrometheusScrapingEndpoint();
+app.MapRaftDashboard("/raft");
+
+app.MapPut("/seats/{seat}", async (string seat, string buyer, IRaft<SeatMachine> seats) =>
+    await seats.Propose(new Reserve(seat, buyer)) ? Results.NoContent() : Results.Conflict("The seat is taken."));
+app.MapGet("/seats/{seat}", async (string seat, IRaft<SeatMachine> seats) =>
+    await seats.Query(new BuyerOf(seat)) is { } buyer ? Results.Text(buyer) : Results.NotFound());
+app.Run();

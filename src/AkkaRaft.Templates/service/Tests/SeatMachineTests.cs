@@ -1,0 +1,17 @@
+using AkkaRaft.TestKit;
+
+namespace Raft.Service1.Tests;
+
+/// <summary>The state machine alone, with real serialization.</summary>
+public sealed class SeatMachineTests
+{
+    [Fact]
+    public void A_seat_is_sold_once()
+    {
+        using var seats = new MachineTester<SeatMachine>();
+
+        Assert.True(seats.Apply(new Reserve("A1", "ann")));
+        Assert.False(seats.Apply(new Reserve("A1", "bob")));
+        Assert.Equal("ann", seats.Query(new BuyerOf("A1")));
+    }
+}

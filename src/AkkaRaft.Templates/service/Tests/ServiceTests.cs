@@ -1,0 +1,20 @@
+using System.Net;
+using AkkaRaft.AspNetCore;
+using Microsoft.AspNetCore.Mvc.Testing;
+
+namespace Raft.Service1.Tests;
+
+/// <summary>The whole service, with a group in memory.</summary>
+public sealed class ServiceTests
+{
+    [Fact]
+    public async Task A_second_buyer_is_refused()
+    {
+        await using var service = new WebApplicationFactory<Program>().WithWebHostBuilder(web => web.UseInMemoryRaft());
+        var http = service.CreateClient();
+
+        Assert.Equal(HttpStatusCode.NoContent, (await http.PutAsync("/seats/A1?buyer=ann", null)).StatusCode);
+        Assert.Equal(HttpStatusCode.Conflict, (await http.PutAsync("/seats/A1?buyer=bob", null)).StatusCode);
+        Assert.Equal("ann", await http.GetStringAsync("/seats/A1"));
+    }
+}

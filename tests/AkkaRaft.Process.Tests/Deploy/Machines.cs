@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+
+namespace AkkaRaft.Process.Tests.Deploy;
+
+/// <summary>
+/// Hosts orders-0 to orders-4 that run tests/Deployed with one environment. Each has its own host name, loopback
+/// address and volume, by namespaces of the kernel; that needs root.
+/// </summary>
+internal sealed class Machines : IAsyncDisposable
+{
+    const int Count = 5;
+
+    readonly string _folder;
+    readonly string _network = $"127.{RandomNumberGenerator.GetInt32(64, 250)}.{RandomNumberGenerator.GetInt32(256)}";
+    readonly ConcurrentDictionary<int, ChildProcess> _running = [];
+    readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    int _starts;
+
+    public Machines(string folder, Dictionary<string, string> environment, string domain)
+    {
+        (_folder, Environment) = (folder, environment);
+        File.WriteAllLines(Path.Combine(folder, "hosts"), Enumerable.Range(0, Count)
+            .Select(host => $"{AddressOf(host)} orders-{host}{domain}").Prepend("127.0.0.1 localhost"));
+        var program = Directory.CreateDirectory(Path.Combine(folder, "app")).FullName;
+        foreach (var file in Directory.GetFiles(Built("tests", "Deployed")))
+            File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
+        CompiledAhead.Into(program);
+    }
+
+    /// <summary>For the next start of any host.</summary>
+    public Dictionary<string, string> Environment { get; }
+
+    /// <summary>What is /var/backups/orders on each host.</summary>
+    public string Backups => Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
+
+    public IEnumerable<int> Running => _running.Keys;
+
+    public void Start(params int[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            var log = new OutputLog(Path.Combine(_folder, $"start-{++_starts}-orders-{host}.log"));
+            _running[host] = ChildProcess.Start(On(host, "Deployed.dll"), log, onOutput: log.Add);
+        }
+    }
+
+    /// <summary>As an orchestrator does, and it must exit cleanly.</summary>
+    public async Task Stop(int host)
+    {
+        _running.Remove(host, out var process).ShouldBeTrue();
+        process.Terminate();
+        (await process.Exited.WaitAsync(ClusterTest.Patience)).ShouldBe(0);
+        await process.DisposeAsync();
+    }
+
+    public async Task LoseVolume(int host)
+    {
+        if (_running.Remove(host, out var process)) await process.DisposeAsync();
+        Directory.Delete(VolumeOf(host), recursive: true);
+    }
+
+    public async Task WhenReady(params int[] hosts)
+    {
+        foreach (var host in hosts) await When(host, "ready", "Healthy");
+    }
+
+    public Task When(int host, string path, string answer) =>
+        Eventually.Holds($"{answer} at /{path} of orders-{host}", () => Ask(host, HttpMethod.Get, path),
+            said => said == answer, 2 * ClusterTest.Patience);
+
+    /// <summary>The body of the answer; null without one.</summary>
+    public async Task<string?> Ask(int host, HttpMethod method, string path)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(method, $"http://{AddressOf(host)}:8080/{path}");
+            using var answer = await _http.SendAsync(request);
+            return await answer.Content.ReadAsStringAsync();
+        }
+        catch (HttpRequestException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Runs <c>akkaraft</c> beside the service, as <c>kubectl exec</c> does.</summary>
+    public async Task<HashmapRun> Tool(int host, params string[] arguments)
+    {
+        await using var tool = ChildProcess.Start(
+            On(host, [Path.Combine(Built("src", "AkkaRaft.Tool"), "AkkaRaft.Tool.dll"), .. arguments]));
+        var exitCode = await tool.Exited.WaitAsync(ClusterTest.Patience);
+        return new HashmapRun(exitCode, string.Join('\n', tool.Output.Lines), tool.Errors.Lines);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _running.Values) await process.DisposeAsync();
+        _http.Dispose();
+    }
+
+    static string Built(string top, string project) =>
+        RepositoryRoot.PathOf(top, project, "bin", ReadmeUser.Configuration, "net10.0");
+
+    string AddressOf(int host) => $"{_network}.{host + 10}";
+
+    string VolumeOf(int host) => Directory.CreateDirectory(Path.Combine(_folder, $"volume-{host}")).FullName;
+
+    ProcessStartInfo On(int host, params string[] program)
+    {
+        var script = $"""
+            hostname orders-{host}
+            mount --bind '{_folder}/hosts' /etc/hosts
+            for top in /var/lib /var/backups; do mount -t tmpfs none $top; mkdir $top/orders; done
+            mount --bind '{VolumeOf(host)}' /var/lib/orders
+            mount --bind '{Backups}' /var/backups/orders
+            exec dotnet "$@"
+            """;
+        var start = new ProcessStartInfo("unshare", ["--uts", "--mount", "sh", "-ec", script, "sh", .. program])
+        {
+            WorkingDirectory = Path.Combine(_folder, "app"),
+        };
+        foreach (var (name, value) in Environment)
+            start.Environment[name] = value == DeployFiles.AnyAddress ? AddressOf(host) : value;
+        start.Environment["ASPNETCORE_URLS"] = $"http://{AddressOf(host)}:{Environment["ASPNETCORE_HTTP_PORTS"]}";
+        return start;
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json;
+
+namespace AkkaRaft.Process.Tests.Deploy;
+
+/// <summary>The life of samples/deploy/kubernetes.yaml, on real processes with its environment.</summary>
+public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    [Fact]
+    public Task One_configuration_serves_from_the_first_start_to_a_restore() => WithFolder(async folder =>
+    {
+        await using var pods = new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+        // Only times are shorter.
+        pods.Environment["DrainTime"] = "00:00:00";
+        pods.Environment["Raft__Backup__Schedule"] = "*/10 * * * * *";
+        var load = new SeatLoad(pods);
+        await using (load)
+        {
+            await StartWithTheFirstMemberLast(pods);
+            await load.WhenMoreAreAcknowledged();
+
+            pods.Start(4, 3);
+            await pods.WhenReady(3, 4);
+            (await VotersAt(pods, 4)).Keys.ShouldBe(Names(0, 1, 2, 3, 4));
+            await load.WhenMoreAreAcknowledged();
+
+            await ReplaceTheVolumeOfTheFirstMember(pods);
+            await load.WhenMoreAreAcknowledged();
+
+            await RollOutAReleaseWithAnotherGroup(pods);
+            await load.WhenMoreAreAcknowledged();
+
+            await ScaleDown(pods);
+            await load.WhenMoreAreAcknowledged();
+        }
+
+        await load.VerifyAt(0);
+        Report.WriteLine($"{load.Acknowledged} writes were acknowledged.");
+        await RestoreTheNextBackup(pods);
+        await load.VerifyAt(2);
+        (await pods.Ask(1, HttpMethod.Put, "default/new")).ShouldBe("true");
+    });
+
+    static async Task StartWithTheFirstMemberLast(Machines pods)
+    {
+        pods.Start(2, 1);
+        foreach (var pod in (int[])[1, 2]) await pods.When(pod, "ready", "Unhealthy");
+        await Eventually.Holds("an explanation", () => pods.Tool(2, "explain"),
+            run => run.Output.Contains("waits for node orders-0", StringComparison.Ordinal));
+        pods.Start(0);
+        await pods.WhenReady(0, 1, 2);
+    }
+
+    static async Task ReplaceTheVolumeOfTheFirstMember(Machines pods)
+    {
+        var before = await VotersAt(pods, 1);
+        await pods.LoseVolume(0);
+        pods.Start(0);
+        await pods.WhenReady(0);
+
+        var after = await VotersAt(pods, 0);
+        after.Keys.ShouldBe(before.Keys);
+        after.Except(before).Select(voter => voter.Key).ShouldBe(Names(0));
+    }
+
+    static async Task RollOutAReleaseWithAnotherGroup(Machines pods)
+    {
+        pods.Environment["Release"] = "2";
+        foreach (var pod in (int[])[4, 3, 2, 1, 0])
+        {
+            await pods.Stop(pod);
+            pods.Start(pod);
+            await pods.WhenReady(pod);
+        }
+
+        await Eventually.Holds("five voters of the new group", () => VotersAt(pods, 0, "balcony"),
+            voters => voters.Count == 5);
+        (await pods.Ask(3, HttpMethod.Put, "balcony/1")).ShouldBe("true");
+    }
+
+    static async Task ScaleDown(Machines pods)
+    {
+        foreach (var group in (string[])["default", "balcony"])
+            await Succeed(pods, 1, "members", "remove", "orders-3", "orders-4", "--group", group);
+        await pods.Stop(3);
+
+        // The removed storage stays out, also after a restart.
+        await pods.Stop(4);
+        pods.Start(4);
+        await pods.When(4, "ready", "Unhealthy");
+        await Eventually.Holds("its removal", () => pods.Tool(4, "explain", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
+            run => run.Output.Contains("was removed", StringComparison.Ordinal));
+        await pods.Stop(4);
+        (await VotersAt(pods, 2)).Keys.ShouldBe(Names(0, 1, 2));
+    }
+
+    static async Task RestoreTheNextBackup(Machines pods)
+    {
+        // A backup's name has the second in which it began.
+        var now = $"orders+default+{DateTime.UtcNow.AddSeconds(1):yyyyMMdd'T'HHmmss}";
+        var backup = await Eventually.Holds("a backup of all writes", () => Task.FromResult(
+            Directory.GetFiles(pods.Backups, "orders+default+*.backup").Select(Path.GetFileName)
+                .FirstOrDefault(name => string.CompareOrdinal(name, now) > 0)), name => name is not null);
+        foreach (var pod in (int[])[0, 1, 2]) await pods.LoseVolume(pod);
+
+        pods.Environment["Raft__ClusterId"] = "orders-restored";
+        foreach (var pod in (int[])[0, 1, 2]) await Succeed(pods, pod, "restore", $"/var/backups/orders/{backup}");
+        pods.Start(0, 1, 2);
+        await pods.WhenReady(0, 1, 2);
+        await Succeed(pods, 0, "status");
+    }
+
+    /// <summary>Their storages, by name; none without a leader.</summary>
+    static async Task<SortedDictionary<string, string>> VotersAt(Machines pods, int pod, string group = "default")
+    {
+        var run = await pods.Tool(pod, "members", "--json", "--group", group);
+        return run.ExitCode != 0 ? [] : new(JsonElement.Parse(run.Output).GetProperty("members").EnumerateArray()
+            .Where(member => member.GetProperty("role").GetString() == "voter")
+            .ToDictionary(member => $"{member.GetProperty("id")}", member => $"{member.GetProperty("storage")}"));
+    }
+
+    static Task<HashmapRun> Succeed(Machines pods, int pod, params string[] command) =>
+        Eventually.Holds(string.Join(' ', command), () => pods.Tool(pod, command), run => run.ExitCode == 0);
+
+    static IEnumerable<string> Names(params int[] pods) => pods.Select(pod => $"orders-{pod}");
+}

@@ -1,0 +1,14 @@
+// node validate.mjs TOOLS FILE: checks each object of a Kubernetes manifest against the API's schema.
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+
+const [tools, file] = process.argv.slice(2);
+const load = createRequire(`${tools}/`);
+const { parseAllDocuments } = load("yaml");
+
+for (const document of parseAllDocuments(readFileSync(file, "utf8"))) {
+  if (document.errors.length > 0) throw document.errors[0];
+  const object = document.toJS();
+  const models = load(`kubernetes-models/${object.apiVersion}`);
+  new models[object.kind](object).validate();
+}
