@@ -32,14 +32,17 @@ internal sealed class JoinOutcome(SimulatedCluster cluster)
             : cluster.AllNodes.SelectMany(node => node.Attempts).Any(LacksMajority);
 
     /// <summary>Null if the diagnosis that <c>akkaraft explain</c> prints names <c>recover</c>.</summary>
-    public string? WhyNotExplained()
+    public string? WhyNotExplained() => $"{Diagnose(cluster, 1).NoLeader}" is var answer
+        && !answer.Contains("recover ", StringComparison.Ordinal) ? answer : null;
+
+    /// <summary>By the client in a running node's process.</summary>
+    public static RaftDiagnosis Diagnose(SimulatedCluster cluster, int node)
     {
-        var asker = cluster.AllNodes[0];
+        var asker = cluster.AllNodes[node - 1];
         Task<RaftDiagnosis> asked = null!;
         cluster.Kernel.RunAs(asker.Host!, () => asked = asker.Group!.Client.Diagnose());
         cluster.RunUntil(new Condition("the diagnosis", _ => asked.IsCompleted));
-        var answer = asked.GetAwaiter().GetResult().NoLeader;
-        return $"{answer}".Contains("recover ", StringComparison.Ordinal) ? null : $"{answer}";
+        return asked.GetAwaiter().GetResult();
     }
 
     bool LacksMajority(Configuration configuration) =>

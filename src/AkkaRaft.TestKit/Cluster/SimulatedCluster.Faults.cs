@@ -199,7 +199,7 @@ public sealed partial class SimulatedCluster
         Observer?.Starts(started);
         var settings = _settings.WithNodeId(started.Id);
         var machine = started.RunsNext ? _options.NextStateMachine! : _options.StateMachine;
-        started.Boot(started.Joins ? settings.WithMembers().WithJoin(true) : settings, machine);
+        started.Boot(started.Joins && !_options.AutoJoin ? settings.WithMembers().WithJoin(true) : settings, machine);
     }
 
     /// <summary>Pauses a node, as in a long garbage collection; its clock runs on.</summary>

@@ -398,8 +398,7 @@ public sealed partial class SimulatedCluster : IDisposable
             TimeSpan.FromHours(number) + Random.Between(TimeSpan.Zero, TimeSpan.FromMinutes(50)));
         var disk = new SimulatedDisk(new DiskClock(Kernel, StableHash.Of($"disk {number}")),
             Random.For($"disk of node {number}"));
-        var node = new SimulatedNode(this, number, clock, disk)
-            { Joins = number > _options.Nodes && !_options.AutoJoin };
+        var node = new SimulatedNode(this, number, clock, disk) { Joins = number > _options.Nodes };
         disk.EventStored = (_, number, stored) => OnStored(node, number, (JournalEvent)stored);
         disk.EventsDeleted = (id, upTo) => OnDeleted(node, id, upTo);
         disk.SnapshotStored = (id, number, stored) => OnSnapshotStored(node, id, number, stored);

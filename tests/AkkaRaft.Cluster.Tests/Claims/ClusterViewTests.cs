@@ -23,8 +23,8 @@ public sealed class ClusterViewTests
         view.Nodes.Values.ShouldBe([new RaftClusterMember(new NodeId("1"), "a:1", MemberStatus.Up, true, false), new RaftClusterMember(new NodeId("x.Y_2"), "b:1", MemberStatus.Joining, false, true)]);
         view.Disputed.ShouldBeEmpty();
         view.Problems.ShouldBeEmpty();
-        view.IsThere(new NodeId("1")).ShouldBeTrue();
-        view.IsThere(new NodeId("x.Y_2")).ShouldBeFalse("it is unreachable");
+        view.Nodes[new NodeId("1")].IsReachable.ShouldBeTrue();
+        view.Nodes[new NodeId("x.Y_2")].IsReachable.ShouldBeFalse("it is unreachable");
     }
 
     [Fact]

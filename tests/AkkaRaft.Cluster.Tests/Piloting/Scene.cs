@@ -154,7 +154,7 @@ internal sealed class Scene
         }
     }
 
-    public void Fail(RaftAutopilotAction action) => Memory = Memory.Failed(action, Now);
+    public void Fail(RaftAutopilotAction action) => Memory = Memory.Failed(action.What, Now);
 
     /// <summary>Looks each second and carries out each decision; returns them in order.</summary>
     public IReadOnlyList<RaftAutopilotAction> Run(int seconds)

@@ -44,6 +44,20 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    public void A_node_that_waits_to_join_or_to_vote_is_not_ready()
+    {
+        var status = StatusOf(RaftRole.Follower, "2");
+        var learner = new RaftConfigurationMember(status.Node, "a:1", RaftMemberRole.Learner);
+
+        IsReady(status with { Bootstrap = new() { Waiting = "its log names the old storage" } }, 0.1, 0.1).ShouldBeFalse();
+        IsReady(With(learner with { PromoteWhenCaughtUp = true }), 0.1, 0.1).ShouldBeFalse();
+        IsReady(With(learner), 0.1, 0.1).ShouldBeTrue();
+
+        RaftStatus With(RaftConfigurationMember self) =>
+            status with { Configuration = new RaftConfiguration(new LogIndex(7), true, [self, Other]) };
+    }
+
+    [Fact]
     public void A_node_whose_storage_fails_is_not_ready_between_two_tries() => IsReady(
         StatusOf(RaftRole.Leader, "1") with { Journal = RaftJournalStatus.None with { Trouble = "full" } }, null, null)
         .ShouldBeFalse();

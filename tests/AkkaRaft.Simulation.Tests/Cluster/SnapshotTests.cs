@@ -2,6 +2,31 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 
 public sealed class SnapshotTests
 {
+    /// <summary>The short last chunk must not overtake the long one: each gap would make the leader read both again.</summary>
+    [Fact]
+    public void Chunks_that_span_many_rows_are_sent_in_order()
+    {
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            StateMachine = () => new Journaled(),
+            OwnLog = false,
+            Settings = settings => settings.WithSnapshotEntries(4).WithSnapshotTrailingEntries(0)
+                .WithSnapshotChunkBytes(2000).WithSnapshotStoreChunkBytes(64),
+        });
+        cluster.Restart(1);
+        cluster.Restart(2);
+        cluster.RunUntil(Conditions.LeaderElected);
+        cluster.SendUntilDone(new AddLine(new string('x', 2100)));
+        for (var line = 0; line < 10; line++) cluster.SendUntilDone(new AddLine("y"));
+        cluster.RunFor(5.Seconds());
+
+        cluster.Restart(3);
+        cluster.RunUntil(Conditions.Converged);
+
+        cluster.Counters.SnapshotsInstalled.ShouldBe(1);
+        cluster.Counters.SnapshotGaps.ShouldBe(0);
+    }
+
     [Fact, Trait("RaftBug", "B62")]
     public void A_node_that_was_away_until_the_log_was_compacted_gets_a_snapshot()
     {

@@ -19,7 +19,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         ("map", nameof(Faults.All), 0.2), ("map", nameof(Faults.Members), 0.15),
         ("map", nameof(Faults.Recoveries), 0.15), ("map", nameof(Faults.Upgrades), 0.15),
         ("register", nameof(Faults.All), 0.1), ("counter", nameof(Faults.All), 0.05),
-        ("map", nameof(Faults.Network), 0.1), ("map", nameof(Faults.Disk), 0.1),
+        ("map", nameof(Faults.Network), 0.1), ("map", nameof(Faults.Disk), 0.1), ("map", "Joins", 0.2),
     ];
 
     [Fact]
@@ -53,6 +53,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         total.SnapshotsInstalled.ShouldBeGreaterThan(0);
         total.TransfersDone.ShouldBeGreaterThan(0);
         total.Recoveries.ShouldBeGreaterThan(0);
+        total.Bootstraps.ShouldBeGreaterThan(0);
         total.Upgrades.ShouldBeGreaterThan(0);
         total.FailedCommands.ShouldBeGreaterThan(0);
         total.LargeCommands.ShouldBeGreaterThan(0);

@@ -1,0 +1,82 @@
+using Akka.Hosting;
+using AkkaRaft.AspNetCore;
+using AkkaRaft.Hosting.Tests.Groups;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+
+namespace AkkaRaft.Hosting.Tests.Options;
+
+public sealed class DevelopmentTests : HostedTest
+{
+    readonly Warnings _warnings = new();
+    readonly int _port = FreePort.Next();
+
+    [Fact]
+    public async Task Without_settings_it_is_a_durable_single_node_on_loopback_and_says_so()
+    {
+        for (var start = 1; start <= 2; start++)
+        {
+            // A service that is made before the host starts makes the ActorSystem early.
+            var host = App.Build(akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+                .WithRaft<Tally>(options => options.Port = _port), In(Environments.Development));
+            host.Services.GetRequiredService<ActorSystem>();
+            await host.StartAsync();
+            var tally = host.Services.GetRequiredService<IRaft<Tally>>();
+
+            (await tally.Propose<long>(new Increase(1), HostedApp.Patience)).ShouldBe(start);
+            (await tally.GetGroup()).Settings.Self.ShouldBe(RaftMember.Parse($"1=127.0.0.1:{_port}"));
+            await host.StopAsync();
+        }
+
+        _warnings.Told.ShouldContain(line => line.Contains("as a single node") && line.Contains(App.Folder));
+    }
+
+    [Theory, InlineData("Production", null), InlineData("Development", "2")]
+    public async Task Elsewhere_or_with_a_node_id_missing_settings_are_one_error(string environment, string? node)
+    {
+        var host = App.Build(akka => akka.WithRaft<Tally>(options => options.NodeId = node), In(environment));
+
+        var refused = await host.StartAsync().ShouldThrowAsync<RaftSettingsException>();
+
+        refused.Errors.ShouldContain(error => error.StartsWith("RaftOptions.Members = []"));
+        _warnings.Told.ShouldBeEmpty("the exception is the report");
+    }
+
+    [Fact]
+    public async Task Members_and_an_address_in_later_HOCON_stay_as_they_are()
+    {
+        var host = await App.Start(akka => akka.WithRaft<Tally>().AddHocon($$"""
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{_port}} }
+            akka.raft { cluster-id = story, node-id = a, members = ["a=127.0.0.1:{{_port}}"], data-dir = "{{App.Folder}}" }
+            """, HoconAddMode.Append), In(Environments.Development));
+
+        var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
+
+        (await group.WhenReady).Address.ShouldBe($"127.0.0.1:{_port}");
+    }
+
+    /// <summary>The program's appsettings.json names three members at fixed ports, and no node.</summary>
+    [Fact]
+    public async Task Web_tests_have_groups_in_memory_and_run_in_parallel() =>
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(amount => Task.Run(async () =>
+        {
+            await using var service = new WebApplicationFactory<Program>().WithWebHostBuilder(web => web
+                .UseContentRoot(AppContext.BaseDirectory).UseInMemoryRaft());
+            var http = service.CreateClient();
+
+            await Eventually.Holds("a leader", async () => (await http.GetAsync("/")).IsSuccessStatusCode);
+            (await http.PostAsync($"/{amount}", null)).EnsureSuccessStatusCode();
+
+            (await http.GetStringAsync("/")).ShouldBe($"{amount}");
+        })));
+
+    [Fact]
+    public void In_memory_needs_an_ActorSystem_to_change() =>
+        Should.Throw<InvalidOperationException>(() => new ServiceCollection().UseInMemoryRaft());
+
+    Action<HostApplicationBuilder> In(string environment) => builder =>
+    {
+        (builder.Environment.EnvironmentName, builder.Environment.ContentRootPath) = (environment, App.Folder);
+        builder.Logging.AddProvider(_warnings);
+    };
+}
