@@ -80,6 +80,16 @@ function Test-Browser {
   Install-Needed 'chromium' 'in which the tests of the page for incidents open it'
 }
 
+# promtool tests the alert rules. Its package also starts a server, which nothing here needs.
+function Test-Promtool {
+  if (Get-Command promtool -ErrorAction SilentlyContinue) { return }
+  Install-Needed 'prometheus' 'whose promtool tests the alert rules'
+  # If the installation failed, a server of that name is not ours.
+  if (Get-Command promtool -ErrorAction SilentlyContinue) {
+    & sh -c '{ systemctl disable --now prometheus || service prometheus stop; } >/dev/null 2>&1'
+  }
+}
+
 # The process tests watch a node's fsync calls, fill up a small tmpfs that they mount, and cut nodes off in network namespaces that they make.
 function Test-ProcessTools {
   if (-not $IsLinux) {
@@ -177,7 +187,7 @@ function Invoke-Test([string[]] $rest) {
   if ($part -notin 'all', 'unit', 'process') { Stop-Build "test knows the parts unit and process, not '$part'" }
   $projects = @(Get-TestProjects $part)
   if ($projects.Count -eq 0) { Stop-Build "there are no test projects in the part '$part'" }
-  if ($part -ne 'process') { Test-PostgreSql; Test-Browser }
+  if ($part -ne 'process') { Test-PostgreSql; Test-Browser; Test-Promtool }
   if ($part -ne 'unit') { Test-ProcessTools }
   New-Item -ItemType Directory -Force (Join-Path $artifacts 'test') | Out-Null
 

@@ -71,6 +71,19 @@ need_browser() {
   install chromium "in which the tests of the page for incidents open it"
 }
 
+# promtool tests the alert rules. Its package also starts a server, which nothing here needs.
+need_promtool() {
+  command -v promtool >/dev/null 2>&1 && return 0
+  install prometheus "whose promtool tests the alert rules"
+  # If the installation failed, a server of that name is not ours.
+  if command -v promtool >/dev/null 2>&1; then stop_service prometheus; fi
+}
+
+stop_service() {
+  { command -v systemctl && systemctl disable --now "$1" \
+    || { command -v service && service "$1" stop; }; } >/dev/null 2>&1 || true
+}
+
 # The process tests watch a node's fsync calls, fill up a small tmpfs that they mount, and cut nodes off in network namespaces that they make.
 need_process_tools() {
   [ -x /usr/bin/strace ] || install strace "with which a process test watches what a node syncs to its disk"
@@ -102,7 +115,7 @@ need_peer() {
   local program="$1" package="$2" service="$3"
   if command -v "$program" >/dev/null 2>&1 || [ -x "/usr/bin/$program" ] || [ -x "/usr/sbin/$program" ]; then return 0; fi
   install "$package" "the program of a peer that the benchmark measures" "it will be reported as missing"
-  { command -v systemctl && systemctl disable --now "$service" || { command -v service && service "$service" stop; }; } >/dev/null 2>&1 || true
+  stop_service "$service"
 }
 
 # The test projects of a part: unit, process, or all.
@@ -212,6 +225,7 @@ run_test() {
   [ -n "$projects" ] || fail "there are no test projects in the part '$part'"
   [ "$part" = process ] || need_postgresql
   [ "$part" = process ] || need_browser
+  [ "$part" = process ] || need_promtool
   [ "$part" = unit ] || need_process_tools
   mkdir -p "$artifacts/test"
 

@@ -43,6 +43,13 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public IEnumerable<Measurement<int>> Diverged => [new(HasDiverged() ? 1 : 0, _node)];
 
+    public StorageStall Stall { get; } = new();
+
+    /// <summary>The node's monotonic clock; listeners' threads read it.</summary>
+    public Func<TimeSpan> Clock { get; init; } = () => TimeSpan.Zero;
+
+    public IEnumerable<Measurement<double>> Stalled => [new(Stall.At(Clock()).TotalSeconds, _node)];
+
     public IEnumerable<Measurement<int>> IsRepairing => _seen is { } seen ? [new(seen.IsRepairing ? 1 : 0, _node)] : [];
 
     public IEnumerable<Measurement<int>> Roles
@@ -70,7 +77,11 @@ internal sealed class NodeMetrics(RaftSettings settings)
     }
 
     /// <summary>At each tick. The gauges must not read the state itself: it changes meanwhile.</summary>
-    public void Look(NodeState state) => _seen = RaftMeter.WantsLook ? Seen.Of(state) : null;
+    public void Look(NodeState state)
+    {
+        Stall.Look(state);
+        _seen = RaftMeter.WantsLook ? Seen.Of(state) : null;
+    }
 
     /// <summary>Entries that are appended together count once.</summary>
     public void Appended(AppendToLog append, NodeState state)

@@ -69,6 +69,11 @@ internal static class RaftMeter
         "akkaraft.storage.corruptions", () => OfAll(node => node.Corruptions), "{fault}",
         "Times that a node has found corrupt or unreadable data.");
 
+    // The histogram of journal writes cannot show this: it has only those that were confirmed.
+    public static readonly ObservableGauge<double> Stalled = Meter.CreateObservableGauge<double>(
+        "akkaraft.storage.stalled", () => OfAll(node => node.Stalled), "s",
+        "Time for which a node's storage has been failing, or has confirmed no pending write; else 0.");
+
     public static readonly ObservableGauge<double> BackupAge = Meter.CreateObservableGauge("akkaraft.backup.age",
         () => BackupMetrics.Ages, "s", "Age of the newest verified backup in a node's backup folder.");
 

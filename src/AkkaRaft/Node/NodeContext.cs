@@ -21,6 +21,7 @@ internal sealed class NodeContext
         Metrics = new NodeMetrics(Settings)
         {
             Activity = options.Activity,
+            Clock = () => options.Time.GetElapsedTime(0),
             CorruptionsFound = () => Repairs.Faults,
             HasDiverged = () => Machine.Check.Divergence is not null,
         };

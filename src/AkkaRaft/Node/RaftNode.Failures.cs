@@ -34,6 +34,7 @@ internal sealed partial class RaftNode
         var now = Now.Monotonic;
         var told = JournalTrouble.Describe(what, cause);
         var failingFor = _trouble.Failed(told, now, _active?.ReadySince);
+        _context.Metrics.Stall.Failed(now);
         _context.Publish(new Events.JournalFailed(what, cause, _trouble.Failures, _settings.JournalMaxRestarts));
 
         if (Decide(fault, hasState: false, _trouble.Failures - 1) == Recovery.Stop)
@@ -116,6 +117,7 @@ internal sealed partial class RaftNode
         if (_trouble.IsOn && node.Transfers.Failed is null && JournalsWork(node)
             && _trouble.IsOver(Now.Monotonic, node.ReadySince) is { } away)
         {
+            _context.Metrics.Stall.Recovered();
             _log.Info("node {0}: its journals work again; they had failed for {1}",
                 _settings.NodeId, Diagnosis.In(away));
         }

@@ -46,6 +46,7 @@ internal sealed class Collector : IDisposable
         {
             MetricType.LongSum => (point.GetSumLong(), 0),
             MetricType.LongGauge => (point.GetGaugeLastValueLong(), 0),
+            MetricType.DoubleGauge => (point.GetGaugeLastValueDouble(), 0.0),
             MetricType.Histogram => (point.GetHistogramCount(), point.GetHistogramSum()),
             _ => throw new NotSupportedException($"{metric.Name} is a {metric.MetricType}."),
         };

@@ -25,6 +25,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_snapshot_size_bytes gauge",
         "akkaraft_state_diverged gauge",
         "akkaraft_storage_corruptions_total counter",
+        "akkaraft_storage_stalled_seconds gauge",
     ];
 
     static readonly string[] Nodes = ["group=default node=1", "group=default node=2", "group=default node=3"];
@@ -84,6 +85,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
     [Theory]
     [InlineData("docs/monitoring.md", 15)]
     [InlineData("docs/grafana.json", 15)]
+    [InlineData("samples/deploy/alerts.yml", 10)]
     public async Task What_alerts_and_dashboard_ask_for_exists(string file, int atLeast)
     {
         var shown = Words().Matches(await group.Scrape()).Select(word => word.Value).ToHashSet();

@@ -1,0 +1,245 @@
+# promtool test rules alerts.test.yml
+# Each alert fires, holds while the trouble lasts, and ends. Series have one value a minute unless they say otherwise.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: nodes run and elect nobody
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_node_role{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_role="leader"}'
+        values: 1x10 0x120 1x10
+    alert_rule_test:
+      - { alertname: RaftHasNoLeader, eval_time: 10m, exp_alerts: [] }
+      - alertname: RaftHasNoLeader
+        eval_time: 13m
+        exp_alerts: &HasNoLeader
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: The group has no leader, or none of its nodes reports. Run akkaraft explain.
+      - { alertname: RaftHasNoLeader, eval_time: 130m, exp_alerts: *HasNoLeader }
+      - { alertname: RaftHasNoLeader, eval_time: 133m, exp_alerts: [] }
+
+  - name: all nodes are dead for eight hours, from ten minutes after their first start
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_node_role{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_role="leader"}'
+        values: 1x10 stale _x480 1x10
+    alert_rule_test:
+      - { alertname: RaftHasNoLeader, eval_time: 10m, exp_alerts: [] }
+      - { alertname: RaftHasNoLeader, eval_time: 13m, exp_alerts: *HasNoLeader }
+      - { alertname: RaftHasNoLeader, eval_time: 490m, exp_alerts: *HasNoLeader }
+      - { alertname: RaftHasNoLeader, eval_time: 493m, exp_alerts: [] }
+
+  - name: a retired group is forgotten after seven days
+    interval: 1m
+    input_series:
+      - series: 'akkaraft:group_last_seen:timestamp{akkaraft_cluster="c",akkaraft_group="g"}'
+        values: '-604200'   # ten minutes short of that
+    alert_rule_test:
+      - { alertname: RaftHasNoLeader, eval_time: 9m, exp_alerts: *HasNoLeader }
+      - { alertname: RaftHasNoLeader, eval_time: 11m, exp_alerts: [] }
+
+  - name: a follower is dead for three hours and comes back
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_node_role{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_role="leader"}'
+        values: 1x200
+      - series: 'akkaraft_peer_lag{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_peer="2"}'
+        values: 0x200
+      - series: 'akkaraft_node_role{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="2",akkaraft_role="leader"}'
+        values: 0x10 stale _x180 0x10
+    alert_rule_test:
+      - { alertname: RaftNodeIsGone, eval_time: 14m, exp_alerts: [] }
+      - alertname: RaftNodeIsGone
+        eval_time: 17m
+        exp_alerts: &NodeIsGone
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "2" }
+            exp_annotations:
+              summary: A member does not report. Start it again, or remove it from the group.
+      - { alertname: RaftNodeIsGone, eval_time: 190m, exp_alerts: *NodeIsGone }
+      - { alertname: RaftNodeIsGone, eval_time: 193m, exp_alerts: [] }
+
+  - name: a dead member is remembered without a leader, until it is removed
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_node_role{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_role="leader"}'
+        values: 1x30 0x120 1x40
+      - series: 'akkaraft_peer_lag{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_peer="2"}'
+        values: 0x30 stale _x120 0x10 stale
+    alert_rule_test:
+      - { alertname: RaftNodeIsGone, eval_time: 6m, exp_alerts: *NodeIsGone }
+      - { alertname: RaftNodeIsGone, eval_time: 150m, exp_alerts: *NodeIsGone }
+      - { alertname: RaftNodeIsGone, eval_time: 160m, exp_alerts: *NodeIsGone }
+      - { alertname: RaftNodeIsGone, eval_time: 165m, exp_alerts: [] }
+
+  - name: a new leader every three minutes, for an hour
+    interval: 3m
+    input_series:
+      - series: 'akkaraft_leader_changes_total{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 1x10 2+1x20 22x10
+    alert_rule_test:
+      - { alertname: RaftChangesLeadersOften, eval_time: 40m, exp_alerts: [] }
+      - alertname: RaftChangesLeadersOften
+        eval_time: 43m
+        exp_alerts: &ChangesLeadersOften
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: More than three new leaders in 15 minutes. Check disks, process pauses and the network.
+      - { alertname: RaftChangesLeadersOften, eval_time: 90m, exp_alerts: *ChangesLeadersOften }
+      - { alertname: RaftChangesLeadersOften, eval_time: 110m, exp_alerts: [] }
+
+  - name: a rolling restart makes three new leaders, and resets each counter
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_leader_changes_total{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 1x30 2 3 4x30
+      - series: 'akkaraft_leader_changes_total{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="2"}'
+        values: 5x30 6 1 2 3x30
+    alert_rule_test:
+      - { alertname: RaftChangesLeadersOften, eval_time: 34m, exp_alerts: [] }
+      - { alertname: RaftChangesLeadersOften, eval_time: 36m, exp_alerts: [] }
+
+  - name: a follower lags
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_peer_lag{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",akkaraft_peer="2"}'
+        values: 0x10 20000x120 0x10
+    alert_rule_test:
+      - { alertname: RaftNodeLagsBehind, eval_time: 14m, exp_alerts: [] }
+      - alertname: RaftNodeLagsBehind
+        eval_time: 17m
+        exp_alerts: &NodeLagsBehind
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_peer: "2" }
+            exp_annotations:
+              summary: A follower lags more than 10,000 entries. Run akkaraft status.
+      - { alertname: RaftNodeLagsBehind, eval_time: 130m, exp_alerts: *NodeLagsBehind }
+      - { alertname: RaftNodeLagsBehind, eval_time: 133m, exp_alerts: [] }
+
+  - name: a disk is full or hangs
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_storage_stalled_seconds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0x10 20+60x120 0x10
+    alert_rule_test:
+      - { alertname: RaftStorageIsStalled, eval_time: 11m, exp_alerts: [] }
+      - alertname: RaftStorageIsStalled
+        eval_time: 12m
+        exp_alerts: &StorageIsStalled
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: A node's disk is full, fails or hangs. Run akkaraft explain.
+      - { alertname: RaftStorageIsStalled, eval_time: 130m, exp_alerts: *StorageIsStalled }
+      - { alertname: RaftStorageIsStalled, eval_time: 133m, exp_alerts: [] }
+
+  - name: a disk is slow
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_journal_write_duration_seconds_bucket{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",le="0.1"}'
+        values: 0+100x10 1000x119 1100+100x20
+      - series: 'akkaraft_journal_write_duration_seconds_bucket{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",le="1"}'
+        values: 0+100x150
+      - series: 'akkaraft_journal_write_duration_seconds_bucket{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1",le="+Inf"}'
+        values: 0+100x150
+    alert_rule_test:
+      - { alertname: RaftDiskIsSlow, eval_time: 10m, exp_alerts: [] }
+      - alertname: RaftDiskIsSlow
+        eval_time: 20m
+        exp_alerts: &DiskIsSlow
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: More than 1 % of a node's journal writes take over 100 ms. Check its disk.
+      - { alertname: RaftDiskIsSlow, eval_time: 130m, exp_alerts: *DiskIsSlow }
+      - { alertname: RaftDiskIsSlow, eval_time: 140m, exp_alerts: [] }
+
+  - name: corrupt data is found at a start, and again later
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_storage_corruptions_total{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 1x100 2x100
+    alert_rule_test:
+      - alertname: RaftFoundCorruptData
+        eval_time: 1m
+        exp_alerts: &FoundCorruptData
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: A node has found corrupt data in the last hour. Check its disk.
+      - { alertname: RaftFoundCorruptData, eval_time: 59m, exp_alerts: *FoundCorruptData }
+      - { alertname: RaftFoundCorruptData, eval_time: 62m, exp_alerts: [] }
+      - { alertname: RaftFoundCorruptData, eval_time: 102m, exp_alerts: *FoundCorruptData }
+      - { alertname: RaftFoundCorruptData, eval_time: 163m, exp_alerts: [] }
+
+  - name: a repair waits
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_node_repairing{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0x10 1x120 0x10
+    alert_rule_test:
+      - { alertname: RaftRepairTakesLong, eval_time: 24m, exp_alerts: [] }
+      - alertname: RaftRepairTakesLong
+        eval_time: 27m
+        exp_alerts: &RepairTakesLong
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: A node has been repairing itself for 15 minutes. Run akkaraft explain.
+      - { alertname: RaftRepairTakesLong, eval_time: 130m, exp_alerts: *RepairTakesLong }
+      - { alertname: RaftRepairTakesLong, eval_time: 133m, exp_alerts: [] }
+
+  - name: replicas differ
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_state_diverged{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0x10 1x120 0x10
+    alert_rule_test:
+      - { alertname: RaftReplicasDiffer, eval_time: 10m, exp_alerts: [] }
+      - alertname: RaftReplicasDiffer
+        eval_time: 12m
+        exp_alerts: &ReplicasDiffer
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: Replicas have different states. Run akkaraft verify.
+      - { alertname: RaftReplicasDiffer, eval_time: 130m, exp_alerts: *ReplicasDiffer }
+      - { alertname: RaftReplicasDiffer, eval_time: 133m, exp_alerts: [] }
+
+  - name: one operation in ten fails
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_client_operation_duration_seconds_count{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="ok"}'
+        values: 0+90x150
+      - series: 'akkaraft_client_operation_duration_seconds_count{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="canceled"}'
+        values: 0+50x150
+      - series: 'akkaraft_client_operation_duration_seconds_count{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="unknown"}'
+        values: 0x10 10+10x120 1210x20
+    alert_rule_test:
+      - { alertname: RaftOperationsFail, eval_time: 10m, exp_alerts: [] }
+      - alertname: RaftOperationsFail
+        eval_time: 20m
+        exp_alerts: &OperationsFail
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: More than 1 % of client operations fail. Check the clients' logs.
+      - { alertname: RaftOperationsFail, eval_time: 130m, exp_alerts: *OperationsFail }
+      - { alertname: RaftOperationsFail, eval_time: 140m, exp_alerts: [] }
+
+  - name: a backup is missed, and then another leader takes one
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_backup_overdue_seconds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0+60x200
+      - series: 'akkaraft_backup_overdue_seconds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="2"}'
+        values: 90000+60x180 0x20
+    alert_rule_test:
+      - { alertname: RaftBackupIsOverdue, eval_time: 59m, exp_alerts: [] }
+      - alertname: RaftBackupIsOverdue
+        eval_time: 62m
+        exp_alerts: &BackupIsOverdue
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: A scheduled backup is more than an hour overdue. Check the leader's log.
+      - { alertname: RaftBackupIsOverdue, eval_time: 180m, exp_alerts: *BackupIsOverdue }
+      - { alertname: RaftBackupIsOverdue, eval_time: 183m, exp_alerts: [] }

@@ -1,0 +1,99 @@
+# Prometheus alert rules for AkkaRaft; docs/monitoring.md explains them. Name this file under rule_files, and scrape
+# every node. After a change: promtool test rules alerts.test.yml
+groups:
+  - name: akkaraft
+    rules:
+      # A dead node has no series, so these two rules remember what there should be. Each reads its own last result.
+
+      # When a node of the group was last seen. It outlasts 6 hours without Prometheus. A group that was retired is
+      # forgotten after 7 days.
+      - record: akkaraft:group_last_seen:timestamp
+        expr: >
+          max by (akkaraft_cluster, akkaraft_group) (timestamp(akkaraft_node_role))
+          or last_over_time(akkaraft:group_last_seen:timestamp[6h]) > time() - 7 * 86400
+
+      # The leader's peers and the nodes that report. Only a leader shows that a member was removed.
+      - record: akkaraft:member:info
+        expr: >
+          group by (akkaraft_cluster, akkaraft_group, akkaraft_node) (
+            label_replace(akkaraft_peer_lag, "akkaraft_node", "$1", "akkaraft_peer", "(.*)")
+            or akkaraft_node_role
+            or (akkaraft:member:info
+              and on (akkaraft_cluster, akkaraft_group) akkaraft:group_last_seen:timestamp
+              unless on (akkaraft_cluster, akkaraft_group) akkaraft_node_role{akkaraft_role="leader"} == 1))
+
+      - alert: RaftHasNoLeader
+        expr: >
+          akkaraft:group_last_seen:timestamp
+          unless on (akkaraft_cluster, akkaraft_group) akkaraft_node_role{akkaraft_role="leader"} == 1
+        for: 30s
+        annotations:
+          summary: The group has no leader, or none of its nodes reports. Run akkaraft explain.
+
+      - alert: RaftNodeIsGone
+        expr: akkaraft:member:info unless on (akkaraft_cluster, akkaraft_group, akkaraft_node) akkaraft_node_role
+        for: 5m
+        annotations:
+          summary: A member does not report. Start it again, or remove it from the group.
+
+      # Not increase(): it extrapolates, and counts the leader that a restarted node finds as a change.
+      - alert: RaftChangesLeadersOften
+        expr: >
+          max by (akkaraft_cluster, akkaraft_group)
+          (akkaraft_leader_changes_total - min_over_time(akkaraft_leader_changes_total[15m])) > 3
+        annotations:
+          summary: More than three new leaders in 15 minutes. Check disks, process pauses and the network.
+
+      - alert: RaftNodeLagsBehind
+        expr: max by (akkaraft_cluster, akkaraft_group, akkaraft_peer) (akkaraft_peer_lag) > 10000
+        for: 5m
+        annotations:
+          summary: A follower lags more than 10,000 entries. Run akkaraft status.
+
+      - alert: RaftStorageIsStalled
+        expr: akkaraft_storage_stalled_seconds > 30
+        annotations:
+          summary: A node's disk is full, fails or hangs. Run akkaraft explain.
+
+      - alert: RaftDiskIsSlow
+        expr: >
+          histogram_quantile(0.99, sum by (akkaraft_cluster, akkaraft_group, akkaraft_node, le)
+          (rate(akkaraft_journal_write_duration_seconds_bucket[5m]))) > 0.1
+        for: 5m
+        annotations:
+          summary: More than 1 % of a node's journal writes take over 100 ms. Check its disk.
+
+      # Also if it was found at a start, when the counter has no earlier value.
+      - alert: RaftFoundCorruptData
+        expr: >
+          akkaraft_storage_corruptions_total > 0
+          unless akkaraft_storage_corruptions_total == akkaraft_storage_corruptions_total offset 1h
+        annotations:
+          summary: A node has found corrupt data in the last hour. Check its disk.
+
+      - alert: RaftRepairTakesLong
+        expr: akkaraft_node_repairing == 1
+        for: 15m
+        annotations:
+          summary: A node has been repairing itself for 15 minutes. Run akkaraft explain.
+
+      - alert: RaftReplicasDiffer
+        expr: akkaraft_state_diverged == 1
+        annotations:
+          summary: Replicas have different states. Run akkaraft verify.
+
+      - alert: RaftOperationsFail
+        expr: >
+          sum by (akkaraft_cluster, akkaraft_group)
+          (rate(akkaraft_client_operation_duration_seconds_count{akkaraft_outcome!~"ok|canceled"}[5m]))
+          / sum by (akkaraft_cluster, akkaraft_group)
+          (rate(akkaraft_client_operation_duration_seconds_count[5m])) > 0.01
+        for: 5m
+        annotations:
+          summary: More than 1 % of client operations fail. Check the clients' logs.
+
+      # The minimum: only the node that led at the scheduled time knows of the backup.
+      - alert: RaftBackupIsOverdue
+        expr: min by (akkaraft_cluster, akkaraft_group) (akkaraft_backup_overdue_seconds) > 3600
+        annotations:
+          summary: A scheduled backup is more than an hour overdue. Check the leader's log.
