@@ -78,6 +78,8 @@ public sealed class Raft : IExtension
             PayloadTypes.Get(_system).Register([.. settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
             var group = Start(stateMachine, settings, NodeStores.Open(_system, settings, _setup.TimeProvider));
             _groups.Add(settings.GroupId, group);
+            if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced
+                && Notices.Of(_system).IsNew(unsynced)) _log.Warning("{0}", unsynced);
             return group;
         }
     }

@@ -87,7 +87,7 @@ internal sealed class BackupFileTarget : BackupTarget
             CheckFree();
             replaces = File.Exists(_path);
             // Also fails if the name was taken meanwhile.
-            File.Move(_partial, _path, _overwrite);
+            DurableRename.Move(_partial, _path, _overwrite);
             _stream = null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)

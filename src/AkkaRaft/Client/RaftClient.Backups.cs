@@ -1,4 +1,6 @@
+using Akka.Event;
 using AkkaRaft.Backups;
+using AkkaRaft.Journals;
 using AkkaRaft.Client;
 using AkkaRaft.Protocol;
 
@@ -42,7 +44,11 @@ public sealed partial class RaftClient
         options ??= RaftBackupOptions.Default;
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
         using var target = BackupFileTarget.Open(path, options.Overwrite);
-        return await Backup(target, options, progress, until, waitsForNodes: timeout is not null, cancellationToken);
+        var backup = await Backup(target, options, progress, until, waitsForNodes: timeout is not null,
+            cancellationToken);
+        if (DurableFolder.Warning(Path.GetDirectoryName(target.Name)!) is { } unsynced)
+            Logging.GetLogger(_system, typeof(RaftClient)).Warning("{0}", unsynced);
+        return backup;
     }
 
     /// <summary>

@@ -48,7 +48,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
             {
                 var aside = $"{path}.{end.Stamp}";
                 file.Dispose();
-                File.Move(path, aside);
+                Journals.DurableRename.Move(path, aside, overwrite: false);
                 report($"The trace {path} is of an earlier boot of this machine, and its clock began anew: the trace "
                     + $"is {aside} now, and a new one begins.");
                 file = Hold(path);

@@ -44,7 +44,7 @@ internal static class DurableFile
             Sync(file, unfinished);
         }
 
-        File.Move(unfinished, path, overwrite: true);
+        DurableRename.Move(unfinished, path, overwrite: true);
         DurableFolder.Sync(Path.GetDirectoryName(path)!);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
@@ -11,6 +12,12 @@ namespace AkkaRaft.Journals;
 internal static class DurableFolder
 {
     const int ReadOnly = 0;
+
+    // errno.h: what a file system without a sync of folders answers. EINVAL, and ENOTSUP of this system.
+    static readonly int[] NotSupported = [22, OperatingSystem.IsLinux() ? 95 : 45];
+
+    // A fact of the machine's mounts, so the process keeps it. Those who sync have no logger.
+    static readonly ConcurrentDictionary<string, int> Unsynced = new(StringComparer.Ordinal);
 
     /// <summary>Syncs an existing folder too: an earlier start may have been cut off.</summary>
     /// <exception cref="IOException">A folder cannot be made or synced.</exception>
@@ -45,11 +52,11 @@ internal static class DurableFolder
         Sync(Path.GetDirectoryName(path)!);
     }
 
-    /// <summary>Makes the folder's list of files durable.</summary>
+    /// <summary>Makes the folder's list of files durable, if its file system can: see <see cref="Warning"/>.</summary>
     /// <exception cref="IOException">The sync failed.</exception>
     public static void Sync(string folder)
     {
-        // NTFS does it by itself.
+        // NTFS journals its folders; renames are written through (DurableRename).
         if (OperatingSystem.IsWindows()) return;
 
         using var handle = new SafeFileHandle(Open(folder, ReadOnly), ownsHandle: true);
@@ -60,7 +67,27 @@ internal static class DurableFolder
                 error);
         }
 
-        DurableFile.Sync(handle, folder);
+        try
+        {
+            DurableFile.Sync(handle, folder);
+        }
+        catch (IOException refused) when (NotSupported.Contains(refused.HResult))
+        {
+            Unsynced[folder] = refused.HResult;
+        }
+    }
+
+    /// <summary>Null unless the file system has refused to sync this folder, or one below it.</summary>
+    public static string? Warning(string folder)
+    {
+        if (Unsynced.IsEmpty) return null;
+        folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
+        return Unsynced.Where(one => $"{one.Key}/".StartsWith($"{folder}/", StringComparison.Ordinal))
+            .Select(one => $"The file system of {folder} cannot sync folders (fsync: "
+                + $"{new Win32Exception(one.Value).Message}), as is usual for some network and FUSE mounts. The "
+                + "contents of files are synced, but a power failure may undo their creation or renaming, and so lose "
+                + "acknowledged data. Use a local file system, unless this one makes such changes durable by itself.")
+            .FirstOrDefault();
     }
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
