@@ -60,7 +60,7 @@ public static class ClientCommands
             }
 
             var said = options.Read(result);
-            var session = ClientSession.Open(HashmapApp.App, said);
+            await using var session = ClientSession.Open(HashmapApp.App, said);
             var keys = new List<string>();
             string? after = null;
             do

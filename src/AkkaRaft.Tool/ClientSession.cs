@@ -15,7 +15,7 @@ public sealed class ClientSession : IAsyncDisposable
     /// <summary>Wraps a client that exists. Disposing the session ends the client and its system.</summary>
     public ClientSession(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
 
-    /// <summary>Creates a client. Dispose it after commands; queries open no session in the group.</summary>
+    /// <summary>Creates a client. Dispose it: a node logs an error for a client that just vanishes.</summary>
     /// <exception cref="RaftSettingsException">The settings are invalid.</exception>
     /// <exception cref="FormatException">The configuration file is unusable.</exception>
     public static ClientSession Open(OperatorProgram app, ClientOptions options)

@@ -53,7 +53,8 @@ public static class StatusCommands
             return ExitCodes.Failure;
         }
 
-        var told = await ClientSession.Open(app, options).Diagnose(options.Timeout);
+        await using var session = ClientSession.Open(app, options);
+        var told = await session.Diagnose(options.Timeout);
         if (app.ServesAnyGroup && told.Explanations.Count == 0) StderrLogger.Say(WhyNobodyAnswers(options));
         var (text, code) = show(told);
         return StandardOutput.WriteLine(text, told.Explanations.Count == 0 ? ExitCodes.NotApplied : code);

@@ -1,9 +1,10 @@
 using Akka.Actor;
+using Akka.Event;
 using AkkaRaft.Node;
 
 namespace AkkaRaft.Client;
 
-/// <summary>Refuses an ActorSystem in which a client would fail silently.</summary>
+/// <summary>Refuses an ActorSystem in which a client would fail silently, and warns of TLS that is off.</summary>
 internal static class ClientRemotingChecks
 {
     public static void Check(ActorSystem system, RaftClientSettings settings)
@@ -16,5 +17,7 @@ internal static class ClientRemotingChecks
         errors.AddRange(RemotingChecks.FrameErrors(system.Settings.Config,
             ("akka.raft.client.max-batch-bytes", settings.MaxBatchBytes)));
         if (errors.Count > 0) throw RaftClientSettings.Refusal(errors);
+        if (UnusedTlsWarning.Warning(system.Settings.Config) is { } unused && Notices.Of(system).IsNew(unused))
+            Logging.GetLogger(system, typeof(RaftClient)).Warning("{0}", unused);
     }
 }

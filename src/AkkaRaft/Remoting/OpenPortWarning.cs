@@ -16,13 +16,16 @@ internal static class OpenPortWarning
         + "commands, and payloads for its serializers.";
     const string Remedy = "Include hocon/tls.conf on all nodes and clients alike";
 
-    public static string? Warning(Config config)
+    /// <param name="config">Of the ActorSystem.</param>
+    /// <param name="isLoopbackName">Whether the host is a name that resolves to loopback addresses only.</param>
+    public static string? Warning(Config config, bool isLoopbackName = false)
     {
         // Other transports than DotNetty have other keys.
         if (!config.HasPath(HostKey) || IsMutual(config)) return null;
         var host = config.GetString(HostKey, "");
-        return config.GetBoolean(SslKey, false) ? WarningOfSsl(config)
-            : IsLoopback(host) ? null
+        var isLocal = isLoopbackName || IsLoopback(host);
+        return config.GetBoolean(SslKey, false) ? WarningOfSsl(config, isLocal)
+            : isLocal ? null
             : $"{HostKey} = {SettingText.Of(host)}: other machines can reach this node's port, without TLS; {Means} "
             + $"{Remedy}, listen at 127.0.0.1, or let only the nodes and their clients reach the port.";
     }
@@ -34,7 +37,7 @@ internal static class OpenPortWarning
 
     // Akka.Remote ends the system when an outgoing connection breaks in the handshake (TlsHandshakeFailureReason), as
     // when a peer is killed just then.
-    static string WarningOfSsl(Config config)
+    static string WarningOfSsl(Config config, bool isLocal)
     {
         var host = config.GetString(HostKey, "");
         string[] open =
@@ -44,7 +47,7 @@ internal static class OpenPortWarning
             .. Lacks("validate-certificate-hostname", wanted: true, unlessSet: false,
                 "a certificate of one host is accepted for every other"),
         ];
-        var lacks = open.Length == 0 || IsLoopback(host)
+        var lacks = open.Length == 0 || isLocal
             ? ""
             : $" And {HostKey} = {SettingText.Of(host)} can be reached by other machines, while "
             + $"{string.Join(", ", open)}: {Means}";
@@ -59,7 +62,7 @@ internal static class OpenPortWarning
         }
     }
 
-    static bool IsLoopback(string host) =>
+    public static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
 }

@@ -26,9 +26,10 @@ internal static class RemotingChecks
     /// <summary>Returns warnings.</summary>
     /// <exception cref="RaftSettingsException">Lists all errors, each with key and value.</exception>
     public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings) =>
-        Check(system.Settings.Config, system.Provider is IRemoteActorRefProvider, settings);
+        Check(system.Settings.Config, system.Provider is IRemoteActorRefProvider, settings, LoopbackName.Of(system));
 
-    public static IReadOnlyList<string> Check(Config config, bool isRemote, RaftSettings settings)
+    public static IReadOnlyList<string> Check(
+        Config config, bool isRemote, RaftSettings settings, LoopbackName? name = null)
     {
         if (!isRemote)
         {
@@ -52,7 +53,7 @@ internal static class RemotingChecks
             throw new RaftSettingsException($"{settings.Refusal} the remoting of its ActorSystem does not fit its "
                 + "settings. Nothing was started.", errors);
 
-        return Warnings(config);
+        return Warnings(config, name?.Warning);
     }
 
     public static IEnumerable<string> FrameErrors(Config config, params IReadOnlyList<(string Key, int Bytes)> limits)
@@ -70,7 +71,7 @@ internal static class RemotingChecks
         }
     }
 
-    static List<string> Warnings(Config config)
+    static List<string> Warnings(Config config, string? ofLoopbackName)
     {
         var warnings = new List<string>();
         var gate = config.GetTimeSpan(GateKey, TimeSpan.Zero);
@@ -90,7 +91,9 @@ internal static class RemotingChecks
                 + "connections, and neither notices. Set it to off: a killed node can still be restarted at once.");
         }
 
-        if (OpenPortWarning.Warning(config) is { } open) warnings.Add(open);
+        if (ofLoopbackName is not null) warnings.Add(ofLoopbackName);
+        if (OpenPortWarning.Warning(config, ofLoopbackName is not null) is { } open) warnings.Add(open);
+        if (UnusedTlsWarning.Warning(config) is { } unused) warnings.Add(unused);
         // After a freeze a node may find connections of a peer's old and new process, and quarantine the living one.
         // Akka.Cluster needs the marker for downed nodes.
         var quarantine = config.GetTimeSpan(QuarantineKey, TimeSpan.Zero);

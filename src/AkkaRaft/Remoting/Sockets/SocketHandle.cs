@@ -26,6 +26,7 @@ internal sealed class SocketHandle : AssociationHandle
     readonly Lock _gate = new();
     readonly WaitingBytes _waiting = new();
     readonly FrameWriter _gathered;
+    readonly Goodbye _goodbye;
     long _tookAt;
     bool _isWatched;
     volatile bool _hasReceived;
@@ -42,6 +43,7 @@ internal sealed class SocketHandle : AssociationHandle
         _transport = transport;
         _frames = new FrameReader(transport.Settings.MaxFrame, transport.Settings.IsBigEndian);
         _gathered = new FrameWriter(transport.Settings.IsBigEndian);
+        _goodbye = new Goodbye(transport.System);
         Socket = socket;
         ReadHandlerSource.Task.ContinueWith(Begin, CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion,
@@ -87,7 +89,11 @@ internal sealed class SocketHandle : AssociationHandle
 
     /// <summary>False if the connection is closed or its buffer is full: Akka.Remote then keeps the message and
     /// retries.</summary>
-    public override bool Write(ByteString payload) => Write(payload.Span, evenIfFull: false);
+    public override bool Write(ByteString payload)
+    {
+        _goodbye.Note(payload);
+        return Write(payload.Span, evenIfFull: false);
+    }
 
     /// <param name="payload">Becomes one frame.</param>
     /// <param name="evenIfFull">For part of a message that cannot be retried, such as a TLS record.</param>
@@ -108,7 +114,12 @@ internal sealed class SocketHandle : AssociationHandle
 
     /// <inheritdoc />
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
-    public override void Disassociate() => Close();
+    public override void Disassociate()
+    {
+        // TLS listens otherwise, and says its own goodbye.
+        if (_listener is ActorHandleEventListener) _goodbye.SayIfDue(this);
+        Close();
+    }
 
     /// <summary>What waits still goes, for so long as the transport allows.</summary>
     public void Close()

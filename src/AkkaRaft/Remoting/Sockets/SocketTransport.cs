@@ -137,6 +137,13 @@ internal sealed class SocketTransport : Transport
 
             return await Call(places[^1], remoteAddress, patience).ConfigureAwait(false);
         }
+        catch (OtherFamilyException unusable)
+        {
+            // Akka.Remote's warnings of unreachable peers are mostly filtered out, and this one needs an operator.
+            var why = $"Cannot connect to {remoteAddress.Host}:{remoteAddress.Port}: {unusable.Message}.";
+            _refusals.Say(why);
+            throw new InvalidAssociationException(why);
+        }
         catch (SocketException failed) when (failed.SocketErrorCode == SocketError.ConnectionRefused)
         {
             // Akka.Remote logs the cause, if there is one, with its stack.
@@ -263,7 +270,8 @@ internal sealed class SocketTransport : Transport
     }
 
     Task<IPAddress[]> AddressesOf(string name) =>
-        Names?.Invoke(name) ?? Dns.GetHostAddressesAsync(name, Settings.Family);
+        Names?.Invoke(name)
+        ?? HostNames.Resolve(name, Settings.Family, (host, family) => Dns.GetHostAddressesAsync(host, family));
 
     Socket NewSocket(AddressFamily family)
     {

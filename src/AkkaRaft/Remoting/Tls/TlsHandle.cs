@@ -17,17 +17,19 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     readonly FrameStream _frames;
     readonly long _largestPayload;
     readonly ILoggingAdapter _log;
+    readonly Goodbye _goodbye;
     readonly Lock _writing = new();
     bool _broken;
 
     public TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-        ILoggingAdapter log)
+        ILoggingAdapter log, Goodbye goodbye)
         : base(below, TlsTransport.Scheme)
     {
         _frames = frames;
         _tls = tls;
         _largestPayload = largestPayload;
         _log = log;
+        _goodbye = goodbye;
         _ = Pump();
     }
 
@@ -35,6 +37,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     public override bool Write(ByteString payload)
     {
         if (WrappedHandle is SocketHandle { IsFull: true }) return false;
+        _goodbye.Note(payload);
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         try
@@ -65,7 +68,11 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
 
     /// <inheritdoc />
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
-    public override void Disassociate() => WrappedHandle.Disassociate("the association over it was ended", _log);
+    public override void Disassociate()
+    {
+        _goodbye.SayIfDue(this);
+        WrappedHandle.Disassociate("the association over it was ended", _log);
+    }
 
     async Task Pump()
     {

@@ -7,6 +7,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Settings;
+using AkkaRaft.Sockets;
 
 namespace AkkaRaft.Tls;
 
@@ -145,7 +146,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                     + $"{SettingText.Of(settings.Certificate)} here with its {TlsSettings.AuthorityKey}.");
 
             frames.Trust();
-            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log);
+            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new Goodbye(_system));
         }
         catch (Exception failed)
         {

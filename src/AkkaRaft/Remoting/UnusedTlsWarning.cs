@@ -1,0 +1,30 @@
+using Akka.Configuration;
+using AkkaRaft.Sockets;
+using AkkaRaft.Tls;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Certificates alone do not turn TLS on, and whoever names them believes that it is.</summary>
+internal static class UnusedTlsWarning
+{
+    static readonly string[] Keys =
+        [TlsSettings.CertificateKey, TlsSettings.PrivateKeyKey, TlsSettings.PasswordKey, TlsSettings.AuthorityKey];
+
+    public static string? Warning(Config config) => Warning(config, Environment.GetEnvironmentVariable);
+
+    /// <summary>Has names only: one of the values is a password.</summary>
+    public static string? Warning(Config config, Func<string, string?> variable)
+    {
+        string[] given =
+        [
+            .. Keys.Select(TlsSettings.VariableOf).Where(name => !string.IsNullOrEmpty(variable(name))),
+            .. Keys.Where(key => !string.IsNullOrEmpty(config.GetString(key, ""))),
+        ];
+        if (given.Length == 0 || OpenPortWarning.IsMutual(config)
+            || config.GetBoolean($"{SocketSettings.Section}.{SocketSettings.SslKey}", false)) return null;
+        return $"{string.Join(", ", given)} {(given.Length == 1 ? "is" : "are")} set, but TLS is off: this process's "
+            + $"port and connections are not encrypted, because {SocketSettings.Section}.applied-adapters does not "
+            + "name raft-tls. Include hocon/tls.conf on all nodes and clients alike (docs/security.md), or remove "
+            + "what is set.";
+    }
+}
