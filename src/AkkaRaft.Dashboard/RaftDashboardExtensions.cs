@@ -3,6 +3,8 @@ using AkkaRaft.Dashboard.Watching;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Dashboard;
 
@@ -28,7 +30,10 @@ public static class RaftDashboardExtensions
         var services = endpoints.ServiceProvider;
         var groups = new GroupClients(() => options.Clients.Count > 0 ? options.Clients : RaftClient.OfThisProcess);
         var access = new Access(options, services);
-        var state = new StateAnswers(new Lookout(groups, TimeProvider.System), access, options, services);
+        var lookout = new Lookout(groups, TimeProvider.System);
+        if (options.KeepsHistory && services.GetService<IHostApplicationLifetime>() is { } host)
+            host.ApplicationStarted.Register(() => _ = lookout.KeepHistory(host.ApplicationStopping));
+        var state = new StateAnswers(lookout, access, options, services);
         var acts = new Acts(groups, access, options, services, TimeProvider.System);
 
         var page = endpoints.MapGroup(pattern);

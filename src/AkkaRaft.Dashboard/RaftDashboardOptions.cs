@@ -16,6 +16,11 @@ public sealed class RaftDashboardOptions
     /// so could everybody whose requests reach it through a proxy that does not tell of itself.</remarks>
     public bool LocalBrowsersMayAct { get; set; }
 
+    /// <summary>Whether the nodes are asked every ten seconds while nobody looks, so that the charts have the last five
+    /// minutes when the page opens. Default: true.</summary>
+    /// <remarks>It takes two small requests to each node of each group.</remarks>
+    public bool KeepsHistory { get; set; } = true;
+
     /// <summary>The groups to show. Empty for all groups of which this process has a node or a client.</summary>
     public IList<RaftClient> Clients { get; } = [];
 

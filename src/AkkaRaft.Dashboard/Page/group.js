@@ -1,7 +1,7 @@
 // The state of a group at a glance, and what is wrong with it.
 
 import { byId, each, el, mark, say, set } from './dom.js';
-import { figure, plain, state, time } from './words.js';
+import { figure, hasVersions, plain, state, time } from './words.js';
 
 const level = mark('good');
 const levelWord = el('span');
@@ -19,7 +19,13 @@ export function showHead(data, group) {
   say(byId('more'), rest);
   byId('more').hidden = rest === '';
   each(byId('facts'), facts(data, group), fact => fact.name, makeFact);
+  byId('upgrade').hidden = group.heldUp.length === 0;
+  say(byId('upgrade'), upgradeOf(group));
 }
+
+/** What an upgrade waits for; empty if nothing. */
+export const upgradeOf = group =>
+  group.heldUp.length === 0 ? '' : `An upgrade is pending: ${group.heldUp.map(plain).join('; ')}.`;
 
 /** The first sentence, and the others. */
 function sentences(text) {
@@ -32,6 +38,8 @@ function facts(data, group) {
   const answering = group.nodes.filter(node => node.answers).length;
   return [
     { name: 'Nodes', value: `${answering} of ${group.nodes.length} answer` },
+    ...hasVersions(group) && group.machineVersion
+      ? [{ name: 'App version', value: `${group.machineVersion} in use` }] : [],
     { name: 'Writes', value: clients ? `${figure(clients.writes)} a second` : 'unknown' },
     ...clients?.p99 ? [{ name: '99 of 100 writes', value: `within ${time(clients.p99)}` }] : [],
     ...clients?.refused ? [{ name: 'Refused or lost sight of', value: `${figure(clients.refused)} a second` }] : [],

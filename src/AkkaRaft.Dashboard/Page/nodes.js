@@ -1,7 +1,7 @@
 // The table of a group's nodes. The odd one stands out by a mark and by words.
 
 import { byId, each, el, mark, say, set } from './dom.js';
-import { cut, diskTimes, number, oddities, plain, role, time, worst } from './words.js';
+import { cut, diskTimes, hasVersions, number, oddities, plain, role, time, worst } from './words.js';
 
 // What a cell may say before the rest hides behind "more".
 const shortText = 120;
@@ -16,13 +16,17 @@ const columns = [
   { name: 'Disk, mean/max', isNumber: true, of: diskTimes },
   { name: 'Snapshot', isNumber: true, of: node => number(node.snapshot?.last) },
   { name: 'Release', of: node => cut(plain(node.release), 14) },
+  { name: 'App version', isNumber: true, of: node => number(node.machineVersion), isShown: hasVersions },
   { name: 'Up', isNumber: true, of: node => time(node.uptimeMs) },
 ];
+
+const isShown = (column, group) => column.isShown?.(group) ?? true;
 
 /** buttonsOf(node) gives what one can do with a node: [{name, label, longLabel, isOff, press}]. */
 export function showNodes(group, buttonsOf) {
   const hasButtons = group.nodes.some(node => buttonsOf(node).length > 0);
-  const heads = hasButtons ? [...columns, { name: 'Do' }] : columns;
+  const shown = columns.filter(column => isShown(column, group));
+  const heads = hasButtons ? [...shown, { name: 'Do' }] : shown;
   each(byId('nodes-heads'), heads, column => column.name, makeHead);
   each(byId('nodes'), group.nodes.map(node => ({ node, group, buttons: buttonsOf(node), hasButtons })),
     row => row.node.node, makeRow);
@@ -35,7 +39,7 @@ let fitted = '';
 export function fit() {
   const table = byId('nodes').parentElement;
   const room = table.parentElement.clientWidth;
-  const now = `${room} ${table.querySelectorAll('tbody > tr').length} ${table.querySelectorAll('button').length}`;
+  const now = [room, ...['tbody > tr', 'thead th', 'button'].map(part => table.querySelectorAll(part).length)].join();
   if (now === fitted) return;
   fitted = now;
   table.classList.remove('cards');
@@ -84,6 +88,7 @@ function makeRow() {
       for (const { column, cell } of cells) {
         const text = column.of(node);
         say(cell, text);
+        cell.hidden = !isShown(column, group);
         set(cell, 'data-empty', text === '');
       }
       deeds.hidden = !row.hasButtons;

@@ -145,9 +145,11 @@ function shapesOf(line, place, isArea, { x, y }) {
 function piecesOf(line) {
   const pieces = [];
   let before = null;
-  for (const point of shown.points) {
+  for (const [place, point] of shown.points.entries()) {
     if (!isKnown(line.of(point))) continue;
-    if (before === null || point.time - before.time > 2500) pieces.push([]);
+    // A point covers the time since its neighbor, which is ten seconds while nobody looks.
+    const reach = shown.points[place - 1] === before ? 15_000 : 2500;
+    if (before === null || point.time - before.time > reach) pieces.push([]);
     pieces.at(-1).push(point);
     before = point;
   }

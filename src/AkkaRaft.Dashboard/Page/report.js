@@ -1,7 +1,7 @@
 // A group's state as plain text, for a chat or a ticket. Its times are UTC, as in the nodes' logs.
 
-import { clientsNow } from './group.js';
-import { diskTimes, figure, number, oddities, plain, role, state, time, utc } from './words.js';
+import { clientsNow, upgradeOf } from './group.js';
+import { diskTimes, figure, hasVersions, number, oddities, plain, role, state, time, utc } from './words.js';
 
 const lastEvents = 20;
 
@@ -11,6 +11,7 @@ export function reportOf(data, group) {
     plain(group.verdict),
     ...part('What is wrong, and what to do', group.findings.flatMap(findingLines)),
     ...part('Nodes', nodeLines(group)),
+    ...part('Application', versionLines(group)),
     ...part('Commands that reached a leader', commandLines(data, group)),
     ...part('Other groups in trouble', data.groups.filter(other => other !== group && state(other).level !== 'good')
       .map(other => `${plain(other.id)}: ${state(other).word}. ${plain(other.verdict)}`)),
@@ -38,6 +39,14 @@ function nodeLines(group) {
     ...aligned([heads, ...rows]),
     ...group.nodes.flatMap(node => oddities(node, group).map(oddity => `node ${plain(node.node)}: ${oddity.text}`)),
   ];
+}
+
+function versionLines(group) {
+  const versions = group.nodes.map(node => `node ${plain(node.node)} has ${node.machineVersion ?? 'an unknown one'}`);
+  return [
+    hasVersions(group) && `version ${group.machineVersion ?? 'unknown'} in use; ${versions.join(', ')}`,
+    upgradeOf(group),
+  ].filter(Boolean);
 }
 
 function aligned(rows) {

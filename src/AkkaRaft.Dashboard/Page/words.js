@@ -64,7 +64,9 @@ export const worst = found => found.reduce((a, b) => levels.indexOf(b) > levels.
 /** What is odd about a node, the worst first: [{level, text}]. */
 export function oddities(node, group) {
   if (!node.answers) {
-    return [{ level: 'bad', text: isKnown(group) ? silence(node.heardAgoMs) : 'Nothing is known of it' }];
+    const last = node.lastTrouble ? [{ level: 'bad', text: `Its last answer: ${plain(node.lastTrouble)}` }] : [];
+    if (isKnown(group)) return [...last, { level: 'bad', text: silence(node.heardAgoMs) }];
+    return last.length > 0 ? last : [{ level: 'bad', text: 'Nothing is known of it' }];
   }
 
   const found = [...halts(node), ...diskTrouble(node, group), ...lateness(node, group), ...differences(node, group)];
@@ -133,6 +135,9 @@ function mostCommon(values) {
 
 /** Whether any node answers. If not, clients may reach them all the same. */
 export const isKnown = group => group.nodes.some(node => node.answers);
+
+/** Whether the application's state machine has more than its first version anywhere. */
+export const hasVersions = group => group.machineVersion > 1 || group.nodes.some(node => node.machineVersion > 1);
 
 /** Who leads, in a few words that begin a sentence. */
 export function leaderOf(group) {

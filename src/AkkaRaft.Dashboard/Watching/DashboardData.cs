@@ -13,6 +13,12 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 
     public long? Term { get; init; }
 
+    /// <summary>The version of the state machine that the group uses.</summary>
+    public int? MachineVersion { get; init; }
+
+    /// <summary>What an upgrade waits for, as the leader says it.</summary>
+    public IReadOnlyList<string> HeldUp { get; init; } = [];
+
     public string Verdict { get; init; } = "";
 
     public IReadOnlyList<FindingData> Findings { get; init; } = [];
@@ -50,6 +56,9 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
 
     public string? Release { get; init; }
 
+    /// <summary>The newest version of its state machine.</summary>
+    public int? MachineVersion { get; init; }
+
     public int? Format { get; init; }
 
     public double? UptimeMs { get; init; }
@@ -62,6 +71,9 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     public long? Pending { get; init; }
 
     public string? WhyStopped { get; init; }
+
+    /// <summary>Of a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
+    public string? LastTrouble { get; init; }
 
     /// <summary>Null unless it has found corrupt data, or repairs some.</summary>
     public RepairData? Repair { get; init; }

@@ -18,6 +18,8 @@ internal static class GroupReport
             CanWrite = unreached is null && findings is not [{ Cause: RaftCause.TwoClusters }, ..] ? told.IsWell : null,
             Leader = (leader?.Status.Node ?? unreached)?.Value,
             Term = told.Explanations.Max(answer => answer.Status.Term.Value),
+            MachineVersion = told.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
+            HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
             Verdict = told.CommitStuck.Findings.Count == 0 || leader is null
                 ? told.NoLeader.Verdict
                 : $"{told.NoLeader.Verdict} {told.CommitStuck.Verdict}",
@@ -65,6 +67,7 @@ internal static class GroupReport
             IsVoter = IsVoter(status.Node, told),
             HeardAgoMs = HeardAgo(status.Node, leader, told),
             Release = status.Release?.Number,
+            MachineVersion = status.Release is { MachineVersion: > 0 and var version } ? version : null,
             Format = status.Release?.NewestFormat,
             UptimeMs = status.Uptime?.TotalMilliseconds,
             WhyStopped = answer.WhyStopped,

@@ -9,6 +9,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time)
 
     readonly Timeline _timeline = new();
     readonly TrafficHistory _traffic = new();
+    readonly LastAnswers _lastAnswers = new();
 
     readonly Roster _roster = new(client.Settings.ContactPoints);
 
@@ -18,9 +19,10 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time)
         var told = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
         var silent = _roster.Hear(told);
         var activities = answers.Select(answer => answer.Activity).OfType<RaftActivity>().ToList();
-        return GroupReport.Of(client.Settings.ClusterId, client.Settings.GroupId,
-            Diagnosis.Of(told, silent)) with
+        var group = GroupReport.Of(client.Settings.ClusterId, client.Settings.GroupId, Diagnosis.Of(told, silent));
+        return group with
         {
+            Nodes = _lastAnswers.Add(group.Nodes),
             Events = _timeline.Add(activities),
             Traffic = _traffic.Add(time.GetUtcNow(), activities),
         };

@@ -1,7 +1,8 @@
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// Asks all nodes once a second, for all viewers together, and rests when nobody looks. Thread-safe.
+/// Asks all nodes once a second, for all viewers together, and rests when nobody looks, except to
+/// <see cref="KeepHistory"/>. Thread-safe.
 /// </summary>
 internal sealed class Lookout(GroupClients groups, TimeProvider time)
 {
@@ -9,6 +10,9 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time)
 
     // A viewer of the live page asks again as soon as it has an answer.
     static readonly TimeSpan Interest = TimeSpan.FromSeconds(5);
+
+    // Below the longest step of TrafficHistory.
+    static readonly TimeSpan BackgroundInterval = TimeSpan.FromSeconds(10);
 
     readonly Lock _changing = new();
     readonly Dictionary<RaftClient, GroupWatch> _watches = [];
@@ -35,17 +39,30 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time)
         lock (_changing)
         {
             _asked = time.GetTimestamp();
-            if (!_works)
-            {
-                _works = true;
-                _last = null;
-                _ = Work();
-            }
-
+            Wake();
             return _last is { } last && last != seen
                 ? Task.FromResult(last)
                 : _next.Task.WaitAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Looks now and then without a viewer: who opens the page after an incident wants to see it.</summary>
+    public async Task KeepHistory(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await Task.Delay(BackgroundInterval, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stopping.IsCancellationRequested) return;
+            lock (_changing) Wake();
+        }
+    }
+
+    void Wake()
+    {
+        if (_works) return;
+        _works = true;
+        _last = null;
+        _ = Work();
     }
 
     async Task Work()

@@ -20,6 +20,7 @@ public sealed class PageTests(Chromium chromium)
         var group = MadeUpState.Group(Hostile) with
         {
             Verdict = Hostile,
+            HeldUp = [Hostile],
             Findings = [new FindingData(Hostile, Hostile, [new EvidenceData(Hostile, Hostile)])],
             Nodes =
             [
@@ -30,6 +31,7 @@ public sealed class PageTests(Chromium chromium)
                     Repair = new RepairData(true, $"is repairing {Hostile}"),
                 },
                 MadeUpState.Node("3") with { Role = "stopped", WhyStopped = Hostile },
+                new NodeData("4", "10.0.0.4:4053", Answers: false) { LastTrouble = Hostile },
             ],
             Events = [new EventData(MadeUpState.Now, Hostile, Hostile, Hostile)],
         };
@@ -104,6 +106,18 @@ public sealed class PageTests(Chromium chromium)
         await Expect(window.RowOf("3")).ToContainTextAsync("No answer");
         await Expect(window.RowOf("3").Locator(".odd")).ToHaveTextAsync("Last heard by another node 42 s ago",
             new() { UseInnerText = true });
+    }
+
+    [Fact]
+    public async Task Points_from_the_background_are_one_line_that_breaks_where_nothing_is_known()
+    {
+        await using var served = await ServedPage.Start();
+        int[] secondsAgo = [120, 110, 100, 20, 10, 1, 0];
+        var points = secondsAgo.Select(ago => new TrafficData(MadeUpState.Now.AddSeconds(-ago), 9, 2, 9, 0, 0));
+        var group = MadeUpState.Group() with { Traffic = [.. points] };
+        await using var window = await chromium.Open(served, page => MadeUpState.Show(page, group));
+
+        await Expect(window.Page.Locator(".plot").First.Locator(".area")).ToHaveCountAsync(2);
     }
 
     /// <summary>A leader whose followers' disks hang commits nothing; and what the page does not reach, clients may.</summary>

@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using AkkaRaft.Dashboard.Watching;
+using AkkaRaft.Tests.Groups;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Dashboard.Tests.Watching;
@@ -33,5 +35,34 @@ public sealed class LookoutTests
             return lookout.IsResting;
         });
         (await lookout.Look(null, CancellationToken.None)).ShouldNotBeSameAs(await second[0]);
+    }
+
+    [Fact]
+    public async Task The_first_viewer_gets_the_traffic_from_before_the_page_was_opened()
+    {
+        await using var cluster = new LocalCluster(1, "history");
+        var client = cluster.Start(1).Client;
+        await client.Propose<long>(new Increase(1), TimeSpan.FromSeconds(60));
+        var time = new FakeTimeProvider();
+        var looks = 0;
+        var lookout = new Lookout(new GroupClients(() =>
+        {
+            Interlocked.Increment(ref looks);
+            return [client];
+        }), time);
+        using var stopping = new CancellationTokenSource();
+        var keeping = lookout.KeepHistory(stopping.Token);
+
+        await Eventually.Holds("six looks", () =>
+        {
+            if (lookout.IsResting) time.Advance(TimeSpan.FromSeconds(10));
+            return Volatile.Read(ref looks) >= 6;
+        });
+
+        await stopping.CancelAsync();
+        await keeping;
+        var first = await lookout.Look(null, CancellationToken.None);
+        // A point is the difference of two looks: the viewer's own look alone gives none.
+        JsonNode.Parse(first.Whole)![0]!["traffic"]!.AsArray().Count.ShouldBeGreaterThan(1);
     }
 }
