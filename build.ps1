@@ -100,7 +100,23 @@ function Test-ProcessTools {
   if (-not ((Get-Command ip -ErrorAction SilentlyContinue) -and (Get-Command tc -ErrorAction SilentlyContinue))) {
     Install-Needed 'iproute2' 'with which process tests make networks of their own and cut nodes off'
   }
+  Test-DeployTools
   if ((& id -u) -ne '0') { [Console]::Error.WriteLine('build.ps1: not root: the process tests that mount a small tmpfs to fill it up, and those that make networks, will fail.') }
+}
+
+# Each file of samples/deploy is validated by a real tool.
+function Test-DeployTools {
+  $programs = @{ 'docker-compose' = 'docker-compose'; 'systemd-analyze' = 'systemd'; 'npm' = 'npm' }
+  foreach ($program in $programs.Keys) {
+    if (Get-Command $program -ErrorAction SilentlyContinue) { continue }
+    Install-Needed $programs[$program] 'with which the tests validate samples/deploy'
+  }
+  $tools = Join-Path $root 'artifacts/tools'
+  if (Test-Path (Join-Path $tools 'node_modules/kubernetes-models')) { return }
+  if (-not (Get-Command npm -ErrorAction SilentlyContinue)) { return }
+  $packages = 'kubernetes-models@4.5.1', 'dockerfile-utils@0.16.3', 'yaml@2.9.1'
+  [Console]::Error.WriteLine("build.ps1: installing the npm packages $packages into artifacts/tools")
+  & npm install --prefix $tools --ignore-scripts --no-audit --no-fund @packages | Out-Host
 }
 
 # The test projects of a part: unit, process, or all.

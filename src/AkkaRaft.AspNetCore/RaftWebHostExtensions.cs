@@ -7,7 +7,9 @@ namespace AkkaRaft.AspNetCore;
 public static class RaftWebHostExtensions
 {
     /// <inheritdoc cref="RaftHostingExtensions.UseInMemoryRaft" path="/summary" />
-    /// <remarks><c>new WebApplicationFactory&lt;Program&gt;().WithWebHostBuilder(web => web.UseInMemoryRaft())</c></remarks>
+    /// <remarks>
+    /// <c>new WebApplicationFactory&lt;Program&gt;().WithWebHostBuilder(web => web.UseInMemoryRaft())</c>
+    /// </remarks>
     /// <param name="web">The builder of <c>WithWebHostBuilder</c> or <c>ConfigureWebHost</c>.</param>
     public static IWebHostBuilder UseInMemoryRaft(this IWebHostBuilder web)
     {

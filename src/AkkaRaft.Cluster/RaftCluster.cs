@@ -90,6 +90,9 @@ public sealed class RaftCluster : IExtension
     IReadOnlyList<string> ErrorsOf(RaftSettings group, RaftClusterSettings settings)
     {
         var errors = settings.ErrorsWith(group).Concat(ProviderErrors()).ToList();
+        if (settings.Autopilot && group.AutoJoin)
+            errors.Add($"{group.PathOf(Settings.SettingKeys.AutoJoin)} = on: it would add voters beyond the limits of "
+                + $"{RaftClusterSettings.Section}.autopilot. Turn one of them off.");
         if (errors.Count > 0) return errors;
         var roles = AkkaCluster.Get(_system).SelfRoles;
         var shown = $"akka.cluster.roles = [{string.Join(", ", roles.Order(StringComparer.Ordinal))}]";

@@ -13,7 +13,9 @@ static class ApplicationFile
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
 
-    /// <summary>A command that names neither a file nor a cluster takes the settings of the service beside it.</summary>
+    /// <summary>
+    /// A command that names neither a file nor a cluster takes the settings of the service beside it.
+    /// </summary>
     public static FileInfo? Of(FileInfo? named, bool namesCluster) =>
         named ?? (namesCluster ? null : ServiceSettings.Here);
 

@@ -183,6 +183,7 @@ public sealed class Raft : IExtension
                 DataPlace = stores.Place,
                 Addresses = stores.Addresses,
                 Activity = activity,
+                OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,

@@ -30,6 +30,10 @@ internal sealed class RunningGroups
         }
     }
 
+    public IReadOnlyList<GroupId> WithAutoJoin(GroupId except) => [.. Volatile.Read(ref _groups)
+        .Where(group => group.Key != except && group.Value.Settings.AutoJoin).Select(group => group.Key)
+        .OrderBy(id => id.Value, StringComparer.Ordinal)];
+
     public RaftGroup Get(GroupId name) =>
         Volatile.Read(ref _groups).TryGetValue(name, out var group) && Runs(group) ? group : throw NotRunning(name);
 

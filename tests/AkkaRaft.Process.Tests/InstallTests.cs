@@ -51,7 +51,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         var (port, project) = (FreePorts.InARow(8), Path.Combine(user.Folder, "Orders"));
         using var http = new HttpClient();
 
-        await Serve(["run", "--project", "Service", "--no-build", "--", $"--urls=http://localhost:{port}", $"--Raft:Port={port + 1}"], async service =>
+        await Serve(["run", "--project", "Service", "--no-build", "--", $"--urls=http://localhost:{port}",
+            $"--Raft:Port={port + 1}"], async service =>
         {
             await Answers(port, "ready", "Healthy");
             (await http.PutAsync($"http://localhost:{port}/seats/A1?buyer=ann", null)).EnsureSuccessStatusCode();

@@ -1,61 +1,75 @@
+using System.Text.RegularExpressions;
 using AkkaRaft.Journals;
 
 namespace AkkaRaft.Hosting.Backups;
 
 /// <summary>
-/// One group's scheduled backups, <c>CLUSTER+GROUP+TIME.backup</c>. No id has a plus sign, so clusters and groups can
-/// share a folder. A file gets that name only when it is verified.
+/// One group's scheduled backups, <c>CLUSTER+GROUP+TIME+INDEX.backup</c>. No id has a plus sign, so clusters and groups
+/// can share a folder. A file gets that name only when it is verified.
 /// </summary>
-internal sealed class BackupFolder(string path, ClusterId cluster, GroupId group)
+internal sealed partial class BackupFolder(string path, ClusterId cluster, GroupId group)
 {
     const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
-    const string Verified = ".backup";
-    const string Unverified = ".unverified";
 
-    /// <summary>A file from further in the future was written by a wrong clock, and must not hold up the schedule.</summary>
+    /// <summary>A file from further ahead was written by a wrong clock, and must not hold up the schedule.</summary>
     static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(5);
 
     readonly string _prefix = $"{cluster}+{group}+";
 
     public DateTimeOffset? Newest(DateTimeOffset now) =>
-        Files(now).Where(file => file.Ending == Verified).Max(file => (DateTimeOffset?)file.Time);
+        Files(now).Where(file => file.Index is not null).Max(file => (DateTimeOffset?)file.Time);
 
-    /// <summary>Where the backup of this time is written.</summary>
+    /// <summary>Deletes what failed backups have left, and says where the one of this time is written.</summary>
     public string Begin(DateTimeOffset time)
     {
         Directory.CreateDirectory(path);
-        return PathOf(time, Unverified);
+        foreach (var file in Files(time).Where(file => file.Index is null)) File.Delete(file.Path);
+        return PathOf(time, ".unverified");
     }
 
     /// <summary>Gives a verified backup its name, durably.</summary>
-    public string Complete(DateTimeOffset time)
+    public string Complete(DateTimeOffset time, LogIndex last)
     {
-        File.Move(PathOf(time, Unverified), PathOf(time, Verified));
+        var name = PathOf(time, $"+{last}.backup");
+        DurableRename.Move(PathOf(time, ".unverified"), name, overwrite: true);
         DurableFolder.Sync(path);
-        return PathOf(time, Verified);
+        return name;
     }
 
-    /// <summary>Deletes all but the newest backups, and what failed ones have left.</summary>
-    public void Prune(int keep, DateTimeOffset now)
+    /// <summary>
+    /// Deletes all but the newest backups. A backup with more entries than its successor shows that the cluster has
+    /// lost data, or has begun anew under its old name: that one and all before it may be the only copies. They stay,
+    /// and so does the successor, which proves it.
+    /// </summary>
+    /// <returns>The newest of those; null if there is none.</returns>
+    public string? Prune(int keep, DateTimeOffset now)
     {
-        var files = Files(now).OrderByDescending(file => file.Time).ToList();
-        var old = files.Where(file => file.Ending == Verified).Skip(keep)
-            .Concat(files.Where(file => file.Ending.StartsWith(Unverified, StringComparison.Ordinal) && file.Time < now));
-        foreach (var (time, ending) in old) File.Delete(PathOf(time, ending));
+        var files = Files(now).Where(file => file.Index is not null).OrderByDescending(file => file.Time).ToList();
+        var before = Enumerable.Range(1, Math.Max(0, files.Count - 1))
+            .FirstOrDefault(i => files[i].Index > files[i - 1].Index, -1);
+        foreach (var file in files.Take(before < 0 ? files.Count : before - 1).Skip(keep)) File.Delete(file.Path);
+        return before < 0 ? null : files[before].Path;
     }
 
-    IEnumerable<(DateTimeOffset Time, string Ending)> Files(DateTimeOffset now)
+    // The index is null unless the file is verified.
+    IEnumerable<(string Path, DateTimeOffset Time, long? Index)> Files(DateTimeOffset now)
     {
         foreach (var file in Directory.Exists(path) ? Directory.GetFiles(path) : [])
         {
             var name = Path.GetFileName(file);
-            if (name.StartsWith(_prefix, StringComparison.Ordinal) && name[_prefix.Length..].Split('.', 2) is [var stamp, var ending]
-                && DateTimeOffset.TryParseExact(stamp, TimeFormat, CultureInfo.InvariantCulture,
-                    DateTimeStyles.AssumeUniversal, out var time) && time <= now + MaxSkew)
-                yield return (time, $".{ending}");
+            if (!name.StartsWith(_prefix, StringComparison.Ordinal)
+                || Ending().Match(name[_prefix.Length..]) is not { Success: true, Groups: var parts }) continue;
+            long? index = parts["index"].Success ? long.Parse(parts["index"].Value, CultureInfo.InvariantCulture)
+                : null;
+            if (DateTimeOffset.TryParseExact(parts["time"].Value, TimeFormat, CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal, out var time)
+                    && time <= now + MaxSkew) yield return (file, time, index);
         }
     }
 
     string PathOf(DateTimeOffset time, string ending) =>
         Path.Combine(path, _prefix + time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + ending);
+
+    [GeneratedRegex(@"^(?<time>\w+)(\+(?<index>[0-9]{1,18})\.backup|\.unverified(\.partial)?)$")]
+    private static partial Regex Ending();
 }

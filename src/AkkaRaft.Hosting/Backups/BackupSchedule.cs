@@ -19,7 +19,8 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
         if (!given.HasPath("backup")) return null;
         var defaults = ConfigurationFactory.ParseString("""backup { folder = "", schedule = "@daily", keep = 7 }""");
         var reader = new SettingsReader(given, defaults, options.PathOf);
-        var schedule = new BackupSchedule(reader.Place(FolderKey), reader.Parsed(ScheduleKey, Parse, CronExpression.Daily),
+        var schedule = new BackupSchedule(reader.Place(FolderKey),
+            reader.Parsed(ScheduleKey, Parse, CronExpression.Daily),
             reader.Count(KeepKey));
         if (schedule.Keep < 1) reader.Add(KeepKey, "it must be at least 1.");
         if (string.IsNullOrWhiteSpace(schedule.Folder)) reader.Add(FolderKey, "scheduled backups need a folder.");
@@ -36,10 +37,12 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
     static CronExpression Parse(string text)
     {
         var hasSeconds = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length == 6;
-        return CronExpression.TryParse(text, hasSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard, out var times)
+        var format = hasSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard;
+        return CronExpression.TryParse(text, format, out var times)
             && times.GetNextOccurrence(DateTime.UnixEpoch) is not null
             ? times
-            : throw new FormatException("it must be a cron expression that comes true, such as \"0 3 * * *\" or @hourly.");
+            : throw new FormatException("it must be a cron expression that comes true, such as \"0 3 * * *\" or "
+                + "@hourly.");
     }
 
     static bool IsWithin(string folder, string outer) =>

@@ -41,7 +41,8 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
-                log.Error("{0}", $"The scheduled backup of group \"{group.Settings.GroupId}\" to {schedule.Folder} failed, "
+                log.Error("{0}",
+                    $"The scheduled backup of group \"{group.Settings.GroupId}\" to {schedule.Folder} failed, "
                     + $"and is retried in a minute. Earlier backups are kept. {failure.Message}");
             }
 
@@ -56,18 +57,20 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
         var newest = _folder.Newest(now);
         var due = newest is { } last ? schedule.After(last) : _started;
         metrics.Set(newest, due);
-        if (newest is not null && now < due) return due - now < LookEvery ? due - now + TimeSpan.FromMilliseconds(1) : LookEvery;
+        if (newest is not null && now < due)
+            return due - now < LookEvery ? due - now + TimeSpan.FromMilliseconds(1) : LookEvery;
         if ((await group.GetProgress(stop)).Status.Role != RaftRole.Leader) return LookEvery;
 
         var file = _folder.Begin(now);
-        // Failures must not fill the folder.
-        _folder.Prune(int.MaxValue, now);
         await group.Client.Backup(file, cancellationToken: stop);
         var backup = RaftBackup.Verify(file, stop);
         log.Info("group {0}: the scheduled backup {1} is verified: {2} bytes, up to entry {3}", group.Settings.GroupId,
-            _folder.Complete(now), backup.FileBytes, backup.LastEntry.Index);
+            _folder.Complete(now, backup.LastEntry.Index), backup.FileBytes, backup.LastEntry.Index);
         metrics.Set(now, schedule.After(now));
-        _folder.Prune(schedule.Keep, now);
+        if (_folder.Prune(schedule.Keep, now) is { } fuller)
+            log.Warning("{0}", $"The backup {fuller} has more entries than a later one: group "
+                + $"\"{group.Settings.GroupId}\" has lost data since, or has begun anew. That backup and earlier ones "
+                + "are not deleted. Restore it, or move them away.");
         return TimeSpan.Zero;
     }
 }

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>A service's configuration as HOCON, for the tool, which does not see its calls of <c>WithRaft</c>.</summary>
+/// <summary>
+/// A service's configuration as HOCON, for the tool, which does not see its calls of <c>WithRaft</c>.
+/// </summary>
 internal static class AppSettings
 {
     const string UsualSection = "Raft";
@@ -60,7 +62,8 @@ internal static class AppSettings
     static Config OfNode(OptionSource options)
     {
         var node = RaftSettings.Create(options.Values);
-        var remoting = new RemotingOptions(options, Config.Empty, SingleNode.IsWanted(node) ? SingleNode.At(node) : node);
+        var remoting = new RemotingOptions(options, Config.Empty,
+            SingleNode.IsWanted(node) ? SingleNode.At(node) : node);
         var (block, defaults) = (new HoconBlock(), new HoconBlock());
         block.Set(["akka", "raft"], options.Values.Root);
         if (options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, null) is { } system)
@@ -72,7 +75,8 @@ internal static class AppSettings
         {
             defaults.Set($"akka.raft.{SettingKeys.NodeId}", SingleNode.Id);
             defaults.Set($"akka.raft.{SettingKeys.DataDir}", SingleNode.DataDir);
-            defaults.Set($"akka.raft.{SettingKeys.Members}", [$"{SingleNode.Id}={remoting.PublicHost}:{remoting.PublicPort}"]);
+            defaults.Set($"akka.raft.{SettingKeys.Members}",
+                [$"{SingleNode.Id}={remoting.PublicHost}:{remoting.PublicPort}"]);
         }
 
         return block.ToConfig().WithFallback(remoting.Given).WithFallback(defaults.ToConfig());

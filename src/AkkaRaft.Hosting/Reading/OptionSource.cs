@@ -74,7 +74,8 @@ internal sealed class OptionSource
             else if (Keys.FirstOrDefault(key => name.Equals(key.Parent?.Name, AnyCase)) is not { } inner)
                 RefuseUnknown(child, name);
             else if (child.Value is { Length: > 0 })
-                _errors.Add($"{child.Path} = {child.Value}: it must be a section, with settings such as {PathOf(inner)}.");
+                _errors.Add($"{child.Path} = {child.Value}: it must be a section, with settings such as "
+                    + $"{PathOf(inner)}.");
             else ReadAll(child, $"{name}:");
         }
     }
@@ -101,8 +102,10 @@ internal sealed class OptionSource
                 : option.Type == typeof(TimeSpan) ? TimeOf(text) : text);
     }
 
-    void RefuseUnknown(IConfigurationSection child, string name) => _errors.Add($"{child.Path}: there is no such setting."
-        + NearestKey.Hint(name, Keys.Select(key => key.Name).Concat(Keys.Select(key => key.Parent?.Name).OfType<string>())));
+    void RefuseUnknown(IConfigurationSection child, string name) =>
+        _errors.Add($"{child.Path}: there is no such setting."
+        + NearestKey.Hint(name, Keys.Select(key => key.Name)
+            .Concat(Keys.Select(key => key.Parent?.Name).OfType<string>())));
 
     // Empty means the default in HOCON, and nothing in an environment variable.
     void Set(OptionKey option, string text)

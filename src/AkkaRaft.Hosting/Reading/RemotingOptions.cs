@@ -50,7 +50,8 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
 
     // A further node takes the port of the initial members.
     public string? PublicPort => _given.GetString(OptionKeys.Port, null)
-        ?? (OwnAddress ?? (node is { AutoJoin: true, Members: [var first, ..] } ? first.Address : null))?.Split(':')[^1];
+        ?? (OwnAddress
+            ?? (node is { AutoJoin: true, Members: [var first, ..] } ? first.Address : null))?.Split(':')[^1];
 
     string? OwnAddress => node is not null && OwnPlace.AddressOf(node) is var address && RaftMember.IsAddress(address)
         ? address
@@ -67,7 +68,8 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
                 yield return $"{shown}: it must be a port, from {(node is null ? 0 : 1)} to 65535.";
             else if (option.Key is OptionKeys.Host or OptionKeys.BindHost && Uri.CheckHostName(value) == default)
                 yield return $"{shown}: it must be a host name or an IP address, without a port.";
-            else if (hocon.HasPath(option.Key) && hocon.GetString(option.Key, "") is { Length: > 0 } other && other != value)
+            else if (hocon.HasPath(option.Key) && hocon.GetString(option.Key, "") is { Length: > 0 } other
+                && other != value)
                 yield return $"{shown}: {option.Key} says something else, by HOCON or by the options of another group. "
                     + "Remove one of them.";
         }
@@ -89,7 +91,8 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
         }
         catch (RaftSettingsException refused)
         {
-            return refused.Errors.Select(error => TlsSettings.Keys.Where(key => error.StartsWith($"{key} ", StringComparison.Ordinal))
+            return refused.Errors.Select(error =>
+                TlsSettings.Keys.Where(key => error.StartsWith($"{key} ", StringComparison.Ordinal))
                 .Select(key => options.PathOf(key) + error[key.Length..]).FirstOrDefault(error));
         }
     }

@@ -4,15 +4,24 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>Tells the nodes of the Development environment, which <c>WithRaft</c> cannot see.</summary>
-internal static class DevelopmentDefaults
+/// <summary>
+/// Tells the nodes of the Development environment, which <c>WithRaft</c> cannot see. It is the host's first service:
+/// the constructor of any other may make the ActorSystem, which opens its port.
+/// </summary>
+internal sealed class DevelopmentDefaults : IHostedService
 {
-    // The host reads its options when it is built: before any service can make the ActorSystem, which opens its port.
-    public static void AddTo(IServiceCollection services) => services.AddOptions<HostOptions>()
-        .Configure<IServiceProvider>((_, all) =>
-        {
-            if (all.GetService<IHostEnvironment>() is { } environment && environment.IsDevelopment()
-                && all.GetService<InMemoryRaft>() is null && all.GetService<AkkaConfigurationBuilder>() is { } akka)
-                GroupStarts.UseDevelopment(akka, environment);
-        });
+    public DevelopmentDefaults(IServiceProvider services)
+    {
+        if (services.GetService<IHostEnvironment>() is { } environment && environment.IsDevelopment()
+            && services.GetService<InMemoryRaft>() is null
+            && services.GetService<AkkaConfigurationBuilder>() is { } akka)
+            GroupStarts.UseDevelopment(akka, environment);
+    }
+
+    public static void AddTo(IServiceCollection services) =>
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

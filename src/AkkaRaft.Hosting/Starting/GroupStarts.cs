@@ -30,7 +30,8 @@ internal static class GroupStarts
         var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config, akka, options, remoting));
         return Add(akka, declared, (system, _) =>
         {
-            var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config, akka, options, remoting));
+            var client = RaftClient.CreateShared(system,
+                ClientSettings(system.Settings.Config, akka, options, remoting));
             return new HostedGroup(client.Settings.GroupId, client, null);
         });
     }

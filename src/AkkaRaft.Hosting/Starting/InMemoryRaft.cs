@@ -11,7 +11,8 @@ internal sealed class InMemoryRaft
     {
         if (services.LastOrDefault(service => service.ServiceType == typeof(AkkaConfigurationBuilder))
             is not { ImplementationFactory: { } configured } builder)
-            throw new InvalidOperationException("UseInMemoryRaft has found no ActorSystem to change. Call it after AddAkka.");
+            throw new InvalidOperationException("UseInMemoryRaft has found no ActorSystem to change. Call it after "
+                + "AddAkka.");
         services.Remove(builder);
         services.AddSingleton(new InMemoryRaft());
         services.AddSingleton(all =>

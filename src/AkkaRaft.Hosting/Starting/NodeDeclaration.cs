@@ -11,7 +11,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>One call of <c>WithRaft</c>: the node's settings by options, HOCON and environment, and its start.</summary>
+/// <summary>
+/// One call of <c>WithRaft</c>: the node's settings by options, HOCON and environment, and its start.
+/// </summary>
 internal sealed class NodeDeclaration
 {
     readonly AkkaConfigurationBuilder _akka;
@@ -50,13 +52,19 @@ internal sealed class NodeDeclaration
     public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine)
     {
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
-        var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}", resolver.GetService);
+        if (_developmentFolder is not null && own.Host == "0.0.0.0")
+            throw new RaftSettingsException($"Group \"{Group}\" cannot run as a single node. Nothing was started.",
+                [$"{_options.PathOf(OptionKeys.Host)} is required, such as 127.0.0.1: the ActorSystem was made before "
+                    + "the host's start, and listens at all addresses."]);
+        var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}",
+            resolver.GetService);
         var group = Raft.Get(system).Start(machine, settings);
         var log = Logging.GetLogger(system, typeof(Raft));
         if (_developmentFolder is not null)
             log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "
                 + $"it as a single node at {settings.Self!.Address}"
-                + (settings.JournalPluginId.Length == 0 ? $", with its data in {Path.GetFullPath(settings.DataDir)}" : "")
+                + (settings.JournalPluginId.Length == 0 ? $", with its data in {Path.GetFullPath(settings.DataDir)}"
+                    : "")
                 + $". Nothing is replicated. For a cluster, set {settings.PathOf(SettingKeys.Members)}.");
         if (resolver.GetService(typeof(NodeFailures)) is NodeFailures failures) _ = failures.Watch(group);
         if (backups is not null)
@@ -75,7 +83,8 @@ internal sealed class NodeDeclaration
         if (services(typeof(InMemoryRaft)) is not null)
             return (Checked(SingleNode.InMemory(settings, name ?? "any", address), errors), null);
 
-        if (_developmentFolder is { } folder) settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
+        if (_developmentFolder is { } folder)
+            settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
         errors.AddRange(_remotingErrors);
         if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var said
             && said != name)

@@ -38,7 +38,8 @@ internal static class RemotingDefaults
 
     /// <summary>Adds the address and TLS that the options of a node or client give.</summary>
     /// <returns>What is wrong with them.</returns>
-    public static IReadOnlyList<string> AddOptions(AkkaConfigurationBuilder akka, OptionSource options, RaftSettings? node)
+    public static IReadOnlyList<string> AddOptions(AkkaConfigurationBuilder akka, OptionSource options,
+        RaftSettings? node)
     {
         var remoting = new RemotingOptions(options, HoconOf(akka), node);
         List<string> errors = [.. remoting.Errors()];

@@ -9,7 +9,8 @@ internal sealed class JoinOutcome(SimulatedCluster cluster)
     TimeSpan _ledAt = cluster.Now;
 
     public bool HaveAllJoined => cluster.Leader is { } number && cluster.AllNodes[number - 1].View.State is { } leader
-        && leader.Configurations.EffectiveIndex <= leader.CommitIndex && leader.CommitIndex >= leader.Leadership!.FirstIndex
+        && leader.Configurations.EffectiveIndex <= leader.CommitIndex
+        && leader.CommitIndex >= leader.Leadership!.FirstIndex
         && cluster.AllNodes.All(node => node.View.State?.Storage is { } storage
             && (leader.Configuration.HasRemoved(storage)
                 || (leader.Configuration.Names(node.Id, storage) && leader.Configuration.IsVoter(node.Id))));

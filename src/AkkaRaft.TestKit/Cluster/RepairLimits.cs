@@ -15,7 +15,7 @@ internal static class RepairLimits
         return floors.Count > 0 && !states.Exists(CouldWin);
 
         bool CouldWin(NodeState candidate) => !candidate.Configuration.Members.IsEmpty
-            && candidate.Configurations.MayVote(candidate.Self, candidate.CommitIndex)
+            && candidate.Configurations.MayVote(candidate.Self, candidate.Storage, candidate.CommitIndex)
             && Grants(candidate.Self, candidate.Log.Last)
             && candidate.Quorum.Holds(voter => Grants(voter, candidate.Log.Last) && !IsUnmet(voter, candidate));
 

@@ -164,7 +164,8 @@ public sealed partial class SimulatedCluster
     }
 
     /// <summary>
-    /// With <see cref="ClusterOptions.AutoJoin"/>: lets virtual time pass until every node votes, unless it was removed.
+    /// With <see cref="ClusterOptions.AutoJoin"/>: lets virtual time pass until every node votes, unless it was
+    /// removed.
     /// </summary>
     /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
     /// <returns>False if a majority of the voters has lost its disks: then all wait, and say to run recover.</returns>

@@ -28,7 +28,8 @@ internal sealed class JoinPlanner(SimulationRandom random, int initial, int node
             // The first member's disk matters most while the cluster forms.
             var node = random.Chance(0.3) ? 1 : random.Between(1, nodes);
             var at = duration * random.Fraction();
-            yield return random.Chance(0.4) ? WipeInBootstrap(node) : Of(at, "WipeDisk", node, (cluster, it) => cluster.WipeDisk(it));
+            yield return random.Chance(0.4)
+                ? WipeInBootstrap(node) : Of(at, "WipeDisk", node, (cluster, it) => cluster.WipeDisk(it));
             yield return Restart(at + random.Between(1.Milliseconds(), 1.Seconds()), node);
         }
 
@@ -44,7 +45,8 @@ internal sealed class JoinPlanner(SimulationRandom random, int initial, int node
             cluster => cluster.WipeDiskInBootstrap(node, after)) { Nodes = [node] };
     }
 
-    static PlannedAction Restart(TimeSpan at, int node) => Of(at, "Restart", node, (cluster, it) => cluster.Restart(it));
+    static PlannedAction Restart(TimeSpan at, int node) =>
+        Of(at, "Restart", node, (cluster, it) => cluster.Restart(it));
 
     static PlannedAction Of(TimeSpan at, string call, int node, Action<SimulatedCluster, int> run) =>
         new(at, $"cluster.{call}({node});", cluster => run(cluster, node)) { Nodes = [node] };

@@ -104,17 +104,38 @@ public static class MembersCommands
             Description = "Even if a majority of the remaining voters does not answer: nothing is committed until "
                 + "it does.",
         };
-        return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed.",
-            [node, more], [force],
-            (result, said, json) =>
+        return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
+            + "With auto-join and without --group, it is removed from every group of its process.",
+            [node, more], [force], async (result, said, json) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
-            return Run(app, said, json, $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}",
-                async (client, _) =>
+            var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
+            IReadOnlyList<GroupId> others = [];
+            var exitCode = await Run(app, said, json, plan, async (client, _) =>
             {
-                foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), said.Timeout);
-                return await client.RemoveMember(gone[^1], result.GetValue(force), said.Timeout);
+                // A group that kept a stopped node as a voter would lose its majority at the next restart.
+                if (app.ServesAnyGroup && result.GetResult("--group") is null)
+                {
+                    var leader = await client.FindLeader(said.Timeout);
+                    others = (await client.GetStatus(leader.Node, said.Timeout)).Bootstrap.OtherGroups;
+                }
+
+                return await RemoveAll(client, said);
             });
+            foreach (var group in others)
+            {
+                if (exitCode == ExitCodes.Done)
+                    exitCode = await Run(app, said with { Group = group }, json, $"{plan} from group {group}",
+                        RemoveAll);
+            }
+
+            return exitCode;
+
+            async Task<RaftConfiguration> RemoveAll(RaftClient client, ClientOptions options)
+            {
+                foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), options.Timeout);
+                return await client.RemoveMember(gone[^1], result.GetValue(force), options.Timeout);
+            }
         });
     }
 

@@ -86,7 +86,8 @@ public static class RecoverCommand
     {
         var before = node.Report;
         Console.WriteLine(OfflineText.Of(before));
-        if (before.Configuration is { RecoveryMark: not 0 } now && before.LastEntry.Index == now.Index)
+        if (before.Configuration is { RecoveryMark: not 0 } now && before.LastEntry.Index == now.Index
+            && now.Voters.All(voter => voter.Id == before.Node))
         {
             StderrLogger.Say("This node was already recovered, and has not led since: start it. Nothing was changed. "
                 + "Another recovery would exclude the nodes that have joined it meanwhile.");

@@ -165,7 +165,7 @@ internal sealed class AutopilotPolicy
             }
 
             var added = new RaftWantedMember(new RaftMember(id, there.Address), RaftMemberRole.Learner)
-                { PromoteWhenCaughtUp = there.Storage is not null };
+                { PromoteWhenCaughtUp = there is { Storage: not null, IsLearner: false } };
             yield return (Act(AutopilotStepKind.Add, $"adds node {added.Member} as a learner", [.. Wanted(), added]),
                 there.Storage is null ? "it is Up and reachable in the cluster, and no member" : "it asks to join");
         }

@@ -49,7 +49,7 @@ internal sealed record NodeClaim(string Address)
     /// <summary>It is never to vote.</summary>
     public bool IsLearner { get; init; }
 
-    /// <summary>Set if the node itself asks to join, with a storage that no member has. It is then to vote.</summary>
+    /// <summary>Set if the node itself asks to join, with a storage that no member has.</summary>
     public StorageId? Storage { get; init; }
 
     /// <summary>How long it has asked without a break.</summary>

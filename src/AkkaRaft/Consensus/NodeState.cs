@@ -92,14 +92,15 @@ internal sealed class NodeState
 
     public Quorum Quorum => Configuration.Quorum;
 
-    public bool IsOnlyVoter => Quorum.Voters.Length == 1 && Quorum.Contains(Self);
+    public bool IsOnlyVoter => Quorum.Voters.Length == 1 && Configurations.IsVoter(Configuration, Self, Storage);
 
     /// <summary>
     /// A node may stand if it votes in the newest committed configuration or in a later one: an uncommitted removal
     /// must not silence the only up-to-date voter (B21, B72). After a restart nothing in the log is known to be
     /// committed.
     /// </summary>
-    public bool MayCampaign => !WasToldRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, CommitIndex);
+    public bool MayCampaign =>
+        !WasToldRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, Storage, CommitIndex);
 
     /// <summary>
     /// Another node knows of this one's removal, the log here does not (B23). Until a leader is heard.

@@ -77,7 +77,8 @@ internal static class RaftMeter
     public static readonly ObservableGauge<double> BackupAge = Meter.CreateObservableGauge("akkaraft.backup.age",
         () => BackupMetrics.Ages, "s", "Age of the newest verified backup in a node's backup folder.");
 
-    public static readonly ObservableGauge<double> BackupOverdue = Meter.CreateObservableGauge("akkaraft.backup.overdue",
+    public static readonly ObservableGauge<double> BackupOverdue =
+        Meter.CreateObservableGauge("akkaraft.backup.overdue",
         () => BackupMetrics.Delays, "s", "Time since the next backup was due in a node's backup folder, else 0.");
 
     /// <summary>Whether somebody wants what a node tells at each tick.</summary>

@@ -52,6 +52,9 @@ internal sealed record RaftNodeOptions
     /// <summary>What was corrupt, and is written again, when the node's folder was opened.</summary>
     public NodeFault? FoundAtOpen { get; init; }
 
+    /// <inheritdoc cref="RaftBootstrapStatus.OtherGroups" />
+    public Func<IReadOnlyList<GroupId>> OtherGroups { get; init; } = () => [];
+
     public ContactDiscovery? Discovery { get; init; }
 
     public JournalClaim Claim { get; init; } = new();

@@ -98,8 +98,8 @@ public sealed partial class RaftOfflineNode
             errors.Add($"{settings.PathOf(SettingKeys.Join)} = on: a restored node founds a cluster. Set it off, and "
                 + $"{settings.PathOf(SettingKeys.Members)} to the nodes that are restored from this backup.");
         else if (settings.Self is null)
-            errors.Add($"{settings.PathOf(SettingKeys.NodeId)} = \"{settings.NodeId}\" is not an initial member. Restore "
-                + "the initial members, and start this node with an empty folder: it joins by itself.");
+            errors.Add($"{settings.PathOf(SettingKeys.NodeId)} = \"{settings.NodeId}\" is not an initial member. "
+                + "Restore the initial members, and start this node with an empty folder: it joins by itself.");
         if (settings.ClusterId == header.Cluster)
         {
             errors.Add($"{settings.PathOf(SettingKeys.ClusterId)} = \"{settings.ClusterId}\" is the cluster of the "

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Discovery;
 using Akka.Event;
@@ -6,7 +7,8 @@ using AkkaRaft.Node;
 namespace AkkaRaft;
 
 /// <summary>What a lookup has found, as <c>host:port</c>.</summary>
-internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializationVerificationNeeded,
+    IDeadLetterSuppression;
 
 /// <summary>Finds the addresses of nodes through Akka.Discovery, for one actor.</summary>
 internal sealed class ContactDiscovery
@@ -45,7 +47,9 @@ internal sealed class ContactDiscovery
         }
     }
 
-    /// <summary>Sends <see cref="Discovered"/> to the actor, unless a lookup is in flight or was made just now.</summary>
+    /// <summary>
+    /// Sends <see cref="Discovered"/> to the actor, unless a lookup is in flight or was made just now.
+    /// </summary>
     public void LookUp(IActorRef actor, TimeSpan now)
     {
         if (!_last.IsCompleted || now < _nextAt) return;
@@ -53,7 +57,7 @@ internal sealed class ContactDiscovery
         _last = Find(actor);
     }
 
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "A plug-in may throw anything.")]
+    [SuppressMessage("Design", "CA1031", Justification = "A plug-in may throw anything.")]
     async Task Find(IActorRef actor)
     {
         try

@@ -29,7 +29,8 @@ public sealed partial class RaftSettings
         With(SettingKeys.ReplaceAfter, copy => copy.ReplaceAfter = value);
 
     /// <inheritdoc cref="Discovery" />
-    public RaftSettings WithDiscovery(string value) => With(SettingKeys.Discovery, copy => copy.Discovery = value ?? "");
+    public RaftSettings WithDiscovery(string value) =>
+        With(SettingKeys.Discovery, copy => copy.Discovery = value ?? "");
 
     /// <inheritdoc cref="DataDir" />
     public RaftSettings WithDataDir(string value) => With(SettingKeys.DataDir, copy => copy.DataDir = value);

@@ -62,7 +62,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
 
     void CheckMembers()
     {
-        if (!WasRead(SettingKeys.Members) || (settings.AutoJoin && (settings.Join || settings.Members.Count == 0))) return;
+        if (!WasRead(SettingKeys.Members) || (settings.AutoJoin && (settings.Join || settings.Members.Count == 0)))
+            return;
         if (settings.Join && settings.Members.Count > 0)
         {
             Error(SettingKeys.Join, "on",
@@ -104,9 +105,11 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     {
         if (!settings.AutoJoin) return;
         var key = settings.PathOf(SettingKeys.AutoJoin);
-        if (settings.Join) Error(SettingKeys.Join, "on", $"with {key} = on a node joins by itself. Remove one of them.");
+        if (settings.Join)
+            Error(SettingKeys.Join, "on", $"with {key} = on a node joins by itself. Remove one of them.");
         else if (WasRead(SettingKeys.Members) && settings.Members.Count < 3)
-            Error(SettingKeys.Members, $"[{settings.Members.Count} members]", $"with {key} = on it names at least three "
+            Error(SettingKeys.Members, $"[{settings.Members.Count} members]",
+                $"with {key} = on it names at least three "
                 + "initial members, as \"id=host:port\". With fewer, a lost disk could start a second cluster.");
         if (settings.MaxFormat is >= Formats.First and < Formats.AutoJoin)
             Error(SettingKeys.MaxFormat, Number(settings.MaxFormat), $"{key} = on needs format {Formats.AutoJoin}.");

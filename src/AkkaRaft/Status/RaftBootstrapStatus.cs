@@ -32,4 +32,16 @@ public sealed record RaftBootstrapStatus
 
     /// <summary>Whether the node waits for a bootstrap, and has heard of no node with data of its group.</summary>
     public bool IsNewGroup { get; init; }
+
+    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the other groups with it in the node's process.</summary>
+    public IReadOnlyList<GroupId> OtherGroups { get; init; } = [];
+
+    /// <summary>Compares the groups too.</summary>
+    public bool Equals(RaftBootstrapStatus? other) => other is not null
+        && (Checksum, PreventedBy, OtherCluster, Storage, Waiting, IsNewGroup)
+            == (other.Checksum, other.PreventedBy, other.OtherCluster, other.Storage, other.Waiting, other.IsNewGroup)
+        && OtherGroups.SequenceEqual(other.OtherGroups);
+
+    /// <inheritdoc />
+    public override int GetHashCode() => HashCode.Combine(Checksum, Storage);
 }

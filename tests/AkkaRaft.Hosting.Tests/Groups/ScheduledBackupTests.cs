@@ -15,14 +15,15 @@ public sealed class ScheduledBackupTests : HostedTest
 
     string Folder => Path.Combine(App.Folder, "backups");
 
-    IEnumerable<string> Files => Directory.GetFiles(Folder).Select(file => Path.GetFileName(file).Replace(_cluster, "C"))
+    IEnumerable<string> Files =>
+        Directory.GetFiles(Folder).Select(file => Path.GetFileName(file).Replace(_cluster, "C"))
         .Order(StringComparer.Ordinal);
 
     [Fact]
     public async Task The_first_is_taken_at_once_a_missed_one_is_made_up_for_and_only_its_own_old_files_go()
     {
         Directory.CreateDirectory(Folder);
-        string[] others = ["C+default+20990101T000000Z.backup", "C+other+20200101T000000Z.backup", "notes.txt"];
+        string[] others = ["C+default+20990101T000000Z+1.backup", "C+other+20200101T000000Z+1.backup", "notes.txt"];
         foreach (var file in others.Append("C+default+20200101T000000Z.unverified.partial"))
             File.WriteAllText(Path.Combine(Folder, file.Replace("C+", $"{_cluster}+")), "");
         await Begin();
@@ -53,6 +54,21 @@ public sealed class ScheduledBackupTests : HostedTest
         File.Delete(Folder);
         await WhenThereIs("T1");
         await Eventually.Holds("no delay", () => Gauge("akkaraft.backup.overdue") == 0);
+    }
+
+    [Fact]
+    public void A_cluster_that_began_anew_never_deletes_the_backups_of_the_one_before()
+    {
+        var folder = new BackupFolder(Folder, new ClusterId(_cluster), new GroupId("g"));
+        foreach (var index in (int[])[100, 200, 300, 3, 150, 450, 600, 700])
+        {
+            _time.Advance(TimeSpan.FromHours(1));
+            File.WriteAllText(folder.Begin(_time.GetUtcNow()), "");
+            folder.Complete(_time.GetUtcNow(), new LogIndex(index));
+            folder.Prune(keep: 2, _time.GetUtcNow());
+        }
+
+        Files.Select(file => file.Split('+', '.')[3]).ShouldBe(["200", "300", "3", "600", "700"]);
     }
 
     async Task Begin()

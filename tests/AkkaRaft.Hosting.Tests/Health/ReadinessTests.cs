@@ -49,7 +49,8 @@ public sealed class ReadinessTests
         var status = StatusOf(RaftRole.Follower, "2");
         var learner = new RaftConfigurationMember(status.Node, "a:1", RaftMemberRole.Learner);
 
-        IsReady(status with { Bootstrap = new() { Waiting = "its log names the old storage" } }, 0.1, 0.1).ShouldBeFalse();
+        IsReady(status with { Bootstrap = new() { Waiting = "its log names the old storage" } }, 0.1, 0.1)
+            .ShouldBeFalse();
         IsReady(With(learner with { PromoteWhenCaughtUp = true }), 0.1, 0.1).ShouldBeFalse();
         IsReady(With(learner), 0.1, 0.1).ShouldBeTrue();
 

@@ -16,10 +16,8 @@ public sealed class DevelopmentTests : HostedTest
     {
         for (var start = 1; start <= 2; start++)
         {
-            // A service that is made before the host starts makes the ActorSystem early.
             var host = App.Build(akka => akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-                .WithRaft<Tally>(options => options.Port = _port), In(Environments.Development));
-            host.Services.GetRequiredService<ActorSystem>();
+                .WithRaft<Tally>(options => options.Port = _port), In(Environments.Development, usesSystem: true));
             await host.StartAsync();
             var tally = host.Services.GetRequiredService<IRaft<Tally>>();
 
@@ -47,7 +45,8 @@ public sealed class DevelopmentTests : HostedTest
     {
         var host = await App.Start(akka => akka.WithRaft<Tally>().AddHocon($$"""
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{_port}} }
-            akka.raft { cluster-id = story, node-id = a, members = ["a=127.0.0.1:{{_port}}"], data-dir = "{{App.Folder}}" }
+            akka.raft { cluster-id = story, node-id = a, members = ["a=127.0.0.1:{{_port}}"] }
+            akka.raft.data-dir = "{{App.Folder}}"
             """, HoconAddMode.Append), In(Environments.Development));
 
         var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
@@ -74,9 +73,17 @@ public sealed class DevelopmentTests : HostedTest
     public void In_memory_needs_an_ActorSystem_to_change() =>
         Should.Throw<InvalidOperationException>(() => new ServiceCollection().UseInMemoryRaft());
 
-    Action<HostApplicationBuilder> In(string environment) => builder =>
+    Action<HostApplicationBuilder> In(string environment, bool usesSystem = false) => builder =>
     {
         (builder.Environment.EnvironmentName, builder.Environment.ContentRootPath) = (environment, App.Folder);
         builder.Logging.AddProvider(_warnings);
+        if (usesSystem) builder.Services.AddHostedService<UsesTheSystem>();
     };
+
+    /// <summary>Its constructor makes the ActorSystem before any service starts.</summary>
+    sealed class UsesTheSystem(ActorSystem system) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            system.WhenTerminated.WaitAsync(stoppingToken);
+    }
 }

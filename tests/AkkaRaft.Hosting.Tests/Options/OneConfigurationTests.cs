@@ -55,23 +55,28 @@ public sealed class OneConfigurationTests : HostedTest
     public async Task A_joining_node_and_a_client_find_the_cluster_through_discovery()
     {
         int[] ports = [.. Enumerable.Range(0, 7).Select(_ => FreePort.Next())];
-        string Members(int from) => $"[{string.Join(", ", ports[from..(from + 3)].Select((port, i) => $"\"{i + 1}=127.0.0.1:{port}\""))}]";
+        string Members(int from) =>
+            $"[{string.Join(", ", ports[from..(from + 3)].Select((port, i) => $"\"{i + 1}=127.0.0.1:{port}\""))}]";
         var discovery = $$"""
             akka.discovery.method = config
             akka.discovery.config.services.tally.endpoints = ["127.0.0.1:{{ports[1]}}"]
             """;
         for (var node = 1; node <= 3; node++) await App.Start(With($"AutoJoin=true NodeId={node}", Members(0)));
 
-        await App.Start(akka => With($"AutoJoin=true NodeId=4 Host=127.0.0.1 Port={ports[3]} Discovery=tally", Members(4))(
+        await App.Start(akka =>
+            With($"AutoJoin=true NodeId=4 Host=127.0.0.1 Port={ports[3]} Discovery=tally", Members(4))(
             akka.AddHocon(discovery, HoconAddMode.Append)));
-        var outside = await App.Start(akka => akka.AddHocon(discovery, HoconAddMode.Append).WithRaftClient<Tally>(options =>
+        var outside = await App.Start(akka =>
+            akka.AddHocon(discovery, HoconAddMode.Append).WithRaftClient<Tally>(options =>
             (options.ClusterId, options.Discovery, options.Host, options.Port) = ("story", "tally", "127.0.0.1", 0)));
 
         var client = await outside.Services.GetRequiredService<IRaft<Tally>>().GetClient();
-        (await client.Query<long>(new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local }, HostedApp.Patience))
+        (await client.Query<long>(new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local },
+            HostedApp.Patience))
             .ShouldBe(0);
         (await client.Propose<long>(new Increase(2), HostedApp.Patience)).ShouldBe(2);
-        await Eventually.Holds("four voters", async () => (await client.GetConfiguration(HostedApp.Patience)).Voters.Count() == 4);
+        await Eventually.Holds("four voters", async () => (await client.GetConfiguration(HostedApp.Patience))
+            .Voters.Count() == 4);
         await Eventually.Holds("four answers", async () => (await client.Diagnose()).Explanations.Count == 4);
     }
 
@@ -80,7 +85,8 @@ public sealed class OneConfigurationTests : HostedTest
     {
         var host = App.Build(akka => akka.WithRaft<Tally>(App.Alone() + (options => options.Discovery = "tally")));
 
-        (await host.StartAsync().ShouldThrowAsync<RaftSettingsException>()).Message.ShouldContain("akka.discovery.method");
+        (await host.StartAsync().ShouldThrowAsync<RaftSettingsException>())
+            .Message.ShouldContain("akka.discovery.method");
     }
 
     [Fact]
@@ -101,11 +107,13 @@ public sealed class OneConfigurationTests : HostedTest
 
     Action<AkkaConfigurationBuilder> With(string values, string members)
     {
-        var all = values.Split(' ').Select(value => value.Split('=')).ToDictionary(pair => pair[0], string? (pair) => pair[1]);
+        var all = values.Split(' ').Select(value => value.Split('='))
+            .ToDictionary(pair => pair[0], string? (pair) => pair[1]);
         (all["ClusterId"], all["Members"]) = ("story", members);
         all.TryAdd("DataDir", Path.Combine(App.Folder, all.GetValueOrDefault("NodeId") ?? "node"));
         var section = new ConfigurationBuilder()
-            .AddInMemoryCollection(all.ToDictionary(pair => $"Raft:{pair.Key}", pair => pair.Value)).Build().GetSection("Raft");
+            .AddInMemoryCollection(all.ToDictionary(pair => $"Raft:{pair.Key}", pair => pair.Value)).Build()
+            .GetSection("Raft");
         return akka => akka.WithRaft<Tally>(section);
     }
 }

@@ -43,7 +43,8 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
 
         await FormsACluster(hosts);
 
-        foreach (var name in hosts.Environment.Keys.Where(name => name.Contains("Tls", StringComparison.Ordinal)).ToList())
+        foreach (var name in hosts.Environment.Keys.Where(name => name.Contains("Tls", StringComparison.Ordinal))
+            .ToList())
             hosts.Environment.Remove(name);
         (await hosts.Tool(0, "status")).ExitCode.ShouldBe(3, "the nodes answer only with TLS");
     });
@@ -65,11 +66,13 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         {
             "Dockerfile" => [Path.Combine(s_tools, "node_modules", ".bin", "dockerfile-utils"), "lint", file],
             "compose.yaml" => ["docker-compose", "--file", file, "config", "--quiet"],
-            "kubernetes.yaml" => ["node", RepositoryRoot.PathOf("tests", "AkkaRaft.Process.Tests", "Deploy", "validate.mjs"), s_tools, file],
+            "kubernetes.yaml" => ["node",
+                RepositoryRoot.PathOf("tests", "AkkaRaft.Process.Tests", "Deploy", "validate.mjs"), s_tools, file],
             _ => ["systemd-analyze", "verify", file],
         };
         await using var tool = ChildProcess.Start(new(command[0], command[1..]));
         var exitCode = await tool.Exited.WaitAsync(Patience);
-        return string.Join('\n', tool.Output.Lines.Concat(tool.Errors.Lines)) + (exitCode == 0 ? "" : $"exit code {exitCode}");
+        return string.Join('\n', tool.Output.Lines.Concat(tool.Errors.Lines))
+            + (exitCode == 0 ? "" : $"exit code {exitCode}");
     }
 }

@@ -30,7 +30,8 @@ internal sealed class SeatLoad : IAsyncDisposable
         new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (seat, _) =>
         {
             // An error is problem details, and an empty answer a lost write.
-            var buyer = await Eventually.Holds($"seat {seat}", () => _machines.Ask(host, HttpMethod.Get, $"default/{seat}"),
+            var buyer = await Eventually.Holds($"seat {seat}", () =>
+                _machines.Ask(host, HttpMethod.Get, $"default/{seat}"),
                 answer => answer is "" or "ann");
             buyer.ShouldBe("ann", $"seat {seat} was acknowledged");
         });
@@ -48,7 +49,8 @@ internal sealed class SeatLoad : IAsyncDisposable
         while (!_isOver && await pace.WaitForNextTickAsync())
         {
             var (seat, hosts) = (Interlocked.Increment(ref _next), _machines.Running.ToList());
-            if (hosts.Count > 0 && await _machines.Ask(hosts[(int)(seat % hosts.Count)], HttpMethod.Put, $"default/{seat}") == "true")
+            if (hosts.Count > 0
+                && await _machines.Ask(hosts[(int)(seat % hosts.Count)], HttpMethod.Put, $"default/{seat}") == "true")
                 _acknowledged.Enqueue(seat);
         }
     }

@@ -79,18 +79,19 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
 
     static async Task ScaleDown(Machines pods)
     {
-        foreach (var group in (string[])["default", "balcony"])
-            await Succeed(pods, 1, "members", "remove", "orders-3", "orders-4", "--group", group);
+        await Succeed(pods, 1, "members", "remove", "orders-3", "orders-4");
         await pods.Stop(3);
 
         // The removed storage stays out, also after a restart.
         await pods.Stop(4);
         pods.Start(4);
         await pods.When(4, "ready", "Unhealthy");
-        await Eventually.Holds("its removal", () => pods.Tool(4, "explain", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
+        await Eventually.Holds("its removal", () =>
+            pods.Tool(4, "explain", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
             run => run.Output.Contains("was removed", StringComparison.Ordinal));
         await pods.Stop(4);
         (await VotersAt(pods, 2)).Keys.ShouldBe(Names(0, 1, 2));
+        (await VotersAt(pods, 2, "balcony")).Keys.ShouldBe(Names(0, 1, 2));
     }
 
     static async Task RestoreTheNextBackup(Machines pods)

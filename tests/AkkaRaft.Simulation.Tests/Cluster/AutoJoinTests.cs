@@ -53,6 +53,21 @@ public sealed class AutoJoinTests
     }
 
     [Fact]
+    public void A_learner_for_good_is_a_learner_again_after_the_loss_of_its_disk()
+    {
+        using var cluster = Serving(spares: 1);
+        cluster.ChangeMembers([1, 2, 3], learners: [4]);
+        cluster.RunFor(5.Seconds());
+        var before = Members(cluster)!.Learners.ShouldHaveSingleItem();
+
+        cluster.WipeDisk(4);
+        cluster.Restart(4);
+        cluster.RunFor(30.Seconds());
+
+        Members(cluster)!.Learners.ShouldHaveSingleItem().Storage.ShouldNotBe(before.Storage);
+    }
+
+    [Fact]
     public void A_storage_that_was_removed_stays_out_until_its_folder_is_emptied()
     {
         using var cluster = Serving(spares: 1);

@@ -2,7 +2,9 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 
 public sealed class SnapshotTests
 {
-    /// <summary>The short last chunk must not overtake the long one: each gap would make the leader read both again.</summary>
+    /// <summary>
+    /// The short last chunk must not overtake the long one: each gap would make the leader read both again.
+    /// </summary>
     [Fact]
     public void Chunks_that_span_many_rows_are_sent_in_order()
     {

@@ -16,6 +16,7 @@ public sealed class BusyGroup : IAsyncLifetime
 
     readonly int _port = FreePort.Next();
     MeterProvider? _prometheus;
+    AkkaRaft.Metrics.BackupMetrics? _backups;
 
     public LocalCluster Nodes { get; } = new(3, Name);
 
@@ -30,6 +31,9 @@ public sealed class BusyGroup : IAsyncLifetime
             Nodes.Start(node, settings => settings.WithSnapshotEntries(20).WithSnapshotTrailingEntries(10));
         foreach (var node in Nodes.Groups.Values) await node.WhenReady.WaitAsync(Patience);
         var group = Nodes.Groups[1];
+        // As a host with scheduled backups does.
+        _backups = new(group.Settings, TimeProvider.System, DateTimeOffset.UnixEpoch);
+        _backups.Set(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch);
         for (var i = 0; i < Commands; i++) await group.Propose<long>(new Increase(1), Patience);
         for (var i = 0; i < Queries; i++) await group.Query<long>(new HowMany(), timeout: Patience);
         await Should.ThrowAsync<CommandRejectedException>(group.Propose<long>(new HowMany(), Patience));
@@ -39,6 +43,7 @@ public sealed class BusyGroup : IAsyncLifetime
     {
         await Nodes.DisposeAsync();
         Collector.Dispose();
+        _backups?.Dispose();
         _prometheus?.Dispose();
     }
 

@@ -12,6 +12,8 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
     static readonly string[] PrometheusNames =
     [
         "akkaraft_apply_lag gauge",
+        "akkaraft_backup_age_seconds gauge",
+        "akkaraft_backup_overdue_seconds gauge",
         "akkaraft_client_operation_duration_seconds histogram",
         "akkaraft_commands_failed_total counter",
         "akkaraft_commit_duration_seconds histogram",

@@ -53,6 +53,19 @@ public sealed class BootstrapModelTests
         third.Follows.ShouldBe(1UL);
     }
 
+    [Theory, InlineData("old"), InlineData(null)]
+    public void A_node_that_catches_up_does_not_take_the_place_of_an_only_voter_with_its_name(string? named)
+    {
+        var before = new Configuration([new Member(Id(1), "n1:1") { Storage = named is null ? null : new(named) }]);
+        var entry = new ConfigurationEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch, before);
+
+        var node = new NodeState(Id(1), new CoreOptions(),
+            new RecoveredState(new Term(1), null, Configuration.Empty, [entry]) { Storage = new("new") }, 1, default);
+
+        node.MayCampaign.ShouldBeFalse();
+        node.IsOnlyVoter.ShouldBeFalse();
+    }
+
     static NodeId Id(int number) => new($"{number}");
 
     static Configuration Attempt(ulong mark, params string[] storages) =>
@@ -73,7 +86,7 @@ public sealed class BootstrapModelTests
         public Configuration? Holds { get; set; }
 
         public JoinReport Report => Holds is null
-            ? Accepted.Report(JoinData.Empty, Term.Zero)
+            ? Accepted.Report(Term.Zero)
             : new JoinReport(JoinData.Stored, Holds.RecoveryMark, 0, Term.Zero);
 
         public void Restart() => (Accepted, Rounds) = (new(id, storage, Accepted.All), new(initial));
@@ -122,7 +135,8 @@ public sealed class BootstrapModelTests
                     break;
                 case var _ when _sent.Count > 0:
                     // Mostly one of the last few.
-                    Deliver(_sent[^Math.Min(_sent.Count, _random.Next(4) == 0 ? 1 + _random.Next(_sent.Count) : 1 + _random.Next(8))]);
+                    Deliver(_sent[^Math.Min(_sent.Count, _random.Next(4) == 0
+                        ? 1 + _random.Next(_sent.Count) : 1 + _random.Next(8))]);
                     break;
             }
         }

@@ -139,9 +139,11 @@ internal static class Messages
         ["append-entries-heartbeat-sent-at"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4)) { Clock = Micros(3_600_000_001), SentAt = Micros(7_200_000_002) }),
         ["pulse"] = new Pulse("127.0.0.1:4051", 0x0123456789abcdef, Micros(7_200_000_002), [3, 0xfedcba9876543210]),
         ["identity-refused"] = new IdentityRefused(KnownHeader, new StorageId("ffeeddccbbaa99887766554433221100"), new LogIndex(57)),
-        ["join-probe"] = new JoinProbe(KnownHeader, IsReply: true, new JoinReport(JoinData.Empty, 0xb007570123456789, 2, new Term(7)))
+        ["join-probe"] = new JoinProbe(KnownHeader, IsReply: true,
+            new JoinReport(JoinData.Empty, 0xb007570123456789, 2, new Term(7)))
         {
-            Offer = new BootstrapOffer(new(Joint.Voters) { RecoveryMark = 0xb00757ba98765432, Removed = [5, 6] }, After: 2),
+            Offer = new BootstrapOffer(new(Joint.Voters) { RecoveryMark = 0xb00757ba98765432, Removed = [5, 6] },
+                After: 2),
             Leader = "127.0.0.1:4052",
             Verdict = "its storage was removed",
         },

@@ -13,7 +13,8 @@ public sealed class SeatMachine : TableStateMachine
     public SeatMachine()
     {
         var buyers = Table<string, string>("buyers");
-        Command((Reserve command) => buyers.TryAdd(command.Seat, command.Buyer) || buyers[command.Seat] == command.Buyer);
+        Command((Reserve command) => buyers.TryAdd(command.Seat, command.Buyer)
+            || buyers[command.Seat] == command.Buyer);
         Query((BuyerOf query) => buyers.GetValueOrDefault(query.Seat));
     }
 }

@@ -18,7 +18,11 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     int _format = Formats.First;
 
     /// <summary>With discovery: the members that a node named last.</summary>
-    public IReadOnlyList<RaftMember> Members { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+    public IReadOnlyList<RaftMember> Members
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
 
     /// <summary>The newest format that all members read, as far as nodes have said.</summary>
     public int Format

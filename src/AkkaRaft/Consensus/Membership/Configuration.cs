@@ -84,7 +84,9 @@ internal sealed class Configuration : IEquatable<Configuration>
     public static ulong BootstrapMark(ulong random) =>
         (BootstrapPrefix << BootstrapBits) | (random >> (64 - BootstrapBits));
 
-    /// <summary>Whether a history began with a recovery or a restore, and not with a bootstrap of either kind.</summary>
+    /// <summary>
+    /// Whether a history began with a recovery or a restore, and not with a bootstrap of either kind.
+    /// </summary>
     public static bool IsRecovery(ulong mark) => mark != 0 && mark >> BootstrapBits != BootstrapPrefix;
 
     public bool IsVoter(NodeId node) => Quorum.Contains(node);

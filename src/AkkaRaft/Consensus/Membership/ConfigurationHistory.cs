@@ -9,6 +9,7 @@ internal sealed class ConfigurationHistory
     readonly List<(LogIndex Index, Configuration Configuration)> _history = [];
     readonly HashSet<NodeId> _founders = [];
     readonly HashSet<(NodeId Node, StorageId? Storage)> _everMembers = [];
+    readonly bool _isFounder;
 
     /// <summary>
     /// The <paramref name="first"/> one is where the log begins; the disk was <paramref name="founded"/> with the
@@ -17,6 +18,7 @@ internal sealed class ConfigurationHistory
     public ConfigurationHistory(LogIndex index, Configuration first, Configuration founded)
     {
         Add(index, first);
+        _isFounder = !founded.Members.IsEmpty;
         foreach (var member in founded.Members) _founders.Add(member.Id);
     }
 
@@ -38,11 +40,21 @@ internal sealed class ConfigurationHistory
         _founders.Contains(node) || _everMembers.Contains((node, storage));
 
     /// <summary>Whether the node votes in the newest configuration known to be committed, or in a later one.</summary>
-    public bool MayVote(NodeId node, LogIndex commitIndex)
+    public bool MayVote(NodeId node, StorageId? storage, LogIndex commitIndex)
     {
         var committed = Math.Max(0, _history.FindLastIndex(h => h.Index <= commitIndex));
-        return _history.FindIndex(committed, h => h.Configuration.IsVoter(node)) >= 0;
+        return _history.FindIndex(committed, h => IsVoter(h.Configuration, node, storage)) >= 0;
     }
+
+    /// <summary>
+    /// A node that catches up passes through old configurations, in which its name may stand for the storage that it
+    /// replaces. If that was the only voter, it would elect itself beside the real leader. A first configuration names
+    /// no storages, and means the disks that began with it.
+    /// </summary>
+    public bool IsVoter(Configuration configuration, NodeId node, StorageId? storage) =>
+        configuration.IsVoter(node) && (storage is null || (configuration.Find(node)!.Storage is { } named
+            ? named == storage
+            : _isFounder || configuration.Members.Any(member => member.Storage is not null)));
 
     /// <summary>Keeps the newest configuration at or below <paramref name="index"/>: a cut may bring it back.</summary>
     public void CompactTo(LogIndex index)

@@ -153,7 +153,9 @@ internal static class Membership
     static bool IsWellFormed(ChangeMembership request) =>
         !request.Voters.Concat(request.Learners).GroupBy(member => member.Id).Any(same => same.Count() > 1);
 
-    /// <summary>What is wanted, with the storages that the log names. A node that asked to join brings its own.</summary>
+    /// <summary>
+    /// What is wanted, with the storages that the log names. A node that asked to join brings its own.
+    /// </summary>
     static Configuration TargetOf(Configuration current, ChangeMembership request) =>
         new Configuration(request.Voters.Select(voter => voter with { PromoteWhenCaughtUp = false }), request.Learners)
             { RecoveryMark = current.RecoveryMark }

@@ -48,7 +48,8 @@ internal sealed class RowReader(SnapshotPlugin plugin, Func<int, string> slotId)
         }, isRest);
     }
 
-    public void ReadRow(SnapshotSlot slot, int number, Action<ReadOnlyMemory<byte>, Exception?> done, bool first = false)
+    public void ReadRow(SnapshotSlot slot, int number, Action<ReadOnlyMemory<byte>, Exception?> done,
+        bool first = false)
     {
         if (first) _waiting.AddFirst((slot, number, done));
         else _waiting.AddLast((slot, number, done));

@@ -30,11 +30,13 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     /// <summary>The only history whose messages the node may take while it is empty; null for any.</summary>
     public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryMark : null;
 
-    /// <summary>The last offer lacked too many storages of an earlier attempt, whose cluster may have had data.</summary>
+    /// <summary>
+    /// The last offer lacked too many storages of an earlier attempt, whose cluster may have had data.
+    /// </summary>
     public bool HasLostMajority { get; private set; }
 
-    public JoinReport Report(JoinData data, Term term) =>
-        new(data, All is [.., var last] ? last.RecoveryMark : 0, All.Count, term);
+    public JoinReport Report(Term term) =>
+        new(JoinData.Empty, All is [.., var last] ? last.RecoveryMark : 0, All.Count, term);
 
     /// <summary>Only while the node is empty.</summary>
     public bool TryAccept(BootstrapOffer offer)

@@ -5,7 +5,9 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Runs the bootstrap of auto-join in a node: it stores acceptances, and tells the core of the result.</summary>
+/// <summary>
+/// Runs the bootstrap of auto-join in a node: it stores acceptances, and tells the core of the result.
+/// </summary>
 internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, StartupStep.Ready start)
 {
     readonly StorageId _storage = start.Identity.Storage;
@@ -30,7 +32,8 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, Startu
             return isCommitted || state.Log.Durable > LogIndex.Zero
                 ? new JoinReport(isCommitted ? JoinData.Committed : JoinData.Stored, node.Admission.OwnHistory ?? 0, 0,
                     term)
-                : _accepted.Report(MayAccept ? JoinData.Empty : JoinData.Unavailable, term);
+                : MayAccept ? _accepted.Report(term)
+                : new JoinReport(JoinData.Unavailable, 0, _durable, term);
         }
     }
 

@@ -45,8 +45,9 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
             var state = node.State;
             if (state.IsRemoved || state is { Leader: not null, LeaderIsAlive: true }) return false;
             // Before format 5 no configuration remembers that such a node was removed.
-            return !IsMember || (state.LastMoment.Format >= Formats.AutoJoin
-                && context.Now.Monotonic - state.LeaderContact > context.Settings.ElectionTimeoutMax);
+            if (state.LastMoment.Format < Formats.AutoJoin && node.Admission.HasData
+                && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
+            return !IsMember || context.Now.Monotonic - state.LeaderContact > context.Settings.ElectionTimeoutMax;
         }
     }
 
@@ -57,6 +58,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
         Storage = start.Identity.Storage,
         Waiting = node.State.IsRemoved ? null : Waiting,
         IsNewGroup = _bootstrap.IsNewGroup,
+        OtherGroups = context.Options.OtherGroups(),
     };
 
     public void OnTick()
@@ -122,7 +124,8 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
     {
         var peers = context.Settings.Members.Select(member => (member.Id, member.Address))
             .Concat(node.State.Configuration.Members.Select(member => (member.Id, member.Address)))
-            .Concat(_discovered.Concat(_leader is null ? [] : [_leader]).Select(address => (context.Id, Address: address)));
+            .Concat(_discovered.Concat(_leader is null ? [] : [_leader])
+                .Select(address => (context.Id, Address: address)));
         foreach (var (id, address) in peers.DistinctBy(peer => peer.Address))
         {
             if (all || (_heardInRound.TryGetValue(address, out var round) && _round - round <= RoundsPerSilentProbe))

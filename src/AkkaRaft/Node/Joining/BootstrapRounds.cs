@@ -57,7 +57,9 @@ internal sealed class BootstrapRounds(Configuration initial)
         if (!isLate && (isKnown || _reports.Count < MaxNodes)) _reports[from] = (storage, report);
     }
 
-    /// <summary>For the first initial member: begins an attempt if all are empty, and the last one has failed.</summary>
+    /// <summary>
+    /// For the first initial member: begins an attempt if all are empty, and the last one has failed.
+    /// </summary>
     public bool TryBegin(Func<ulong> entropy)
     {
         if (NodeWithData is not null || Missing.Any() || (Attempt is not null && !HasFailed(Attempt))) return false;

@@ -16,6 +16,9 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node)
 
     readonly Dictionary<NodeId, Request> _requests = [];
 
+    // Learners for good that this leader has removed to replace their storage.
+    readonly HashSet<NodeId> _learners = [];
+
     AutopilotMemory _memory = AutopilotMemory.Empty;
 
     /// <returns>Why the node is not added; null if it is a member, or about to be one.</returns>
@@ -44,7 +47,8 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node)
     string? WhyNever(PeerHeader from) =>
         !context.Settings.AutoJoin ? $"{context.Settings.PathOf(SettingKeys.AutoJoin)} is off there"
         : node.State.LastMoment.Format < Formats.AutoJoin
-            ? $"auto-join needs format {Formats.AutoJoin}, and the group runs an older one. Add the node with members add"
+            ? $"auto-join needs format {Formats.AutoJoin}, and the group runs an older one. Add the node with "
+                + "members add"
         : from.HasData && from.RecoveryMark != node.Admission.OwnHistory
             ? "its data is of another history, as from before a recovery. Empty its folder to let it join"
         : node.State.Configuration.HasRemoved(from.FromStorage)
@@ -53,13 +57,19 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node)
 
     bool IsOpen(NodeId id, Request request, TimeSpan now) =>
         now - request.At <= MissedRequests * context.Settings.GreetingInterval
-        && !node.State.Configuration.Names(id, request.Storage) && !node.State.Configuration.HasRemoved(request.Storage);
+        && !node.State.Configuration.Names(id, request.Storage)
+        && !node.State.Configuration.HasRemoved(request.Storage);
 
     AutopilotView ViewAt(TimeSpan now) => new()
     {
         Status = StatusReport.Of(node.State.Role, node.State, now, node.Peers.HeardAt),
         Claims = _requests.ToImmutableSortedDictionary(known => known.Key, known =>
-            new NodeClaim(known.Value.Address) { Storage = known.Value.Storage, Age = known.Value.At - known.Value.Since }),
+            new NodeClaim(known.Value.Address)
+            {
+                Storage = known.Value.Storage,
+                Age = known.Value.At - known.Value.Since,
+                IsLearner = _learners.Contains(known.Key),
+            }),
         Now = now,
         SilentAfter = context.Settings.ElectionTimeoutMax,
     };
@@ -71,8 +81,11 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node)
         node.Members.Change(step.Change.Voters, step.Change.Learners,
             added is null ? null : (added.Id, _requests[added.Id].Storage));
         // The core refuses a change while another one is in progress. The next request tries again.
-        if (!ReferenceEquals(before, node.State.Configuration))
-            context.Log.Info("node {0}: auto-join {1}: {2}", context.Id, step.What, reason);
+        if (ReferenceEquals(before, node.State.Configuration)) return;
+        context.Log.Info("node {0}: auto-join {1}: {2}", context.Id, step.What, reason);
+        _learners.UnionWith(before.Learners.Where(learner => !learner.PromoteWhenCaughtUp)
+            .Select(learner => learner.Id));
+        _learners.RemoveWhere(id => node.State.Configuration.Find(id) is not null);
     }
 
     sealed record Request(string Address, StorageId Storage, TimeSpan Since, TimeSpan At);

@@ -29,7 +29,8 @@ internal static class JoinFormat
             Count(m.Attempts), WireChecks.Term(m.Term));
         return new JoinProbe(PeerFormat.Read(m.Header), m.IsReply, report)
         {
-            Offer = m.Offer is null ? null : new BootstrapOffer(EntryFormat.Read(m.Offer, "offer"), Count(m.OfferAfter)),
+            Offer = m.Offer is null
+                ? null : new BootstrapOffer(EntryFormat.Read(m.Offer, "offer"), Count(m.OfferAfter)),
             Leader = m.Leader.Length == 0 ? null : WireChecks.Address(m.Leader),
             Verdict = m.Verdict.Length == 0 ? null : m.Verdict,
         };

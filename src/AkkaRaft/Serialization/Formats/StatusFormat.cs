@@ -263,6 +263,7 @@ internal static class StatusFormat
             OtherCluster = Write(bootstrap.OtherCluster),
             Storage = EntryFormat.Storage(bootstrap.Storage),
             IsNewGroup = bootstrap.IsNewGroup,
+            OtherGroups = { bootstrap.OtherGroups.Select(group => group.Value) },
         };
         if (bootstrap.Waiting is { } waiting) written.Waiting = waiting;
         if (bootstrap.Checksum is { } checksum) written.Checksum = checksum;
@@ -277,6 +278,7 @@ internal static class StatusFormat
         Storage = EntryFormat.Storage(bootstrap.Storage),
         Waiting = bootstrap.HasWaiting ? bootstrap.Waiting : null,
         IsNewGroup = bootstrap.IsNewGroup,
+        OtherGroups = [.. bootstrap.OtherGroups.Select(WireChecks.Group)],
     };
 
     static Proto.BootstrapStatus.Types.Node? Write(RaftMember? member) => member is { } node

@@ -40,7 +40,8 @@ internal static class JoinDiagnosis
                 $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
                 + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "
                 + "are lost.",
-                [.. lost.Select(node => new RaftEvidence(node.Node, $"answers with a new storage, {node.Bootstrap.Storage}")),
+                [.. lost.Select(node =>
+                    new RaftEvidence(node.Node, $"answers with a new storage, {node.Bootstrap.Storage}")),
                     .. survivors.Select(answer =>
                         new RaftEvidence(answer.Status.Node, $"has a log up to {answer.Status.LastEntry}"))]),
         ]);
