@@ -37,7 +37,9 @@ internal static partial class PublicApi
         var released = files.SkipWhile(file => !File.Exists(file))
             .SelectMany(file => MembersOf(File.ReadAllText(file))).ToList();
         released.ShouldNotBeEmpty();
-        return released.Except(MembersOf(TextOf(package)));
+        // A type that had no base may get one.
+        return released.Except(MembersOf(TextOf(package))
+            .SelectMany(member => (string[])[member, member.Split(" : ")[0]]));
     }
 
     static string FileOf(Assembly package, string folder, string kind) =>

@@ -134,9 +134,9 @@ public sealed record RaftClientSettings
             ContactPoints = [.. read.ParsedList("contact-points", RaftMember.Parse) is { Count: > 0 } points
                 ? points
                 : outer.ParsedList("members", RaftMember.Parse)],
-            Discovery = read.Text(SettingKeys.Discovery) is { Length: > 0 } service
+            Discovery = read.Text("discovery") is { Length: > 0 } service
                 ? service
-                : outer.Text(SettingKeys.Discovery),
+                : outer.Text("discovery"),
             SystemName = read.Text("system-name"),
             RequestTimeout = read.Time("request-timeout"),
             Sessions = read.Switch("sessions"),

@@ -16,6 +16,7 @@ internal sealed class ContactDiscovery
     /// <summary>For methods that know several ports of a service.</summary>
     const string PortName = "raft";
 
+    const string MethodKey = "akka.discovery.method";
     const int MaxAddresses = 256;
 
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -38,13 +39,18 @@ internal sealed class ContactDiscovery
         if (service.Length == 0) return null;
         try
         {
-            return new ContactDiscovery(system, Discovery.Get(system).Default, service);
+            var discovery = Discovery.Get(system);
+            // Akka.Discovery would only warn, and find nothing.
+            if (system.Settings.Config.GetString(MethodKey, "") is "" or "<method>") throw Unusable("it is not set.");
+            return new ContactDiscovery(system, discovery.Default, service);
         }
         catch (ArgumentException unusable)
         {
-            throw new RaftSettingsException("Akka.Discovery cannot be used. Nothing was started.",
-                [$"{key} = \"{service}\": it needs akka.discovery.method. {unusable.Message}"]);
+            throw Unusable(unusable.Message);
         }
+
+        RaftSettingsException Unusable(string why) => new("Akka.Discovery cannot be used. Nothing was started.",
+            [$"{key} = \"{service}\": it needs {MethodKey}, but {why}"]);
     }
 
     /// <summary>

@@ -42,6 +42,17 @@ public sealed record RaftBootstrapStatus
             == (other.Checksum, other.PreventedBy, other.OtherCluster, other.Storage, other.Waiting, other.IsNewGroup)
         && OtherGroups.SequenceEqual(other.OtherGroups);
 
+    /// <summary>One line for logs.</summary>
+    public override string ToString() => string.Join("; ", ((string?[])
+    [
+        Checksum is { } checksum ? $"initial members {checksum:x8}" : "joins",
+        PreventedBy is null ? null : $"bootstrap prevented by {PreventedBy}",
+        OtherCluster is null ? null : $"hears another cluster at {OtherCluster}",
+        Storage is null ? null : $"storage {Storage}",
+        Waiting,
+        OtherGroups.Count == 0 ? null : $"other groups {string.Join(", ", OtherGroups)}",
+    ]).OfType<string>());
+
     /// <inheritdoc />
     public override int GetHashCode() => HashCode.Combine(Checksum, Storage);
 }

@@ -114,11 +114,15 @@ public sealed class OptionsTests : HostedTest
     [Fact]
     public void Each_setting_has_an_option()
     {
-        OptionKeys.OfNode.Select(option => option.Key).ShouldBe(RaftSettings.Keys, ignoreOrder: true);
-        OptionKeys.OfNode.ShouldAllBe(option => typeof(RaftSettings).GetProperty(option.Name) != null);
+        var ofNode = OptionKeys.OfNode.Where(option => option.Scope == OptionScope.Group).ToList();
+        ofNode.Select(option => option.Key).ShouldBe(RaftSettings.Keys, ignoreOrder: true);
+        ofNode.ShouldAllBe(option => typeof(RaftSettings).GetProperty(option.Name) != null);
         var client = RaftSettings.ReferenceConfig.GetConfig("akka.raft.client").AsEnumerable().Select(pair => pair.Key);
-        OptionKeys.OfClient.Select(option => option.Key).ShouldBe(client, ignoreOrder: true);
-        OptionKeys.OfClient.ShouldAllBe(option => typeof(RaftClientSettings).GetProperty(option.Name) != null);
+        var ofClient = OptionKeys.OfClient.Where(option => option.Scope == OptionScope.Group).ToList();
+        ofClient.Select(option => option.Key).ShouldBe(client, ignoreOrder: true);
+        ofClient.ShouldAllBe(option => typeof(RaftClientSettings).GetProperty(option.Name) != null);
+        OptionKeys.OfNode.Select(option => option.Key).Where(key => key.StartsWith("akka.raft.tls."))
+            .ShouldBe(Tls.TlsSettings.Keys, ignoreOrder: true);
     }
 
     [Fact]

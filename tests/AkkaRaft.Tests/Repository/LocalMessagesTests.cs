@@ -48,6 +48,7 @@ public sealed class LocalMessagesTests
     /// <summary>Records that travel only inside a message, or never.</summary>
     static readonly string[] PartsAndState =
     [
+        nameof(JoinReport), nameof(BootstrapOffer),
         "ClientReply", "LeaderHint", "PeerHeader", "NodeIdentity", "NodeData", "RaftNodeOptions", "Ready", "Store", "MarkLog", "Wait", "JournalOptions", "SnapshotOptions", "SnapshotSlot", "SnapshotDirectory", "StoredRow",
         "IdentityRecorded", "TermChanged", "LogStarted", "LogCompacted", "LogRestarted", "EntriesAppended", "NodeAddress", "Attempt", "ClientBatch",
         "QueryTerms", "SessionResult", "MovedMember", "Confirmed", "LostRows", "LogGroup", "LogMark",

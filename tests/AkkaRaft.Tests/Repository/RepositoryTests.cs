@@ -25,7 +25,10 @@ public sealed partial class RepositoryTests
     public void Every_project_is_in_the_solution()
     {
         var solution = RepositoryRoot.Read("AkkaRaft.sln").Replace('\\', '/');
-        var projects = new[] { "src", "samples", "tests" }.SelectMany(folder => RepositoryRoot.Files(folder, "*.csproj")).ToList();
+        var projects = new[] { "src", "samples", "tests" }.SelectMany(folder =>
+            RepositoryRoot.Files(folder, "*.csproj"))
+            .Where(project => !project.StartsWith("src/AkkaRaft.Templates/service/", StringComparison.Ordinal))
+            .ToList();
 
         projects.ShouldContain("src/AkkaRaft/AkkaRaft.csproj");
         projects.Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal)).ShouldBeEmpty();

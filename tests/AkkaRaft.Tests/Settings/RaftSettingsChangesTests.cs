@@ -87,7 +87,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
     [Theory, MemberData(nameof(Settings))]
     public void Each_value_has_a_With_that_changes_it_alone_in_a_copy(string name)
     {
-        var original = RaftSettings.Create(ConfigurationFactory.ParseString("max-pending-reads = 5"));
+        var original = RaftSettings.Create(ConfigurationFactory.ParseString("max-pending-reads = 5, node-id = n"));
         var property = typeof(RaftSettings).GetProperty(name)!;
         var with = typeof(RaftSettings).GetMethod("With" + name).ShouldNotBeNull();
         var before = property.GetValue(original);

@@ -30,6 +30,23 @@ public sealed class MachineSnapshotTests : TestKit
         }
     }
 
+    /// <summary>Its state is serialized only when the snapshot is read.</summary>
+    sealed class Copied : RaftStateMachine
+    {
+        readonly List<string> _notes = [];
+
+        public Copied()
+        {
+            Command<Note>(note => _notes.Add(note.Text));
+            Query<GetNotes>(_ => _notes.ToArray());
+            Snapshot(() => _notes.ToArray(), notes =>
+            {
+                _notes.Clear();
+                _notes.AddRange(notes);
+            }, takeReturnsCopy: true);
+        }
+    }
+
     sealed class Streaming : RaftStateMachine
     {
         List<string> _notes = [];
@@ -65,7 +82,7 @@ public sealed class MachineSnapshotTests : TestKit
         }
     }
 
-    [Theory, InlineData(typeof(Simple)), InlineData(typeof(Streaming))]
+    [Theory, InlineData(typeof(Simple)), InlineData(typeof(Copied)), InlineData(typeof(Streaming))]
     [Trait("RaftBug", "B58")]
     public async Task A_snapshot_is_of_one_moment_whatever_is_applied_while_it_is_read(Type kind)
     {
