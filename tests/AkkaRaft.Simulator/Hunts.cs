@@ -9,8 +9,10 @@ public static class Hunts
     const FaultKinds Everywhere = FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods
         | FaultKinds.LongOutages | FaultKinds.Corruption;
 
-    /// <summary>With auto-join. Corruption beside lost disks would leave few runs with a majority.</summary>
-    static readonly Faults Joins = Faults.Members.Plus(FaultKinds.Disk | (Everywhere & ~FaultKinds.Corruption));
+    /// <summary>With auto-join, in short runs: most of what can go wrong does so while the cluster forms.</summary>
+    static readonly Faults Joins = Faults.Members.Plus(FaultKinds.Disk);
+
+    static readonly Faults LongJoins = Joins.Plus(Everywhere);
 
     public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables"];
 
@@ -26,6 +28,7 @@ public static class Hunts
         [nameof(Faults.Upgrades)] = Faults.Upgrades.Plus(Everywhere),
         [nameof(Faults.All)] = Faults.All.Plus(Everywhere),
         [nameof(Joins)] = Joins,
+        [nameof(LongJoins)] = LongJoins,
     };
 
     static readonly SequentialModel Map = new KeyValueModel(input => input switch
@@ -44,7 +47,7 @@ public static class Hunts
         Define(machine, faults) + (cluster =>
         {
             cluster.HasOldFormats = machine != "tables";
-            if (faults == Joins) cluster.AutoJoin();
+            if (faults == Joins || faults == LongJoins) cluster.AutoJoin();
         });
 
     /// <summary>Only the next releases of the map and the tables behave differently.</summary>
