@@ -56,6 +56,7 @@ internal static class GroupReport
             IsVoter = IsVoter(silent.Node, told),
             Lag = LagOf(silent.Node, leader),
             HeardAgoMs = HeardAgo(silent.Node, leader, told),
+            LastTrouble = Diagnosis.WhyStopped(silent.Node, told.Explanations),
         };
 
     static NodeData Of(RaftExplanation answer, RaftStatus? leader, RaftDiagnosis told)

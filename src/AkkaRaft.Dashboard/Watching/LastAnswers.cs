@@ -9,7 +9,10 @@ internal sealed class LastAnswers
     {
         List<NodeData> all = [.. nodes.Select(node => node.Answers || !_last.TryGetValue(node.Node, out var last)
             ? node
-            : node with { LastTrouble = last.LastTrouble ?? last.WhyStopped ?? last.Disk?.Trouble })];
+            : node with
+            {
+                LastTrouble = node.LastTrouble ?? last.LastTrouble ?? last.WhyStopped ?? last.Disk?.Trouble,
+            })];
         _last = all.DistinctBy(node => node.Node).ToDictionary(node => node.Node);
         return all;
     }

@@ -131,6 +131,7 @@ public static class StatusJson
         ["inflight_bytes"] = peer.InflightBytes,
         ["transfer"] = peer.Transfer is { } transfer ? Of(transfer) : null,
         ["repairing"] = peer.IsRepairing,
+        ["why_stopped"] = peer.WhyStopped,
         ["release"] = Of(peer.Release),
     };
 

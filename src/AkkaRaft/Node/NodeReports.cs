@@ -50,6 +50,7 @@ internal sealed class NodeReports(NodeContext context, JournalTrouble trouble)
             Peers = [.. status.Peers.Select(peer => peer with
             {
                 Address = node.Peers.AddressOf(peer.Node) ?? peer.Address,
+                WhyStopped = node.Peers.WhyStopped(peer.Node),
                 Release = node.Peers.ReleaseOf(peer.Node, node.Agreement.ToldBy(peer.Node)),
             })],
             Upgrade = node.Upgrades.Status(),

@@ -161,7 +161,12 @@ internal sealed partial class RaftNode
     /// <summary>Finishes running writes, and answers waiting requests with what is known.</summary>
     State<RaftRole, NodeData> BeginStopping(Exception? cause)
     {
-        if (cause is not null) Context.Parent.Tell(new NodeFailed(cause));
+        if (cause is not null)
+        {
+            Context.Parent.Tell(new NodeFailed(cause));
+            _active?.Peers.TellWhyStopped(cause.Message, Self);
+        }
+
         LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot go on", RaftRole.Stopping);
         CancelTimer(ReopenTimer);
         return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);

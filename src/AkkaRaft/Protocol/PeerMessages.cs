@@ -65,6 +65,9 @@ internal sealed record Greeting(PeerHeader Header, bool IsReply) : IRaftWireMess
 
     /// <summary>Of AkkaRaft; null if the sender does not say.</summary>
     public string? Release { get; init; }
+
+    /// <summary>In the last message of a node that has failed. For status reports only.</summary>
+    public string? WhyStopped { get; init; }
 }
 
 /// <summary>What a node must have stored, since it said so.</summary>

@@ -46,6 +46,9 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     /// <summary>Whether the peer has told the leader that it is repairing its log.</summary>
     public bool IsRepairing { get; init; }
 
+    /// <summary>The failure that the peer reported in its last message, or null.</summary>
+    public string? WhyStopped { get; init; }
+
     /// <summary>The peer's release; null before its first message.</summary>
     public RaftReleaseStatus? Release { get; init; }
 }

@@ -37,6 +37,11 @@ public sealed class UpgradeTests(Chromium chromium)
         await cluster.Stop(1);
         await Expect(window.RowOf("1")).ToContainTextAsync("No answer");
         await Expect(window.RowOf("1")).ToContainTextAsync(Why);
+
+        // A dashboard that never reached node 1 learns the reason from its peers.
+        await using var later = await ServedPage.Start(options => options.Clients.Add(cluster.Groups[3].Client));
+        await using var laterWindow = await chromium.Open(later);
+        await Expect(laterWindow.RowOf("1")).ToContainTextAsync(Why);
         window.Complaints.ShouldBeEmpty();
     }
 

@@ -25,4 +25,26 @@ public sealed class NewcomerTests(ITestOutputHelper output) : NodeTestKit(output
         Client.ExpectMsg<StatusReply>().Status.Role.ShouldBe(RaftRole.Follower);
         Group.HasMessages.ShouldBeFalse("it did not fail");
     }
+
+    /// <summary>Node 2 is of a history that a recovery ended, so its later configuration proves nothing.</summary>
+    [Fact]
+    public void Storage_that_was_never_a_member_waits_to_be_added_when_a_peer_knows_another_under_its_name()
+    {
+        var own = new StorageId("00000000000000aa00000000000000bb");
+        var settings = Settings(3);
+        var node = StartNode(settings);
+        OpenChildren();
+        Configuration old = new(Enumerable.Range(1, 3).Select(
+            id => new Member(Node(id), Address(id)) { Storage = new StorageId("ee") }).ToArray());
+        Recover(settings, term: 4,
+            new ConfigurationEntry(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch, old));
+        Group.ExpectMsg<NodeIsReady>();
+
+        var header = FromPeer(2, AppendEntriesReply.StaleTerm(Node(2), new Term(4))).Header;
+        node.Tell(new IdentityRefused(header with { ToStorage = own }, new StorageId("ee"), new LogIndex(10)));
+
+        Client.Send(node, new StatusRequest(Cluster, GroupName));
+        Client.ExpectMsg<StatusReply>().Status.Leader.ShouldBeNull();
+        Group.HasMessages.ShouldBeFalse("it did not fail");
+    }
 }

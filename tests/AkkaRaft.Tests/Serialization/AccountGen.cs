@@ -18,6 +18,7 @@ internal static class AccountGen
         {
             HeardAgo = heard, State = state, Match = indexes.Item1, Next = indexes.Item2, Lag = lag, InflightAppends = inflight.Item1, InflightBytes = inflight.Item2, Transfer = transfer,
             IsRepairing = lag % 2 == 1,
+            WhyStopped = lag % 3 == 1 ? "its disk is full" : null,
         });
 
     static readonly Gen<RaftSnapshotStatus> Snapshot = Gen.Select(Maybe(Id), Number, Maybe(Id), MaybeOne(Transfer), Gen.Bool, MaybeOne(Gen.Const("full")), (last, bytes, taking, receiving, restoring, trouble) =>

@@ -210,12 +210,23 @@ internal sealed class PeerLinks
 
     public void OnGreeting(Greeting greeting, Confirmed? confirmed, IActorRef self)
     {
-        if (_peers.TryGetValue(greeting.Header.From, out var peer)) peer.Release = greeting.Release;
+        if (_peers.TryGetValue(greeting.Header.From, out var peer))
+            (peer.Release, peer.WhyStopped) = (greeting.Release, greeting.WhyStopped);
         if (greeting.IsReply) return;
         NodeAt(greeting.Header.FromAddress)
             .Tell(GreetingOf(HeaderTo(greeting.Header.From, greeting.Header.FromStorage),
                 isReply: true) with { Confirmed = confirmed }, self);
     }
+
+    /// <summary>The process may end before anybody asks this node, so its peers keep the reason.</summary>
+    public void TellWhyStopped(string why, IActorRef self)
+    {
+        why = QuotedError.Short(why);
+        foreach (var (id, peer) in _peers)
+            NodeAt(WayTo(id, peer)).Tell(GreetingOf(HeaderTo(id), isReply: true) with { WhyStopped = why }, self);
+    }
+
+    public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;
 
     /// <summary>Logs the first message of each kind.</summary>
     public void Drop(string kind, string message)
@@ -319,6 +330,7 @@ internal sealed class PeerLinks
         peer.EverHeard = true;
         peer.IsLost = peer.IsTested = false;
         peer.IsTold = false;
+        peer.WhyStopped = null;
         peer.SilentSince = now;
         peer.HeardAt = now;
     }
@@ -380,6 +392,8 @@ internal sealed class PeerLinks
         public int Reads { get; set; }
 
         public string? Release { get; set; }
+
+        public string? WhyStopped { get; set; }
 
         public TimeSpan TestedAt { get; set; }
 

@@ -81,6 +81,7 @@ internal static class PeerFormat
         },
         Abilities = greeting.Abilities is not { } abilities ? null : EntryFormat.Write(abilities),
         Release = greeting.Release ?? "",
+        WhyStopped = greeting.WhyStopped ?? "",
     };
 
     public static IMessage Write(Pulse pulse) => new Proto.Pulse
@@ -211,6 +212,7 @@ internal static class PeerFormat
             },
             Abilities = m.Abilities is not { } abilities ? null : EntryFormat.Read(abilities),
             Release = m.Release.Length == 0 ? null : m.Release,
+            WhyStopped = m.WhyStopped.Length == 0 ? null : QuotedError.Short(m.WhyStopped),
         };
     }
 

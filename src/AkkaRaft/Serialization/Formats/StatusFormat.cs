@@ -114,6 +114,7 @@ internal static class StatusFormat
             InflightAppends = (int)Count(peer.InflightAppends),
             InflightBytes = Count(peer.InflightBytes),
             IsRepairing = peer.IsRepairing,
+            WhyStopped = peer.WhyStopped ?? "",
         };
         if (peer.HeardAgo is { } heard) written.HeardUs = Micros(heard);
         if (peer.Transfer is { } transfer) written.Transfer = Write(transfer);
@@ -139,6 +140,7 @@ internal static class StatusFormat
         InflightAppends = (int)Count(peer.InflightAppends),
         InflightBytes = Count(peer.InflightBytes),
         IsRepairing = peer.IsRepairing,
+        WhyStopped = peer.WhyStopped.Length == 0 ? null : peer.WhyStopped,
         Transfer = peer.Transfer is { } transfer ? Read(transfer) : null,
         Release = peer.Release is { } release ? Read(release) : null,
     };

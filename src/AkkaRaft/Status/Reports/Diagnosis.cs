@@ -19,6 +19,11 @@ internal static class Diagnosis
             .OrderBy(status => status.Configuration!.Members.Count > 0).ThenBy(status => status.Term)
             .ThenBy(status => status.LastEntry.Index).LastOrDefault()?.Configuration;
 
+    /// <summary>The failure that a silent node reported to its peers, unless one of them has heard it since.</summary>
+    public static string? WhyStopped(NodeId node, IEnumerable<RaftExplanation> answers) => answers
+        .SelectMany(answer => answer.Status.Peers).Where(peer => peer.Node == node && peer.HeardAgo is not null)
+        .MinBy(peer => peer.HeardAgo)?.WhyStopped;
+
     public static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Order());
 
     /// <summary>As in "node 1" or "nodes 1, 3".</summary>
@@ -84,5 +89,6 @@ internal sealed class GroupEvidence
             last.HeardAgo is { } ago ? $"; node {last.By} heard it last, {Diagnosis.In(ago)} ago"
             : heard.Count > 0 ? $"; {Diagnosis.Nodes(heard.Select(other => other.By))} never heard it since starting"
             : ""));
+        if (Diagnosis.WhyStopped(node, Answers) is { } why) yield return new RaftEvidence(node, $"said last: {why}");
     }
 }
