@@ -163,6 +163,7 @@ internal sealed class SimulationStage(int seeds) : Stage
 
     // What members agree on matters only where they differ.
     static string FaultsFor(Mutant? mutant) =>
-        mutant?.Changes.Any(change => change.File.EndsWith("Agreement.cs", StringComparison.Ordinal)) == true
+        mutant?.Changes.Any(change => change.File.EndsWith("Agreement.cs", StringComparison.Ordinal)
+            || change.File.EndsWith("Upgrades.cs", StringComparison.Ordinal)) == true
             ? "Upgrades" : "All";
 }
