@@ -52,7 +52,7 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         using var http = new HttpClient();
 
         await Serve(["run", "--project", "Service", "--no-build", "--", $"--urls=http://localhost:{port}",
-            $"--Raft:Port={port + 1}"], async service =>
+            $"--Raft:Port={port + 1}", "--Raft:ClusterId=orders.v2"], async service =>
         {
             await Answers(port, "ready", "Healthy");
             (await http.PutAsync($"http://localhost:{port}/seats/A1?buyer=ann", null)).EnsureSuccessStatusCode();

@@ -78,7 +78,8 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
             && !hocon.HasPath(OptionKeys.Host) && !hocon.HasPath(OptionKeys.BindHost))
             yield return $"{options.PathOf(OptionKeys.Host)} is required: node \"{node.NodeId}\" is not an initial "
                 + "member, and its address does not follow from theirs. It would if each had its id as the first "
-                + "label of its host, as in \"orders-0=orders-0.orders:4051\".";
+                + "label of its host, as in \"orders-0=orders-0.orders:4051\". If it should be an initial member, "
+                + $"correct {options.PathOf(SettingKeys.NodeId)}, which defaults to the host name.";
         foreach (var error in TlsErrors()) yield return error;
     }
 

@@ -2,12 +2,22 @@
 #:property PublishAot=false
 
 using System.Diagnostics;
+using System.Net.NetworkInformation;
 using System.Runtime.InteropServices;
 
 var (raftPort, httpPort) = args is [var first, var second] ? (int.Parse(first), int.Parse(second)) : (4051, 5001);
 var root = (string)AppContext.GetData("EntryPointFileDirectoryPath")!;
 var (service, data) = (Path.Combine(root, "Service"), Path.Combine(root, "cluster-data"));
 var program = Path.Combine(service, "bin", "cluster");
+
+var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port)
+    .Intersect([.. Enumerable.Range(raftPort, 3), .. Enumerable.Range(httpPort, 3)]).ToList();
+if (taken.Count > 0)
+{
+    Console.Error.WriteLine($"Ports in use: {string.Join(", ", taken)}. Stop the service that runs there, or choose "
+        + "others: dotnet run cluster.cs 14051 15001");
+    return 1;
+}
 
 using var build = Process.Start("dotnet", ["build", service, "--output", program, "--verbosity", "quiet"]);
 await build.WaitForExitAsync();

@@ -133,6 +133,9 @@ public static class MembersCommands
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client, ClientOptions options)
             {
+                var before = await client.GetConfiguration(options.Timeout);
+                foreach (var id in gone.Where(id => before.Find(id) is null))
+                    StderrLogger.Say($"Node {id} is not a member, so it is not removed. Check its name below.");
                 foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), options.Timeout);
                 return await client.RemoveMember(gone[^1], result.GetValue(force), options.Timeout);
             }

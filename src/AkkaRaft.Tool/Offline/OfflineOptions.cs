@@ -63,8 +63,10 @@ public sealed class OfflineOptionSet
 
     bool NamesNode(CommandResult result) => result.GetResult(_id) is { Tokens.Count: > 0 };
 
-    FileInfo? FileOf(CommandResult result) =>
-        ApplicationFile.Of(result.GetValue(_config), !_app.ServesAnyGroup || result.GetResult(_cluster) is not null);
+    // A restore names a new cluster, and still needs the rest of the service's settings.
+    FileInfo? FileOf(CommandResult result) => ApplicationFile.Of(result.GetValue(_config), !_app.ServesAnyGroup
+        || (result.GetResult(_cluster) is not null
+            && (result.GetResult(_data) is not null || !ServiceSettings.Here.Exists)));
 
     /// <summary>Reads the options.</summary>
     public OfflineOptions Read(ParseResult result)

@@ -85,7 +85,7 @@ public static class OfflineText
         if (gone.Count > 0)
             text.AppendLine(CultureInfo.InvariantCulture,
                 $"members no more, for good: "
-                + $"{string.Join(", ", gone.Select(member => $"{member.Id}={member.Address}$"))}; if they come back "
+                + $"{string.Join(", ", gone.Select(member => $"{member.Id}={member.Address}"))}; if they come back "
                 + $"they are refused");
         if (back.Count > 0)
             text.AppendLine(CultureInfo.InvariantCulture,

@@ -76,13 +76,14 @@ public static class RecoverCommand
             await using var node = await RaftOfflineNode.Open(system, settings);
             if (result.GetValue(addresses) is { Length: > 0 } moved)
                 return ChangeAddresses(app, node, PeerList.Parse(moved, app.BasePort), result.GetValue(write));
-            return await Recover(app, node, result.GetValue(survivors), result.GetValue(write));
+            return await Recover(node, result.GetValue(survivors), result.GetValue(write), settings.AutoJoin
+                ? "start them as before: they join by themselves."
+                : $"start them with {app.Joining}; add further nodes with members add.");
         }));
         return command;
     }
 
-    static async Task<int> Recover(OperatorProgram app, RaftOfflineNode node, IReadOnlyList<NodeId>? survivors,
-        bool write)
+    static async Task<int> Recover(RaftOfflineNode node, IReadOnlyList<NodeId>? survivors, bool write, string howToJoin)
     {
         var before = node.Report;
         Console.WriteLine(OfflineText.Of(before));
@@ -118,7 +119,7 @@ public static class RecoverCommand
 
         var after = await node.Recover(survivors);
         StderrLogger.Say($"Done. Start node {after.Node} as before: it leads at once. Empty the folders of the other "
-            + $"survivors and start them with {app.Joining}; add further nodes with members add.");
+            + $"survivors and {howToJoin}");
         Console.WriteLine(OfflineText.Of(after));
         return ExitCodes.Done;
     }

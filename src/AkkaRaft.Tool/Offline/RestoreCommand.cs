@@ -35,7 +35,7 @@ public static class RestoreCommand
             await using var node = await RaftOfflineNode.Restore(system, founders, path);
             StderrLogger.Say(named is null
                 ? $"Done. Restore each of {string.Join(", ", founders.Members.Select(member => member.Id))} from this "
-                    + "file, and start the service with these settings."
+                    + $"file, and start the service with the cluster id {settings.ClusterId}."
                 : $"Done. When all of its nodes are restored, start each: {Start(app, founders)}");
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "

@@ -33,6 +33,7 @@ internal sealed class BackupFile : IDisposable
         FileStream? file = null;
         try
         {
+            if (Directory.Exists(path)) throw new IOException("It is a folder: name one backup file.");
             file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0,
                 FileOptions.SequentialScan);
             var opened = Verified(file, cancellation);

@@ -284,7 +284,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
                 + $"{settings.PathOf(SettingKeys.Members)} has \"{self}\", but the ActorSystem's own address is "
                 + $"\"{address}\". They must be exactly equal, because Akka.Remote drops messages to any other "
                 + "spelling. Nothing was changed. Correct the entry on all nodes, or "
-                + "akka.remote.dot-netty.tcp.public-hostname and public-port (else hostname and port) on this one.");
+                + "akka.remote.dot-netty.tcp.public-hostname and public-port (else hostname and port) on this one; in "
+                + "a service's settings they are Host and Port.");
         }
 
         if (_logStorage is not { } storage)

@@ -81,6 +81,8 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
     {
         await Succeed(pods, 1, "members", "remove", "orders-3", "orders-4");
         await pods.Stop(3);
+        (await Succeed(pods, 1, "members", "remove", "orders-9")).Errors
+            .ShouldContain(line => line.Contains("orders-9 is not a member"));
 
         // The removed storage stays out, also after a restart.
         await pods.Stop(4);

@@ -10,15 +10,20 @@ var raft = builder.Configuration.GetSection("Raft");
 builder.Services.AddHealthChecks();
 builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("AkkaRaft").AddPrometheusExporter());
 builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
-// The tool akkaraft expects the ActorSystem to have the cluster's name.
-builder.Services.AddAkka(raft["ClusterId"] ?? "the-cluster", akka => akka
+// The tool akkaraft reads the ActorSystem's name from the same setting.
+builder.Services.AddAkka(raft["SystemName"] ?? "the-cluster", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .WithRaft<SeatMachine>(raft));
 
 var app = builder.Build();
 app.UseRaft();
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
-app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapHealthChecks("/ready", new()
+{
+    Predicate = check => check.Tags.Contains("ready"),
+    ResponseWriter = (http, report) => http.Response.WriteAsync(
+        string.Join('\n', [$"{report.Status}", .. report.Entries.Values.Select(check => check.Description)])),
+});
 app.MapPrometheusScrapingEndpoint();
 app.MapRaftDashboard("/raft");
 

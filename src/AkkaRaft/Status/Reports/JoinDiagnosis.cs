@@ -39,7 +39,11 @@ internal static class JoinDiagnosis
                 + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are no majority.",
                 $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
                 + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "
-                + "are lost.",
+                + "are lost."
+                + (lost.TrueForAll(node => members.Find(node.Node)!.Storage is null)
+                    ? $" If node {latest.Status.Node} was restored from a backup, restore the others from the same "
+                        + "file instead."
+                    : ""),
                 [.. lost.Select(node =>
                     new RaftEvidence(node.Node, $"answers with a new storage, {node.Bootstrap.Storage}")),
                     .. survivors.Select(answer =>

@@ -45,7 +45,11 @@ internal static class NodesDiagnosis
             : [];
 
     static RaftFinding Silent(GroupEvidence group, NodeId node) => new(RaftCause.NodeSilent,
-        $"Node {node} does not answer.", "Start it again, or mend the way there; if it is lost, replace it.",
+        $"Node {node} does not answer.", "Start it again, or mend the way there; if it is lost, replace it."
+            + (group.Answers.Any(answer => answer.Status.Peers.Any(
+                peer => peer.Node == node && peer.HeardAgo < answer.ElectionTimeoutMin))
+                ? " It was just heard: if it runs at another address, correct that, or use members move."
+                : ""),
         [.. group.SilenceOf(node)]);
 
     static IEnumerable<RaftFinding> Odd(RaftExplanation answer, bool isTold)
