@@ -1,3 +1,4 @@
+using AkkaRaft.Journals;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;
@@ -360,6 +361,8 @@ public sealed partial class SimulatedCluster
         if (NodeAt(node).Corruption.Try(file, how, place) is not { } where) return false;
         _trace.Note(Now, $"n{node}", $"corrupt: {how} in {where}");
         _counters.Corruptions++;
+        if (file == NodeFile.Log && VoteFile.TryRead(NodeAt(node).Disk.Data.Group(GroupId)) is { State: var copy })
+            NodeAt(node).View.Disk.SecondCopy = (copy.Term, copy.VotedFor);
         return true;
     }
 

@@ -132,7 +132,9 @@ public sealed partial class SimulatedCluster
                 OnAttemptsStored(node, change.Attempts ?? []);
                 disk.Store(change.Term, change.VotedFor);
                 (disk.Basis, disk.Floor) = (change.Basis, change.Floor);
-                break;
+                TellStored(node);
+                disk.SecondCopy = null;
+                return;
             case EntriesAppended appended:
                 if (appended.Previous.Index < disk.LogLast.Index) _counters.Truncations++;
                 disk.Store(appended.Previous, appended.Entries, number);

@@ -20,6 +20,9 @@ internal sealed class DiskView
     /// <summary>Up to here the node answers for entries that the disk has lost.</summary>
     public VoteFloor? Floor { get; set; }
 
+    /// <summary>What the vote file held when the log was corrupted; null once the journal stores a term.</summary>
+    public (Term Term, NodeId? VotedFor)? SecondCopy { get; set; }
+
     /// <summary>Whether the node votes for no log that lacks this entry, if it ever had it.</summary>
     public bool HasFloorAbove(EntryId id) => Floor?.Last.IsAtLeastAsUpToDateAs(id) == true;
 

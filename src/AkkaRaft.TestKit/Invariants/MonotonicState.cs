@@ -51,6 +51,8 @@ internal sealed class MonotonicState : ClusterInvariant
     {
         var past = _past[node];
         var (term, vote) = (node.Disk.Term, node.Disk.VotedFor);
+        // A node acts on a vote only when both copies have it, so corruption may take one that only the journal had.
+        if (node.Disk.SecondCopy == (term, vote)) (past.StoredTerm, past.StoredVote) = (term, vote);
         if (term == past.StoredTerm && vote == past.StoredVote) return;
         Holds(term >= past.StoredTerm, cluster,
             $"the journal of {node} held term {past.StoredTerm}, and now holds term {term}");
