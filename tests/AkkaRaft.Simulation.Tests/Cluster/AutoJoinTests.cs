@@ -53,6 +53,24 @@ public sealed class AutoJoinTests
     }
 
     [Fact]
+    public void A_lost_disk_is_replaced_when_only_further_nodes_know_the_leader()
+    {
+        using var cluster = Serving(spares: 2);
+        cluster.ChangeMembers([1, 4, 5]);
+        cluster.RunUntil(new Condition("2 and 3 are removed",
+            now => Members(now) is { IsCommitted: true, Members.Count: 3 }));
+        var before = Voters(cluster).Select(voter => voter.Storage).ToList();
+        foreach (var node in (int[])[2, 3]) cluster.Crash(node);
+
+        cluster.WipeDisk(1);
+        cluster.Restart(1);
+
+        cluster.RunUntil(new Condition("1 votes again",
+            now => Members(now)?.Voters.Any(voter => !before.Contains(voter.Storage)) == true));
+        cluster.Counters.Bootstraps.ShouldBe(1);
+    }
+
+    [Fact]
     public void A_learner_for_good_is_a_learner_again_after_the_loss_of_its_disk()
     {
         using var cluster = Serving(spares: 1);

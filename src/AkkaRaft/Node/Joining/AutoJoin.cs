@@ -19,6 +19,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
     readonly AutoBootstrap _bootstrap = new(context, node, start);
     readonly JoinRequests _requests = new(context, node);
     readonly Dictionary<string, long> _heardInRound = [];
+    readonly HashSet<string> _senders = [];
 
     IReadOnlyList<string> _discovered = [];
     string? _leader;
@@ -65,6 +66,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
     {
         var now = context.Now.Monotonic;
         if (!context.Settings.AutoJoin || now < _nextRound || !MustProbe) return;
+        if (IsMember) _senders.Clear();
         _nextRound = now + context.Settings.GreetingInterval;
         context.Options.Discovery?.LookUp(context.Self, now);
         _bootstrap.OnRound();
@@ -80,6 +82,18 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
         _discovered = addresses;
         if (!MustProbe) return;
         foreach (var address in found) Send(address, ProbeFor(context.Id));
+    }
+
+    /// <summary>
+    /// The sender may mean this node's lost storage. It is then the only way to the leader if the other initial
+    /// members are empty or removed.
+    /// </summary>
+    public void OnDropped(PeerHeader header)
+    {
+        if (!context.Settings.AutoJoin || IsMember) return;
+        if (header.Cluster != context.Settings.ClusterId || header.Group != context.Settings.GroupId) return;
+        if (_senders.Count >= MaxAddresses) _senders.Clear();
+        _senders.Add(header.FromAddress);
     }
 
     public void OnStored(AttemptsStored stored)
@@ -124,7 +138,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
     {
         var peers = context.Settings.Members.Select(member => (member.Id, member.Address))
             .Concat(node.State.Configuration.Members.Select(member => (member.Id, member.Address)))
-            .Concat(_discovered.Concat(_leader is null ? [] : [_leader])
+            .Concat(_discovered.Concat(_senders.Order(StringComparer.Ordinal)).Concat(_leader is null ? [] : [_leader])
                 .Select(address => (context.Id, Address: address)));
         foreach (var (id, address) in peers.DistinctBy(peer => peer.Address))
         {

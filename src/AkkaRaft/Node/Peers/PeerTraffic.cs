@@ -95,6 +95,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
         if (node.Admission.Of(header) is { Dropped: { } kind, Why: var why })
         {
             node.Peers.Drop(kind, why);
+            node.AutoJoin.OnDropped(header);
             if (!isAnswer) node.Peers.TellHistory(header, now, context.Self);
             var (index, committed) = state.Configurations.CommittedWithIndex(state.CommitIndex);
             if (node.Admission.StorageToTell(header, index, committed) is { } known)
