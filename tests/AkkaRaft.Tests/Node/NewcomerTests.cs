@@ -31,8 +31,8 @@ public sealed class NewcomerTests(ITestOutputHelper output) : NodeTestKit(output
     public void Storage_that_was_never_a_member_waits_to_be_added_when_a_peer_knows_another_under_its_name()
     {
         var own = new StorageId("00000000000000aa00000000000000bb");
-        var settings = Settings(3);
-        var node = StartNode(settings);
+        var settings = Settings(3).WithMembers([]).WithJoin(true);
+        var node = StartNode(settings, address: Address(1));
         OpenChildren();
         Configuration old = new(Enumerable.Range(1, 3).Select(
             id => new Member(Node(id), Address(id)) { Storage = new StorageId("ee") }).ToArray());

@@ -24,7 +24,8 @@ public sealed class OddNodesTests
         told.OddNodes.Verdict.ShouldBe("One node is odd.");
         var finding = told.OddNodes.Findings.ShouldHaveSingleItem();
         (finding.Cause, finding.What, finding.ToDo).ShouldBe(
-            (RaftCause.NodeSilent, "Node 3 does not answer.", "Start it again, or mend the way there; if it is lost, replace it."));
+            (RaftCause.NodeSilent, "Node 3 does not answer.", "Start it again, or mend the way there; if it is lost, "
+                + "replace it. It was just heard: if it runs at another address, correct that, or use members move."));
         finding.Verdict.ShouldBe($"{finding.What} {finding.ToDo}");
         finding.Evidence.ShouldHaveSingleItem().Fact.ShouldStartWith("does not answer at h:3; node 1 heard it last, ");
     }
