@@ -4,7 +4,11 @@ using AkkaRaft.Events;
 
 namespace AkkaRaft.Cluster.Tests.Stories;
 
-/// <summary>The threads that read the sockets also run the state machine and the journal.</summary>
+/// <summary>
+/// The threads that read the sockets also run the state machine and the journal. It runs alone: other stories that
+/// start their systems in this process can delay its heartbeats beyond an election timeout.
+/// </summary>
+[Collection(nameof(StandingStory)), CollectionDefinition(nameof(StandingStory), DisableParallelization = true)]
 public sealed class StandingStory : IAsyncLifetime
 {
     /// <summary>Several election timeouts, and more than Akka.Cluster waits for a member.</summary>

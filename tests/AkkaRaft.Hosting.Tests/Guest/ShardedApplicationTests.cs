@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
@@ -50,8 +51,14 @@ public sealed class ShardedApplicationTests : HostedTest
         // A burst of more than the buffers hold, while the peer reads nothing.
         foreach (var link in _links) link.Pause();
         for (var number = 0; number < Items; number++) region.Tell(new ShardingEnvelope(cart, new Shop.Item(number)));
-        await Eventually.Holds("the transport has taken all, or refused one",
-            () => _shop.Serialized.Count == Items || _shop.Serialized.Values.Any(times => times > 1));
+        // The refused message may be gossip or a heartbeat. Then the items only stop behind it.
+        var (taken, unchanged) = (0, Stopwatch.StartNew());
+        await Eventually.Holds("the transport has taken all, or refused one", () =>
+        {
+            if (taken != _shop.Serialized.Count) (taken, unchanged) = (_shop.Serialized.Count, Stopwatch.StartNew());
+            return taken == Items || _shop.Serialized.Values.Any(times => times > 1)
+                || (taken > 0 && unchanged.Elapsed > TimeSpan.FromSeconds(5));
+        });
         foreach (var link in _links) link.Resume();
 
         await Eventually.Holds("all items have arrived", () => _shop.Received.Count >= Items);
