@@ -10,7 +10,10 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     [Fact]
     public void No_package_accepts_a_later_minor_version_of_Akka()
     {
-        var packages = Directory.GetFiles(samples.Packages, "*.nupkg");
+        // The template has no dependencies: its projects get Akka through the other packages.
+        var packages = Directory.GetFiles(samples.Packages, "*.nupkg")
+            .Where(file => !Path.GetFileName(file).StartsWith("AkkaRaft.Templates.", StringComparison.Ordinal))
+            .ToArray();
 
         packages.Length.ShouldBeGreaterThanOrEqualTo(6);
         foreach (var file in packages)
