@@ -37,12 +37,38 @@ public sealed class UpgradeTests(Chromium chromium)
         await cluster.Stop(1);
         await Expect(window.RowOf("1")).ToContainTextAsync("No answer");
         await Expect(window.RowOf("1")).ToContainTextAsync(Why);
-
-        // A dashboard that never reached node 1 learns the reason from its peers.
-        await using var later = await ServedPage.Start(options => options.Clients.Add(cluster.Groups[3].Client));
-        await using var laterWindow = await chromium.Open(later);
-        await Expect(laterWindow.RowOf("1")).ToContainTextAsync(Why);
         window.Complaints.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_page_that_never_reached_a_failed_node_learns_the_reason_from_its_peers()
+    {
+        await using var cluster = new LocalCluster(3, "farewell");
+        var failing = cluster.Start<Quitter>(1);
+        var others = (RaftGroup[])[cluster.Start(2), cluster.Start(3)];
+        await failing.Client.Query<long>(new HowMany(), timeout: TimeSpan.FromSeconds(60));
+        await others[0].Client.Propose<long>(new Increase(1), TimeSpan.FromSeconds(60));
+        await failing.WhenStopped;
+        await cluster.Stop(1);
+
+        await using var served = await ServedPage.Start(options => options.Clients.Add(others[0].Client));
+        await using var window = await chromium.Open(served);
+
+        await Expect(window.RowOf("1")).ToContainTextAsync("its state machine ended by itself");
+    }
+
+    public sealed class Quitter : RaftStateMachine
+    {
+        public Quitter()
+        {
+            Command<Increase>(increase =>
+            {
+                Context.Stop(Self);
+                return increase.By;
+            });
+            Query<HowMany>(_ => 0L);
+            Snapshot(() => 0L, _ => { });
+        }
     }
 
     public sealed class SecondTally : RaftStateMachine
