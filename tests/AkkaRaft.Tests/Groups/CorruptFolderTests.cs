@@ -86,7 +86,9 @@ public sealed class CorruptFolderTests
         await Eventually.Holds("its log is compacted", async () => await cluster.Groups[1].GetStatus(Patience)
             is { BaseIndex.Value: > 0, Snapshot.Taking: null }, Patience);
         for (var node = nodes; node >= 1; node--) await cluster.Stop(node);
-        foreach (var file in Directory.GetFiles(Path.Combine(cluster.FolderOf(1), "snapshots"), "snapshot-*"))
+        // The stop may have interrupted a further snapshot before its first byte.
+        foreach (var file in Directory.GetFiles(Path.Combine(cluster.FolderOf(1), "snapshots"), "snapshot-*")
+            .Where(file => File.ReadAllBytes(file).AsSpan().ContainsAnyExcept((byte)0)))
             Flip(file, bytes => bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
 
         var refused = await Should.ThrowAsync<RaftStorageException>(() => cluster.Offline(1, async (system, settings) =>

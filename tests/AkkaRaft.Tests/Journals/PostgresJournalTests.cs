@@ -82,9 +82,9 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
 
     /// <summary>The server shows a row that no standby has.</summary>
     [Fact, Trait("RaftBug", "B95")]
-    public void What_the_synchronous_standby_lacks_is_not_read_as_stored()
+    public async Task What_the_synchronous_standby_lacks_is_not_read_as_stored()
     {
-        using var host = new JournalHost(ConfigurationFactory.ParseString("akka.persistence.journal.sql.circuit-breaker.call-timeout = 1s").WithFallback(Shipped()));
+        using var host = new JournalHost(Shipped());
         var options = Options(host);
         var (_, log) = host.FirstStart(options);
         log.Tell(Append(1, EntryId.Zero, Entry(1, 1)));
@@ -92,24 +92,29 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
         server.Run("postgres", "ALTER SYSTEM SET synchronous_standby_names = 'absent'");
         server.Crash();
         log.Tell(Append(2, Id(1, 1), Entry(2, 1)));
-        ExpectFailure(host.Node, log, JournalKind.Log);
 
-        ExpectFailure(host.Node, Open(), JournalKind.Log);
-        ExpectFailure(host.Node, Open(), JournalKind.Log);
+        await FailsWithoutStandby(log);
+        await FailsWithoutStandby(Open());
+        await FailsWithoutStandby(Open());
 
         server.Run("postgres", "ALTER SYSTEM RESET synchronous_standby_names");
         server.Crash();
-        // A server that has just started may be slower than the breaker allows.
-        object found = "nothing";
-        for (var tries = 0; found is not LogJournalRecovered && tries < 20; tries++)
-        {
-            Open();
-            found = host.Node.FishForMessage(message => message is LogJournalRecovered or StorageFailed);
-        }
-
-        found.ShouldBeOfType<LogJournalRecovered>().Entries.ShouldBe([Entry(1, 1), Entry(2, 1)]);
+        Open();
+        host.Node.ExpectMsg<LogJournalRecovered>().Entries.ShouldBe([Entry(1, 1), Entry(2, 1)]);
 
         IActorRef Open() => host.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, options));
+
+        // Ends the connection of a commit that waits for the standby. The server keeps that commit.
+        async Task FailsWithoutStandby(IActorRef journal)
+        {
+            await Eventually.Holds("the journal answers", () =>
+            {
+                server.Run("postgres",
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+                return host.Node.HasMessages;
+            });
+            ExpectFailure(host.Node, journal, JournalKind.Log);
+        }
     }
 
     // The key in the file names the plug-in, and the node replaces it by its own.
