@@ -12,7 +12,7 @@ public sealed class DurabilityTests(ITestOutputHelper output) : ClusterTest(outp
     static readonly string[] s_sends = ["sendto", "sendmsg", "write", "writev"];
 
     /// <summary>Raft 5.2, 5.3. Two slow disks in each phase expose a leader that counts an unfinished sync.</summary>
-    [Fact]
+    [FactWith(Needs.Strace)]
     public Task Each_acknowledged_write_was_synced_by_a_majority_before_its_acknowledgement_left_the_leader() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);

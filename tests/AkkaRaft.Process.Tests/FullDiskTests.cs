@@ -8,7 +8,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
     const string Small = "3";
     const int DiskMegabytes = 24;
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task Follower_with_a_full_disk_stops_acknowledging_while_the_others_go_on_and_recovers_when_there_is_room_again() =>
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
@@ -31,7 +31,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             await book.Verify(session);
         });
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task Leader_with_a_full_disk_hands_over_and_no_write_fails() =>
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
@@ -51,7 +51,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             await book.Verify(session);
         });
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task Follower_whose_disk_stays_full_stops_after_its_tries_with_a_sentence_and_can_be_started_again() =>
         WithSmallDisk("2", async (cluster, disk, session, book) =>
         {

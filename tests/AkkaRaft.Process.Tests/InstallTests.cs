@@ -4,7 +4,7 @@ namespace AkkaRaft.Process.Tests;
 [Collection(ReadmeUser.Packages)]
 public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [FactWith(Needs.Shell | Needs.Git)]
     public Task From_packages() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.In(folder);
@@ -26,7 +26,7 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     /// <summary>As a submodule.</summary>
-    [Fact]
+    [FactWith(Needs.Shell | Needs.Git)]
     public Task From_source_in_a_solution_with_its_own_package_versions() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.In(folder);

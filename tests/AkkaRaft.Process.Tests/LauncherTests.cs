@@ -2,7 +2,7 @@ namespace AkkaRaft.Process.Tests;
 
 public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [FactWith(Needs.Linux)]
     public async Task Demo_loses_nothing_and_says_so()
     {
         await using var demo = ChildProcess.Start(LauncherProgram.WithArguments("demo"));
@@ -15,7 +15,7 @@ public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output
         demo.Output.Lines.ShouldContain("lost: 0");
     }
 
-    [Fact]
+    [FactWith(Needs.Linux)]
     public async Task Without_a_terminal_it_names_the_demo()
     {
         await using var launcher = ChildProcess.Start(LauncherProgram.WithArguments());
@@ -24,7 +24,7 @@ public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output
         launcher.Errors.Lines.ShouldHaveSingleItem().ShouldContain("launcher demo");
     }
 
-    [Fact]
+    [FactWith(Needs.Linux)]
     public async Task Nodes_die_with_a_launcher_that_is_killed()
     {
         var folder = Directory.CreateTempSubdirectory("akkaraft-test-");

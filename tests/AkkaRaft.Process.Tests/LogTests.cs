@@ -3,7 +3,7 @@ namespace AkkaRaft.Process.Tests;
 /// <summary>The log of a data folder on a real disk, and the move to it.</summary>
 public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [FactWith(Needs.Strace)]
     public Task A_sync_that_stands_for_five_seconds_costs_no_follower_its_leader() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
@@ -21,7 +21,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         (after.Term, after.Leader).ShouldBe((before.Term, before.Leader));
     });
 
-    [Fact]
+    [FactWith(Needs.Strace)]
     public Task A_sync_that_a_signal_interrupts_is_repeated() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
@@ -34,7 +34,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         cluster.Nodes[0].Process!.Errors.Lines.ShouldNotContain(line => line.Contains("a journal failed"));
     });
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task With_too_little_room_for_the_move_a_node_goes_on_with_SQLite_and_says_so() => WithCluster(1, async cluster =>
     {
         await using var disk = await SmallDisk.Mount(cluster.Nodes[0].DataFolder, 24);
@@ -46,7 +46,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         node.Process!.Errors.Lines.ShouldContain(line => line.Contains("its journals stay in") && line.Contains("MB are free"));
     });
 
-    [Fact]
+    [FactWith(Needs.Strace)]
     public Task A_move_that_is_killed_at_each_of_its_steps_loses_nothing() => WithCluster(1, async cluster =>
     {
         var node = await InSqlite(cluster);

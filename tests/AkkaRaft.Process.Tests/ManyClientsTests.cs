@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ManyClientsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>A thousand ActorSystems fit into no test: each socket says what one of them would say first.</summary>
-    [Fact]
+    [FactWith(Needs.Linux)]
     public Task A_thousand_associations_need_fewer_than_sixty_threads() => WithCluster(1, async cluster =>
     {
         var node = cluster.Nodes[0];

@@ -13,7 +13,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             .Select(folder => folder.Name),
     ];
 
-    [Theory, MemberData(nameof(Formats))]
+    [TheoryWith(Needs.Shell), MemberData(nameof(Formats))]
     public Task Data_folders_of_each_format_open_whole(string format) => WithFolder(async folder =>
     {
         await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);

@@ -7,7 +7,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHelper output)
     : ClusterTest(output), IClassFixture<ReleasedSamples>
 {
-    [Fact]
+    [FactWith(Needs.Shell | Needs.History)]
     public void No_package_accepts_a_later_minor_version_of_Akka()
     {
         // The template has no dependencies: its projects get Akka through the other packages.
@@ -29,7 +29,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     }
 
     /// <summary>Both releases have the same scenario, so one of them runs a single seed.</summary>
-    [Theory, InlineData("0.1", ""), InlineData("0.2", "1")]
+    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.1", ""), InlineData("0.2", "1")]
     public async Task The_simulations_of_an_account_pass(string release, string onlySeed)
     {
         var tests = samples.Program(release, "AccountTests", "AkkaRaft.Samples.AccountTests");
@@ -38,11 +38,11 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     }
 
     /// <summary>Its nodes are processes of that release's <c>samples/Hashmap</c>.</summary>
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
     public async Task The_demo_loses_nothing(string release) =>
         (await Run(samples.Program(release, "ClusterLauncher", "launcher"), "demo")).ShouldContain("lost: 0");
 
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
     public Task The_register_takes_a_value(string release) => WithFolder(async folder =>
     {
         var register = samples.Program(release, "Register", "register");
@@ -52,7 +52,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         (await Run(register, "cas", "null", "7", "--peers", only, "--timeout", "60s")).ShouldBe("true");
     });
 
-    [Theory]
+    [TheoryWith(Needs.Shell | Needs.History)]
     [InlineData("Counter", "counter", "3", "total 3, leader 1")]
     [InlineData("Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces")]
     [InlineData("Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces")]
@@ -75,7 +75,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
             await node.Output.WaitFor(answer, said => said == answer, Patience);
         });
 
-    [Fact]
+    [FactWith(Needs.Shell | Needs.History)]
     public Task The_order_service_takes_stock_and_shows_its_dashboard() => WithFolder(async folder =>
     {
         await using var service = ChildProcess.Start(new("dotnet",

@@ -9,7 +9,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>At the end the group switches to the new format.</summary>
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
     public Task An_upgrade_goes_node_by_node_and_back_and_loses_nothing(string from) => WithCluster(3, async cluster =>
     {
         var release = Release.Of(from);
@@ -54,7 +54,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
     });
 
     /// <summary>Each start leaves a mark that release 0.1 does not know.</summary>
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
     public Task A_node_with_its_journals_in_a_database_goes_back_and_forth(string to) => WithFolder(async folder =>
     {
         const string Only = "1=127.0.0.1:4711";

@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests;
 [Collection(ReadmeUser.Packages)]
 public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [FactWith(Needs.Shell)]
     public Task Installed_from_its_package_it_shows_how_a_running_cluster_is() => WithFolder(async folder =>
     {
         await using var cluster = new HashmapCluster(3, folder);

@@ -4,7 +4,7 @@ namespace AkkaRaft.Process.Tests;
 [Collection(ReadmeUser.Packages)]
 public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [FactWith(Needs.Shell)]
     public Task A_new_version_takes_over_node_by_node_and_loses_nothing() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.WithPackages(folder, "docs/upgrades.md");

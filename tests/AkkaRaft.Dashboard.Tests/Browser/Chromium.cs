@@ -1,3 +1,4 @@
+using AkkaRaft.Build;
 using AkkaRaft.Dashboard.Tests.Serving;
 using Microsoft.Playwright;
 
@@ -14,9 +15,10 @@ public sealed class Chromium : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
+        if (Prerequisites.Browser is not { } program) return;
         Assertions.SetDefaultExpectTimeout(Patience);
         _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Find() });
+        _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = program });
     }
 
     public async Task DisposeAsync()
@@ -34,15 +36,6 @@ public sealed class Chromium : IAsyncLifetime
         await page.GotoAsync(new Uri(served.Browser.BaseAddress!, "/raft").ToString());
         return window;
     }
-
-    // ./build.sh test installs Debian's.
-    static string Find() => Environment.GetEnvironmentVariable("AKKARAFT_CHROMIUM")
-        ?? (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .SelectMany(folder => new[] { "chromium", "chromium-browser", "google-chrome", "chrome.exe" }
-                .Select(name => Path.Combine(folder, name)))
-            .FirstOrDefault(File.Exists)
-        ?? throw new FileNotFoundException("There is no Chromium on the PATH. Install it (Debian: apt-get install "
-            + "chromium), or name the program in the environment variable AKKARAFT_CHROMIUM.");
 }
 
 /// <summary>A page, and what the browser complains of: errors in scripts, and what the policy forbids.</summary>

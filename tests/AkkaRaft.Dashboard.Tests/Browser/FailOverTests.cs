@@ -8,7 +8,7 @@ namespace AkkaRaft.Dashboard.Tests.Browser;
 [Collection(nameof(Chromium))]
 public sealed class FailOverTests(Chromium chromium)
 {
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task An_open_page_shows_how_another_node_takes_over()
     {
         await using var cluster = new LocalCluster(3, "dashboard-fail-over");
@@ -31,7 +31,7 @@ public sealed class FailOverTests(Chromium chromium)
         window.Complaints.ShouldBeEmpty();
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task Leadership_is_handed_over_by_keyboard_alone()
     {
         await using var cluster = new LocalCluster(3, "dashboard-keyboard");

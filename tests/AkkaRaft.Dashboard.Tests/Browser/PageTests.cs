@@ -13,7 +13,7 @@ public sealed class PageTests(Chromium chromium)
 {
     const string Hostile = "<img src=x onerror=\"document.title='owned'\"><b>bold</b><script>alert(1)</script> &amp; '\"";
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task Texts_of_nodes_and_users_are_no_markup()
     {
         await using var served = await ServedPage.Start();
@@ -48,7 +48,7 @@ public sealed class PageTests(Chromium chromium)
     }
 
     /// <summary>Names, landmarks, contrasts and more, by the rules of axe (WCAG 2 A and AA).</summary>
-    [Theory]
+    [TheoryWith(Needs.Chromium)]
     [InlineData(ColorScheme.Light, 1400)]
     [InlineData(ColorScheme.Dark, 360)]
     public async Task Nothing_is_in_the_way_of_a_reader(ColorScheme colors, int width)
@@ -83,7 +83,7 @@ public sealed class PageTests(Chromium chromium)
         (await window.Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - innerWidth")).ShouldBe(0);
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task The_odd_node_stands_out_by_words()
     {
         await using var served = await ServedPage.Start();
@@ -108,7 +108,7 @@ public sealed class PageTests(Chromium chromium)
             new() { UseInnerText = true });
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task Points_from_the_background_are_one_line_that_breaks_where_nothing_is_known()
     {
         await using var served = await ServedPage.Start();
@@ -121,7 +121,7 @@ public sealed class PageTests(Chromium chromium)
     }
 
     /// <summary>A leader whose followers' disks hang commits nothing; and what the page does not reach, clients may.</summary>
-    [Theory]
+    [TheoryWith(Needs.Chromium)]
     [InlineData(true, "Clients cannot write")]
     [InlineData(false, "Nothing is known")]
     public async Task The_headline_says_what_clients_can_do(bool answers, string word)
@@ -139,7 +139,7 @@ public sealed class PageTests(Chromium chromium)
     }
 
     /// <summary>Without a leader no node refuses anything, and clients get nothing.</summary>
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task A_report_does_not_take_silence_for_success()
     {
         await using var served = await ServedPage.Start();
@@ -157,7 +157,7 @@ public sealed class PageTests(Chromium chromium)
         report.ShouldContain("refused, or lost sight of: 0 a second; in the last five minutes up to 0\n  what found no leader is not counted");
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task A_command_of_the_program_is_done_when_the_page_has_asked()
     {
         await using var cluster = new LocalCluster(1, "orders");
@@ -186,7 +186,7 @@ public sealed class PageTests(Chromium chromium)
         await Expect(dialog).ToBeHiddenAsync();
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task A_page_whose_server_is_gone_says_how_old_it_is_and_goes_on_by_itself()
     {
         await using var served = await ServedPage.Start();

@@ -9,7 +9,7 @@ namespace AkkaRaft.Dashboard.Tests.Browser;
 [Collection(nameof(Chromium))]
 public sealed class UpgradeTests(Chromium chromium)
 {
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task The_page_shows_versions_what_the_upgrade_waits_for_and_why_a_node_that_is_gone_had_stopped()
     {
         await using var cluster = new LocalCluster(3, "upgrade");
@@ -40,7 +40,7 @@ public sealed class UpgradeTests(Chromium chromium)
         window.Complaints.ShouldBeEmpty();
     }
 
-    [Fact]
+    [FactWith(Needs.Chromium)]
     public async Task A_page_that_never_reached_a_failed_node_learns_the_reason_from_its_peers()
     {
         await using var cluster = new LocalCluster(3, "farewell");

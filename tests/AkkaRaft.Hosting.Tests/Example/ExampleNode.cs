@@ -50,7 +50,7 @@ internal sealed class ExampleNode(int id, string[] members, string folder) : IDi
     /// <summary>As an orchestrator does.</summary>
     public async Task Restart()
     {
-        using (var signal = Process.Start("kill", ["-TERM", $"{_process!.Id}"])) await signal.WaitForExitAsync();
+        using (var signal = Process.Start("sh", ["-c", $"kill -TERM {_process!.Id}"])) await signal.WaitForExitAsync();
         await _process.WaitForExitAsync().WaitAsync(Patience);
         _process.ExitCode.ShouldBe(0);
         _process.Dispose();

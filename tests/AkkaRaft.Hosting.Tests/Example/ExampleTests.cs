@@ -10,7 +10,7 @@ public sealed class ExampleTests : IDisposable
 
     int _sent;
 
-    [Fact]
+    [FactWith(Needs.Shell)]
     public async Task Three_nodes_fail_no_request_in_a_rolling_restart_and_go_on_without_one()
     {
         string[] members = [.. Enumerable.Range(1, 3).Select(id => $"{id}=127.0.0.1:{FreePort.Next()}")];

@@ -3,10 +3,9 @@ namespace AkkaRaft.Process.Tests.Deploy;
 /// <summary>Each file of samples/deploy, by a real tool and by real processes. No image is built.</summary>
 public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    /// <summary>Where build.sh installs its npm packages.</summary>
-    static readonly string s_tools = RepositoryRoot.PathOf("artifacts", "tools");
+    static readonly string s_tools = ThisMachine.Prerequisites.Tools;
 
-    [Theory]
+    [TheoryWith(Needs.Compose | Needs.Systemd | Needs.NpmValidators)]
     [InlineData("Dockerfile", "COPY tools", "COPPY tools")]
     [InlineData("compose.yaml", "hostname: orders-1", "host-name: orders-1")]
     [InlineData("kubernetes.yaml", "replicas: 3", "replicas: three")]
@@ -22,14 +21,14 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         (await Complaints(copy)).ShouldNotBeEmpty();
     });
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task The_environment_of_the_compose_file_forms_a_cluster() => WithFolder(async folder =>
     {
         await using var containers = new Machines(folder, DeployFiles.OfCompose(), "");
         await FormsACluster(containers);
     });
 
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public Task The_environment_of_the_unit_forms_a_cluster_also_with_TLS() => WithFolder(async folder =>
     {
         await using var hosts = new Machines(folder, DeployFiles.OfUnit(), ".example.internal");

@@ -10,7 +10,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     static readonly TimeSpan s_longSilence = TimeSpan.FromSeconds(4);
 
     /// <summary>Thesis 6.2: a leader that hears no majority steps down, though all hear it.</summary>
-    [Fact]
+    [FactWith(Needs.Networks | Needs.IpRoute)]
     public Task A_leader_that_is_unplugged_deaf_mute_or_alone_is_replaced_and_nothing_that_was_acknowledged_is_lost() => WithNetwork(3, async (cluster, network, client, load) =>
     {
         var old = cluster[await load.GoesOn()];
@@ -37,7 +37,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     /// <summary>Thesis 9.6, 4.2.3: its pre-votes are refused, so its term stays.</summary>
-    [Fact]
+    [FactWith(Needs.Networks | Needs.IpRoute)]
     public Task A_follower_that_is_cut_off_disturbs_nobody_and_catches_up() => WithNetwork(3, async (cluster, network, client, load) =>
     {
         var leader = await load.GoesOn();
@@ -65,7 +65,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     }, Patient);
 
     /// <summary>Raft 6, thesis 4.2.2: a majority can even remove the absent node.</summary>
-    [Fact, Trait("RaftBug", "B23")]
+    [FactWith(Needs.Networks | Needs.IpRoute), Trait("RaftBug", "B23")]
     public Task Members_change_while_one_of_them_is_cut_off_which_learns_of_it_when_it_is_back() => WithNetwork(3, async (cluster, network, client, load) =>
     {
         var change = new Operator(cluster, Report.WriteLine);

@@ -17,8 +17,12 @@ public sealed class ReleasedSamples : IAsyncLifetime
     }
 
     /// <inheritdoc />
-    public Task InitializeAsync() => ReleasedScript.Run("build-samples.sh",
-        [ReadmeUser.Configuration, _folder.FullName, .. Release.All.Select(release => release.Commit)]);
+    public async Task InitializeAsync()
+    {
+        if (!ThisMachine.Has(Needs.Shell | Needs.History)) return;
+        await ReleasedScript.Run("build-samples.sh",
+            [ReadmeUser.Configuration, _folder.FullName, .. Release.All.Select(release => release.Commit)]);
+    }
 
     /// <inheritdoc />
     public Task DisposeAsync()

@@ -8,7 +8,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
 
     /// <summary>A dump reads for hours with a lock that allows writes.</summary>
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_node_starts_again_beside_a_long_reader_and_the_others_write_on()
     {
         var connection = server.ConnectionString(server.CreateDatabase());
@@ -29,7 +29,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
         await dump.RollbackAsync();
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_user_without_rights_to_make_tables_needs_one_command_of_the_owner()
     {
         var database = server.CreateDatabase();
@@ -61,7 +61,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
         (await cluster.Start(1).Propose<long>(new Increase(5), s_patience)).ShouldBe(5);
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_node_that_gets_no_connection_at_its_start_waits_for_one()
     {
         var database = server.CreateDatabase();
@@ -79,7 +79,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
         (await group.Propose<long>(new Increase(5), s_patience)).ShouldBe(5);
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task The_command_makes_the_tables_of_the_plug_in()
     {
         var (byHand, byNode) = (server.CreateDatabase(), server.CreateDatabase());
@@ -92,7 +92,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
         tables.ShouldBe(await TablesOf(byNode));
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task Nothing_is_acknowledged_while_the_synchronous_standby_is_absent()
     {
         // With this setting the driver ends the wait before the circuit breaker does.

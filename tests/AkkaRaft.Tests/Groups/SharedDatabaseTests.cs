@@ -10,7 +10,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
 
     readonly string _connection = server.ConnectionString(server.CreateDatabase());
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task Of_two_processes_of_one_node_the_newer_goes_on_and_nothing_is_lost()
     {
         await using var cluster = new LocalCluster(3, more: Shipped);
@@ -48,7 +48,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         }
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_table_that_takes_two_events_of_one_number_is_refused()
     {
         await using var cluster = new LocalCluster(1, more: Shipped);
@@ -63,7 +63,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         stopped.Cause.ShouldNotBeNull().Message.ShouldContain("accepts two events with the same number");
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_running_node_whose_database_lost_rows_refuses_to_go_on_with_less()
     {
         await using var cluster = new LocalCluster(1, more: Shipped);
@@ -79,7 +79,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         (await cluster.Start(1).WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull().Message.ShouldBe(lost);
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_node_that_starts_with_less_than_its_peers_heard_it_confirm_refuses()
     {
         await using var cluster = new LocalCluster(3, more: Shipped);
@@ -105,7 +105,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         stopped.Cause.ShouldNotBeNull().Message.ShouldContain("has lost data that the node had confirmed");
     }
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public async Task A_group_whose_database_lost_rows_is_brought_back_from_the_node_that_has_most()
     {
         await using var cluster = new LocalCluster(3, more: Shipped);

@@ -3,10 +3,9 @@ namespace AkkaRaft.Tests.Journals;
 public sealed class DurableFolderTests
 {
     /// <summary>procfs answers the fsync of a folder with EINVAL, as some network and FUSE file systems do.</summary>
-    [Fact]
+    [FactWith(Needs.Linux)]
     public void A_file_system_that_cannot_sync_folders_is_a_warning()
     {
-        if (!OperatingSystem.IsLinux()) return;
 
         DurableFolder.Sync("/proc/self");
 

@@ -56,10 +56,9 @@ public sealed class NodeStorageTests : IDisposable
     }
 
     /// <summary>flock(1) is the other process.</summary>
-    [Fact, Trait("RaftBug", "B94")]
+    [FactWith(Needs.Linux), Trait("RaftBug", "B94")]
     public void A_folder_locked_by_another_process_is_refused_until_that_process_is_gone()
     {
-        if (!OperatingSystem.IsLinux()) return;
         NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
         var path = Path.Combine(_data.Path, "main", "node.lock");
         using var other = Process.Start(new ProcessStartInfo("flock", ["--exclusive", "--no-fork", path, "sh", "-c", "echo locked; exec sleep 60"])
@@ -163,7 +162,7 @@ public sealed class NodeStorageTests : IDisposable
         Why(() => NodeStorage.Open(Path.Combine(_data.Path, new string('x', 300)), Cluster, Group, ThisNode)).ShouldContain("Choose a shorter path.");
     }
 
-    [Theory]
+    [TheoryWith(Needs.Linux)]
     [InlineData(30, "read-only")]
     [InlineData(28, "Make room")]
     [InlineData(24, "open more files")]
@@ -171,7 +170,6 @@ public sealed class NodeStorageTests : IDisposable
     [InlineData(5, "Look whether the path is right")]
     public void What_to_do_depends_on_the_number_that_the_system_gives(int error, string wayOut)
     {
-        if (!OperatingSystem.IsLinux()) return;   // other numbers
         var failure = new IOException("it failed", error);
 
         FileTrouble.IsHeld(failure).ShouldBe(error == 11);

@@ -9,7 +9,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
 
     readonly string _connection = server.ConnectionString(server.CreateDatabase());
 
-    [Fact]
+    [FactWith(Needs.PostgreSql)]
     public void A_node_that_starts_again_has_what_was_acknowledged()
     {
         using (var host = new JournalHost(Shipped()))
@@ -34,7 +34,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
         }
     }
 
-    [Fact, Trait("RaftBug", "B95")]
+    [FactWith(Needs.PostgreSql), Trait("RaftBug", "B95")]
     public void After_a_crash_of_the_server_new_journals_have_what_was_acknowledged()
     {
         using var host = new JournalHost(Shipped());
@@ -54,7 +54,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
         ExpectFailure(host.Node, log, JournalKind.Log).What.ShouldContain("whether it is stored is not known");
     }
 
-    [Fact, Trait("RaftBug", "B94")]
+    [FactWith(Needs.PostgreSql), Trait("RaftBug", "B94")]
     public void Interleaved_writers_of_a_log_make_recovery_fail()
     {
         using (var host = new JournalHost(Shipped()))
@@ -81,7 +81,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
     }
 
     /// <summary>The server shows a row that no standby has.</summary>
-    [Fact, Trait("RaftBug", "B95")]
+    [FactWith(Needs.PostgreSql), Trait("RaftBug", "B95")]
     public async Task What_the_synchronous_standby_lacks_is_not_read_as_stored()
     {
         using var host = new JournalHost(Shipped());

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace AkkaRaft.Tests.Journals;
 
-/// <summary>On a free port of 127.0.0.1. Root installs a missing PostgreSQL; other users get an error.</summary>
+/// <summary>On a free port of 127.0.0.1. Without PostgreSQL it does nothing, and its tests are skipped.</summary>
 public sealed class PostgresServer : IAsyncLifetime
 {
     const string ServerUser = "postgres";
@@ -18,7 +18,8 @@ public sealed class PostgresServer : IAsyncLifetime
 
     public Task InitializeAsync()
     {
-        _binaries = FindBinaries() ?? Install();
+        if (!ThisMachine.Has(Needs.PostgreSql)) return Task.CompletedTask;
+        _binaries = Build.Prerequisites.PostgreSqlFolder!;
         CreateFolder();
         AppDomain.CurrentDomain.ProcessExit += StopAtExit;
         Run(Path.Combine(_binaries, "initdb"), "-D", Path.Combine(_folder, "data"), "-U", "raft", "-A", "trust", "-E", "UTF8", "--no-locale");
@@ -73,26 +74,6 @@ public sealed class PostgresServer : IAsyncLifetime
     }
 
     static bool IsRoot => Environment.UserName == "root";
-
-    static string? FindBinaries()
-    {
-        var candidates = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        if (Directory.Exists("/usr/lib/postgresql"))
-        {
-            var installed = Directory.GetDirectories("/usr/lib/postgresql").OrderByDescending(d => int.TryParse(Path.GetFileName(d), out var v) ? v : 0);
-            candidates = [.. installed.Select(d => Path.Combine(d, "bin")), .. candidates];
-        }
-
-        return candidates.FirstOrDefault(d => File.Exists(Path.Combine(d, "initdb")) && File.Exists(Path.Combine(d, "pg_ctl")));
-    }
-
-    static string Install()
-    {
-        const string advice = "These tests need a PostgreSQL server (initdb and pg_ctl, version 15 or later). Install it: apt-get install -y postgresql";
-        if (!IsRoot) throw new InvalidOperationException(advice);
-        Start("apt-get", "install", "-y", "postgresql");
-        return FindBinaries() ?? throw new InvalidOperationException(advice);
-    }
 
     void CreateFolder()
     {

@@ -8,7 +8,7 @@ public sealed class AlertRulesTests
 {
     static readonly string Folder = RepositoryRoot.PathOf("samples", "deploy");
 
-    [Theory]
+    [TheoryWith(Needs.Promtool)]
     [InlineData("check rules --lint-fatal alerts.yml"), InlineData("test rules alerts.test.yml")]
     public async Task Promtool_accepts(string arguments)
     {

@@ -5,18 +5,6 @@ namespace AkkaRaft.Tests.Repository;
 
 public sealed partial class RepositoryTests
 {
-    static readonly string[] Verbs = ["demo", "test", "bench", "soak", "simulate", "mutants", "pack", "clean", "help"];
-
-    [Fact]
-    public void Both_build_scripts_offer_the_same_verbs()
-    {
-        var shell = ShellCase().Matches(RepositoryRoot.Read("build.sh")).Select(match => match.Groups[1].Value);
-        var power = PowerShellCase().Matches(RepositoryRoot.Read("build.ps1")).Select(match => match.Groups[1].Value);
-
-        shell.ShouldBe(Verbs);
-        power.ShouldBe(Verbs);
-    }
-
     [Fact]
     public void A_newer_major_version_of_the_SDK_is_accepted() =>
         RepositoryRoot.Read("global.json").ShouldMatch("\"rollForward\": \"(major|latestMajor)\"");
@@ -95,14 +83,6 @@ public sealed partial class RepositoryTests
             foreach (var deeper in Parts(part)) yield return deeper;
         }
     }
-
-    // "  demo) run_demo ...": the labels of the script's last case.
-    [GeneratedRegex(@"^  ([a-z]+)\)", RegexOptions.Multiline)]
-    private static partial Regex ShellCase();
-
-    // "  'demo' { Invoke-Demo ... }": the labels of the script's last switch.
-    [GeneratedRegex(@"^  '([a-z]+)' +\{", RegexOptions.Multiline)]
-    private static partial Regex PowerShellCase();
 
     [GeneratedRegex("//.*")]
     private static partial Regex Comment();

@@ -51,10 +51,9 @@ public sealed class GroupTraceTests(ITestOutputHelper output) : IDisposable
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
     }
 
-    [Fact]
+    [FactWith(Needs.Linux)]
     public async Task A_node_whose_trace_cannot_be_written_serves_all_the_same()
     {
-        if (!OperatingSystem.IsLinux()) return;
         await using var cluster = new LocalCluster(1);
 
         var group = cluster.Start(1, settings => settings.WithTraceFile("/dev/full"));

@@ -138,10 +138,9 @@ public sealed class TraceFileTests : IDisposable
     }
 
     /// <summary>/dev/full behaves like a full disk.</summary>
-    [Fact]
+    [FactWith(Needs.Linux)]
     public void A_line_that_cannot_be_written_ends_the_trace_and_is_told_once()
     {
-        if (!OperatingSystem.IsLinux()) return;
         using var trace = TraceFile.Open("/dev/full", _time, _reports.Add);
 
         trace.Write(Node, new TermRose(new Term(1)));
@@ -154,10 +153,9 @@ public sealed class TraceFileTests : IDisposable
     }
 
     /// <summary>Otherwise the file would be no valid trace.</summary>
-    [Fact]
+    [FactWith(Needs.Mounts)]
     public void A_line_of_which_a_part_was_written_is_taken_back()
     {
-        if (!OperatingSystem.IsLinux()) return;
         using var disk = TinyDisk.Mount(_folder.CreateSubdirectory("disk").FullName);
         var path = System.IO.Path.Combine(_folder.FullName, "disk", "1.jsonl");
         var line = new EntriesStored(new Term(1), EntryId.Zero, Entries.Log("1*3000"));

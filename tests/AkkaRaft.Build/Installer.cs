@@ -1,0 +1,73 @@
+namespace AkkaRaft.Build;
+
+/// <summary>Installs missing prerequisites where this user may, and says so.</summary>
+internal sealed class Installer(Shell shell)
+{
+    bool _hasPackageLists;
+
+    public Prerequisites Machine { get; } = new(Environment.CurrentDirectory);
+
+    /// <summary>Never fails: what is still missing afterwards is reported by the tests or the benchmark.</summary>
+    public async Task Provide(Needs needs)
+    {
+        foreach (var need in Prerequisites.Each(needs).Where(need => Machine.Missing(need) is not null))
+        {
+            await (need switch
+            {
+                Needs.IpRoute => Debian(["iproute2"]),
+                Needs.Strace when Machine.Find("strace") is null => Debian(["strace"]),
+                Needs.PostgreSql => Debian(["postgresql"]),
+                Needs.Chromium => Debian(["chromium"]),
+                Needs.Promtool => Debian(["prometheus"], service: "prometheus"),
+                Needs.Compose => Debian(["docker-compose"]),
+                Needs.Systemd => Debian(["systemd"]),
+                Needs.OpenSsl => Debian(["openssl"]),
+                Needs.Curl => Debian(["curl"]),
+                Needs.Wine => Debian(["wine", "wine64"]),
+                Needs.Etcd => Debian(["etcd-server"], service: "etcd"),
+                Needs.Nats => Debian(["nats-server"], service: "nats-server"),
+                Needs.NpmValidators => NpmValidators(),
+                Needs.PowerShell => IntoTools("PowerShell", "dotnet",
+                    "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
+                Needs.Actionlint => IntoTools("actionlint", "micromamba", "create", "--yes", "--quiet",
+                    "--prefix", Path.Combine(Machine.Tools, "conda"), "--channel", "conda-forge", "actionlint"),
+                _ => Task.CompletedTask,
+            });
+        }
+    }
+
+    async Task NpmValidators()
+    {
+        string[] packages = ["kubernetes-models@4.5.1", "dockerfile-utils@0.16.3", "yaml@2.9.1"];
+        if (Programs.Find("npm") is null) await Debian(["npm"]);
+        await IntoTools(string.Join(", ", packages), "npm",
+            ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);
+    }
+
+    async Task IntoTools(string what, string installer, params string[] arguments)
+    {
+        if (Programs.Find(installer) is null) return;
+        Log.Note($"installing {what} into artifacts/tools");
+        if (await shell.Run(installer, arguments, Console.Error) != 0) Log.Note($"{what} could not be installed");
+    }
+
+    async Task Debian(string[] packages, string? service = null)
+    {
+        if (!Environment.IsPrivilegedProcess || Programs.Find("apt-get") is null) return;
+        Log.Note($"installing the Debian package {packages[0]}");
+        _hasPackageLists = _hasPackageLists || await shell.Run("apt-get", ["update", "-q"], Console.Error) == 0;
+        if (await shell.Run("apt-get", ["install", "-qy", "--no-install-recommends", .. packages], Console.Error,
+            ("DEBIAN_FRONTEND", "noninteractive")) != 0)
+        {
+            Log.Note($"{packages[0]} could not be installed");
+        }
+        else if (service is not null && !await Succeeds("systemctl", "disable", "--now", service))
+        {
+            // The package has started a server, which would only take ports and CPU.
+            await Succeeds("service", service, "stop");
+        }
+    }
+
+    async Task<bool> Succeeds(string program, params string[] arguments) =>
+        Programs.Find(program) is not null && await shell.Run(program, arguments, TextWriter.Null) == 0;
+}

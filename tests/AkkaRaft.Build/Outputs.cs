@@ -1,0 +1,62 @@
+using System.Xml.Linq;
+
+namespace AkkaRaft.Build;
+
+/// <summary>The verbs <c>pack</c> and <c>clean</c>.</summary>
+internal static class Outputs
+{
+    /// <summary>The project files one level below a folder, with forward slashes.</summary>
+    public static IEnumerable<string> Projects(string folder, string pattern) => Directory.GetDirectories(folder)
+        .SelectMany(project => Directory.GetFiles(project, pattern))
+        .Select(file => file.Replace('\\', '/')).Order(StringComparer.Ordinal);
+
+    public static async Task Pack(Shell shell)
+    {
+        var packages = Path.GetFullPath("artifacts/packages");
+        Delete(packages);
+        Directory.CreateDirectory(packages);
+        // One run of MSBuild for all projects saves most of the time.
+        const string Solution = "artifacts/packages.slnx";
+        new XElement("Solution", Projects("src", "*.csproj")
+            .Select(project => new XElement("Project", new XAttribute("Path", $"../{project}")))).Save(Solution);
+        await shell.Dotnet(
+            ["pack", Solution, "-c", "Release", "-p:RunAnalyzers=false", $"-p:PackageOutputPath={packages}"]);
+
+        // NuGet never reads a version again that it has installed, so it would use its copy of an earlier build.
+        using var locals = new StringWriter();
+        await shell.Dotnet(["nuget", "locals", "global-packages", "--list"], locals);
+        var cache = locals.ToString().Split(':', 2)[1].Trim();
+        foreach (var file in Directory.GetFiles(packages, "*.nupkg"))
+        {
+            var parts = Path.GetFileNameWithoutExtension(file).ToLowerInvariant().Split('.');
+            var version = Array.FindIndex(parts, part => part.All(char.IsAsciiDigit));
+            Delete(Path.Combine(cache, string.Join('.', parts[..version]), string.Join('.', parts[version..])));
+        }
+    }
+
+    public static void Clean()
+    {
+        // Windows cannot delete a running program, so artifacts/build stays.
+        foreach (var entry in Directory.CreateDirectory("artifacts").GetFileSystemInfos())
+        {
+            if (entry is FileInfo) entry.Delete();
+            else if (entry.Name != "build") Delete(entry.FullName);
+        }
+
+        foreach (var folder in (string[])["src", "samples", "tests"]) CleanBelow(new DirectoryInfo(folder));
+    }
+
+    static void CleanBelow(DirectoryInfo parent)
+    {
+        foreach (var folder in parent.GetDirectories().Where(folder => folder.LinkTarget is null))
+        {
+            if (folder.Name is "bin" or "obj") folder.Delete(recursive: true);
+            else CleanBelow(folder);
+        }
+    }
+
+    static void Delete(string folder)
+    {
+        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Diagnostics;
+
+namespace AkkaRaft.Build;
+
+/// <summary>The verb <c>soak</c>.</summary>
+internal sealed class Soak(Shell shell, Installer installer)
+{
+    public const string Simulator = "tests/AkkaRaft.Simulator";
+
+    static readonly string[] ProcessTests = ["test", TestRun.ProcessTests, "-c", "Release", "--no-build"];
+
+    static string Folder => Directory.CreateDirectory(Path.Combine("artifacts", "soak")).FullName;
+
+    public Task Run(string[] arguments) => arguments switch
+    {
+        ["process", .. var options] => Processes(Numbers(options, "--hours", "--rounds", "--operations", "--seed")),
+        ["properties", .. var options] => Properties(Numbers(options, "--times").GetValueOrDefault("--times", 100)),
+        [] => Simulate(["--hours", "1"]),
+        _ => Simulate(arguments),
+    };
+
+    static Dictionary<string, decimal> Numbers(string[] options, params string[] known)
+    {
+        var numbers = new Dictionary<string, decimal>();
+        foreach (var option in options.Chunk(2))
+        {
+            if (!known.Contains(option[0]))
+                throw BuildException.Usage($"this soak takes {string.Join(", ", known)}, not '{option[0]}'");
+            var style = option[0] == "--hours" ? NumberStyles.AllowDecimalPoint : NumberStyles.None;
+            numbers[option[0]] = decimal.TryParse(option[^1], style, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : throw BuildException.Usage($"{option[0]} needs a number");
+        }
+
+        return numbers;
+    }
+
+    async Task Simulate(string[] arguments)
+    {
+        string[] profiles = arguments.Any(argument => argument.Split('=')[0] is "--faults" or "--seed")
+            ? []
+            : ["--faults", "Recoveries", "Upgrades", "All"];
+        await shell.Build(Simulator);
+        await shell.Dotnet([Shell.Assembly(Simulator), "--failures", Folder, .. profiles, .. arguments]);
+    }
+
+    /// <summary>Tests of the category Properties ask PropertyHunt.cs how many inputs they get.</summary>
+    async Task Properties(decimal times)
+    {
+        var failure = 0;
+        foreach (var project in (string[])["tests/AkkaRaft.Tests", "tests/AkkaRaft.Cluster.Tests"])
+        {
+            await shell.Build(project);
+            var exitCode = await shell.Run("dotnet",
+                ["test", project, "-c", "Release", "--no-build", "--filter", "Category=Properties"],
+                variables: ("AKKARAFT_HUNT", $"{times}"));
+            if (exitCode != 0) failure = exitCode;
+        }
+
+        if (failure != 0) throw new BuildException(failure);
+    }
+
+    async Task Processes(Dictionary<string, decimal> options)
+    {
+        await shell.Build(TestRun.ProcessTests);
+        await (options.GetValueOrDefault("--operations") is > 0 and var operations
+            ? Chaos(operations, options.GetValueOrDefault("--seed"))
+            : Rounds(options.GetValueOrDefault("--rounds"), options.GetValueOrDefault("--hours", 1)));
+    }
+
+    async Task Rounds(decimal rounds, decimal hours)
+    {
+        await installer.Provide(TestRun.ForProcessTests);
+        // More than the verb test has.
+        foreach (var (name, value) in ((string, string)[])
+            [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000")])
+            Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name) ?? value);
+
+        var (clock, round, failed) = (Stopwatch.StartNew(), 0, 0);
+        while (rounds > 0 ? round < rounds : clock.Elapsed.TotalHours < (double)hours)
+        {
+            var folder = Directory.CreateDirectory(Path.Combine(Folder, $"round-{++round}")).FullName;
+            var exitCode = await Logged(Path.Combine(folder, "output.log"),
+                [.. ProcessTests, "--filter", TestRun.WithoutSmoke, "--logger", $"trx;LogFileName={folder}/report.trx"]);
+            Console.WriteLine(exitCode == 0 ? $"round {round}: passed" : $"round {round}: FAILED, see {folder}");
+            if (exitCode == 0) Directory.Delete(folder, recursive: true);
+            else failed++;
+        }
+
+        Console.WriteLine($"{round - failed} rounds passed, {failed} failed");
+        if (failed > 0 || round == 0) throw new BuildException(1);
+    }
+
+    /// <summary>One long history of a cluster whose processes are killed, paused and restarted.</summary>
+    async Task Chaos(decimal operations, decimal seed)
+    {
+        var (progress, output) = (Path.Combine(Folder, "chaos.log"), Path.Combine(Folder, "chaos-test.log"));
+        Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_OPERATIONS", $"{operations}");
+        Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_LOG", progress);
+        if (seed != 0) Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_SEED", $"{seed}");
+        File.Delete(progress);
+        Log.Note($"the progress is in {progress}");
+        if (await Logged(output, [.. ProcessTests, "--filter", "FullyQualifiedName~ChaosTests"]) is not 0 and var code)
+        {
+            Console.Write(await File.ReadAllTextAsync(output));
+            throw new BuildException(code, "FAILED; history, counterexample and logs are in artifacts/process-tests");
+        }
+
+        // The verdict and its figures.
+        foreach (var line in File.ReadLines(progress).TakeLast(6)) Console.WriteLine(line);
+    }
+
+    async Task<int> Logged(string file, string[] arguments)
+    {
+        await using var output = new StreamWriter(file) { AutoFlush = true };
+        var exitCode = await shell.Run("dotnet", arguments, output);
+        shell.ThrowIfInterrupted();
+        return exitCode;
+    }
+}

@@ -1,0 +1,86 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+
+namespace AkkaRaft.Build;
+
+/// <summary>Counts the outcomes of a test run, and prints its summary.</summary>
+internal sealed partial class TestResults
+{
+    static readonly XNamespace Trx = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
+
+    readonly List<(string Test, string Reason)> _skipped = [];
+    int _passed;
+
+    public int Failed { get; private set; }
+
+    public void Pass() => _passed++;
+
+    public void Fail(string what)
+    {
+        Log.Note($"{what}: counted as a failure");
+        Failed++;
+    }
+
+    public void Skip(string test, string reason) => _skipped.Add((test, reason));
+
+    /// <summary>A project that crashed, or ran nothing, counts as at least one failure.</summary>
+    public void Add(string report, int exitCode)
+    {
+        var results = Read(report);
+        var failedBefore = Failed;
+        foreach (var result in results)
+        {
+            switch ((string?)result.Attribute("outcome"))
+            {
+                case "Passed":
+                    _passed++;
+                    break;
+                case "NotExecuted":
+                    Skip((string)result.Attribute("testName")!,
+                        result.Descendants(Trx + "Message").FirstOrDefault()?.Value ?? "no reason was given");
+                    break;
+                default:
+                    Failed++;
+                    break;
+            }
+
+            // The seeds that the simulation took, and what happened in them.
+            foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
+        }
+
+        if (results.Count == 0 || (exitCode != 0 && Failed == failedBefore))
+            Fail($"{Path.GetFileNameWithoutExtension(report)} exited with {exitCode} after {results.Count} tests");
+    }
+
+    /// <summary>Ends the build with exit code 1 if a test has failed.</summary>
+    public void Print()
+    {
+        foreach (var tests in _skipped.Order().GroupBy(skip => skip.Reason).OrderBy(tests => tests.Key))
+        {
+            Console.WriteLine($"skipped, {tests.Key}:");
+            foreach (var (test, _) in tests) Console.WriteLine($"  {test}");
+        }
+
+        var isCi = "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
+        var failed = Failed + (isCi ? _skipped.Count : 0);
+        if (_skipped.Count > 0)
+            Console.WriteLine($"{_skipped.Count} skipped{(isCi ? ", and counted as failed because CI=true" : "")}");
+        Console.WriteLine($"{_passed} passed, {failed} failed");
+        if (failed > 0) throw new BuildException(1);
+    }
+
+    static List<XElement> Read(string report)
+    {
+        try
+        {
+            return [.. XDocument.Load(report).Descendants(Trx + "UnitTestResult")];
+        }
+        catch (Exception failure) when (failure is IOException or System.Xml.XmlException)
+        {
+            return [];
+        }
+    }
+
+    [GeneratedRegex(@"hunt: [^\r\n]*")]
+    private static partial Regex Hunt();
+}

@@ -1,0 +1,51 @@
+namespace AkkaRaft.Build;
+
+/// <summary>The help text.</summary>
+internal static class Usage
+{
+    public static string Text => $"""
+        usage: ./{Log.Script} VERB [ARGUMENTS]
+
+          demo [OPTIONS]         start three nodes, kill the leader under load, and read everything back;
+                                 the last line says what was lost
+          test [unit|process]    build, and run all tests or one part; the last line is "N passed, N failed".
+                                 Tests that need root or a missing program are skipped and listed; with CI=true
+                                 they count as failed
+          smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint
+          bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
+          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (an hour)
+          bench one NAME [OPTIONS]
+                                 load one of akkaraft, etcd, dotnext, dotnext-sync, nats, akka-singleton, akka-ddata
+          bench fail-over NAME [OPTIONS]
+                                 kill its leader repeatedly, and measure the time to the next acknowledged write
+          bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
+          bench bar NAME [OPTIONS]
+                                 measure one of recovery, snapshot, sizes, tls, tables, idle, groups, allocations
+          bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
+          soak [--hours H | --seeds N]
+                                 simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak
+          soak properties [--times N]
+                                 run the property tests with N times their usual inputs (default: 100, about an hour)
+          soak process [--hours H | --rounds N]
+                                 repeat the process tests; logs of failed rounds stay in artifacts/soak
+          soak process --operations N [--seed S]
+                                 kill, pause and overload one real cluster under N operations, and check the history
+          simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
+          mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
+          pack                   build the NuGet packages into artifacts/packages
+          clean                  delete bin, obj and artifacts
+          help                   print this text
+
+        After demo, bench, soak, simulate and mutants, --help lists the verb's options.
+        """;
+
+    public static bool IsHelp(string argument) => argument is "--help" or "-h" or "-?";
+
+    /// <summary>False also for the verbs whose own program prints their help.</summary>
+    public static bool IsAskedBy(string verb, string[] arguments) => (verb, arguments) switch
+    {
+        ("test" or "smoke" or "pack" or "clean", _) or ("soak", ["process" or "properties", ..]) =>
+            arguments.Any(IsHelp),
+        _ => verb == "help" || IsHelp(verb),
+    };
+}

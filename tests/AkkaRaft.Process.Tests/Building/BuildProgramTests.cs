@@ -1,0 +1,134 @@
+using System.Text.RegularExpressions;
+
+namespace AkkaRaft.Process.Tests.Building;
+
+/// <summary>tests/AkkaRaft.Build, with a <c>dotnet</c> that only records its arguments.</summary>
+public sealed partial class BuildProgramTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    [TheoryWith(Needs.Shell)]
+    [InlineData("demo --nodes 5", "launcher.dll][demo][--nodes][5]")]
+    [InlineData("mutants --only B69,B70", "mutants.dll][--only][B69,B70]")]
+    [InlineData("bench micro", "/artifacts/bench][--filter][*]")]
+    [InlineData("bench micro --list flat", "/artifacts/bench][--list][flat]")]
+    [InlineData("bench --full", "[--][compare][--full]")]
+    [InlineData("soak", "[--faults][Recoveries][Upgrades][All][--hours][1]")]
+    [InlineData("soak --seed=5", "/artifacts/soak][--seed=5]")]
+    public Task A_verb_passes_its_arguments_on_and_returns_the_exit_code(string line, string call) =>
+        WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", "[ $1 = build ] || exit 7");
+
+        (await checkout.Run(line)).ExitCode.ShouldBe(7);
+
+        checkout.Calls[^1].ShouldEndWith(call);
+    });
+
+    [TheoryWith(Needs.Shell)]
+    [InlineData("help", 0), InlineData("clean --help", 0), InlineData("test -h", 0)]
+    [InlineData("soak process --help", 0), InlineData("nonsense", 2), InlineData("test units", 2)]
+    [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
+    public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
+    {
+        var built = Directory.CreateDirectory(Path.Combine(checkout.Folder, "src", "A", "bin")).FullName;
+
+        (await checkout.Run(line)).ExitCode.ShouldBe(exitCode);
+
+        checkout.Calls.ShouldBeEmpty();
+        Directory.Exists(built).ShouldBeTrue();
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task The_help_of_the_benchmark_installs_nothing() => WithCheckout(async checkout =>
+    {
+        await checkout.Run("bench --help");
+
+        checkout.Calls.ShouldHaveSingleItem().ShouldEndWith("[compare][--help]");
+    });
+
+    [TheoryWith(Needs.Shell)]
+    [InlineData(false, 0, "2 skipped\n1 passed, 0 failed")]
+    [InlineData(true, 1, "2 skipped, and counted as failed because CI=true\n1 passed, 2 failed")]
+    public Task Skipped_tests_are_listed_and_fail_only_in_CI(bool isCi, int exitCode, string end) =>
+        WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", """
+            [ $1 != test ] || cat >artifacts/test/A.Tests.trx <<END
+            <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><Results>
+            <UnitTestResult testName="A.Runs" outcome="Passed" />
+            <UnitTestResult testName="A.Mounts" outcome="NotExecuted">
+            <Output><ErrorInfo><Message>needs root</Message></ErrorInfo></Output></UnitTestResult>
+            </Results></TestRun>
+            END
+            """);
+
+        var run = await checkout.Run("test unit", isCi);
+
+        run.Output.ShouldContain("skipped, needs root:\n  A.Mounts\n");
+        run.Output.ShouldContain("skipped, needs git, and a clone of the repository:\n  mutants\n");
+        run.Output.ShouldEndWith(end);
+        run.ExitCode.ShouldBe(exitCode);
+    });
+
+    [TheoryWith(Needs.Shell), InlineData("exit 0"), InlineData("[ $1 != test ]"), InlineData("[ $1 != build ]")]
+    public Task A_project_that_runs_nothing_or_does_not_build_is_a_failure(string script) =>
+        WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", script);
+
+        var run = await checkout.Run("test unit");
+
+        run.Output.ShouldEndWith("0 passed, 1 failed");
+        run.ExitCode.ShouldBe(1);
+    });
+
+    /// <summary>The child ignores the signal, and has left a process behind whose parent has ended.</summary>
+    [TheoryWith(Needs.Shell | Needs.Linux), InlineData(130), InlineData(143)]
+    public Task A_signal_ends_every_child(int exitCode) => WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", """
+            [ $1 != build ] || exit 0
+            trap '' INT TERM
+            (tail -f /dev/null >/dev/null 2>&1 & echo $!)
+            echo $$
+            exec tail -f /dev/null
+            """);
+        await using var build = checkout.Start("simulate");
+        await Eventually.Holds("both run", () => build.Output.Lines.Count == 2);
+
+        if (exitCode == 130) build.Interrupt();
+        else build.Terminate();
+
+        (await build.Exited.WaitAsync(Patience)).ShouldBe(exitCode);
+        foreach (var id in build.Output.Lines) await Eventually.Holds($"process {id} has ended", () => HasEnded(id));
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task Every_build_command_of_the_manual_is_accepted() => WithCheckout(async checkout =>
+    {
+        var lines = RepositoryRoot.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md"])
+            .SelectMany(page => Command().Matches(RepositoryRoot.Read(page)))
+            .Select(command => command.Groups["line"].Value.Trim()).Distinct().ToList();
+        checkout.Stub("dotnet", "exit 7");
+
+        lines.Count.ShouldBeGreaterThan(10);
+        foreach (var line in lines) (await checkout.Run(line)).ExitCode.ShouldBeOneOf([0, 1, 7], line);
+    });
+
+    static bool HasEnded(string id)
+    {
+        try
+        {
+            // In a container nobody may reap it.
+            return File.ReadAllText($"/proc/{id}/stat").Contains(") Z ", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
+
+    Task WithCheckout(Func<FakeCheckout, Task> test) => WithFolder(folder => test(new FakeCheckout(folder)));
+
+    [GeneratedRegex(@"\./build\.sh (?<line>[a-z][^`#\n]*)")]
+    private static partial Regex Command();
+}

@@ -1,0 +1,55 @@
+namespace AkkaRaft.Process.Tests.Building;
+
+/// <summary>A folder in which the build program finds only scripts that record their arguments.</summary>
+internal sealed class FakeCheckout
+{
+    public FakeCheckout(string folder)
+    {
+        Folder = folder;
+        foreach (var part in (string[])["src", "samples", "tests/A.Tests", "stubs"])
+            Directory.CreateDirectory(Path.Combine(folder, part));
+        File.WriteAllText(Path.Combine(folder, "tests/A.Tests/A.Tests.csproj"), "");
+        Stub("apt-get");
+        Stub("dotnet");
+    }
+
+    public string Folder { get; }
+
+    public string Stubs => Path.Combine(Folder, "stubs");
+
+    /// <summary>A line for each call, with each argument in brackets.</summary>
+    public string[] Calls => File.Exists(CallsFile) ? File.ReadAllLines(CallsFile) : [];
+
+    string CallsFile => Path.Combine(Folder, "calls.txt");
+
+    public void Stub(string program, string script = "")
+    {
+        var file = Path.Combine(Stubs, program);
+        File.WriteAllText(file, $"""
+            #!/bin/sh
+            PATH=/usr/bin:/bin
+            echo "{program} $(printf '[%s]' "$@")" >>'{CallsFile}'
+            {script}
+            """);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute
+            | UnixFileMode.UserWrite);
+    }
+
+    public ChildProcess Start(string arguments, bool isCi = false)
+    {
+        var program = RepositoryRoot.PathOf(
+            "tests", "AkkaRaft.Build", "bin", ReadmeUser.Configuration, "net10.0", "AkkaRaft.Build.dll");
+        return ChildProcess.Start(new(ThisMachine.PathOf("dotnet"), [program, .. arguments.Split(' ')])
+        {
+            WorkingDirectory = Folder,
+            Environment = { ["PATH"] = Stubs, ["CI"] = isCi ? "true" : null },
+        });
+    }
+
+    public async Task<HashmapRun> Run(string arguments, bool isCi = false)
+    {
+        await using var build = Start(arguments, isCi);
+        var exitCode = await build.Exited.WaitAsync(ClusterTest.Patience);
+        return new HashmapRun(exitCode, string.Join('\n', build.Output.Lines), build.Errors.Lines);
+    }
+}

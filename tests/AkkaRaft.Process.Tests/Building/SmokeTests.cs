@@ -1,0 +1,124 @@
+namespace AkkaRaft.Process.Tests.Building;
+
+/// <summary><c>./build.sh smoke</c>: what can be tried of Windows and of hosted CI on a Linux machine.</summary>
+[Trait("Category", "Smoke")]
+public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+
+    [FactWith(Needs.Wine)]
+    public Task The_Windows_build_loses_nothing_in_kills_and_restarts() => WithFolder(async folder =>
+    {
+        await Run(folder, "dotnet", "publish", RepositoryRoot.PathOf("samples", "Hashmap"), "--runtime", "win-x64",
+            "--self-contained", "--artifacts-path", "build", "--output", "app", "-p:RunAnalyzers=false");
+        var settings = Path.Combine(folder, "slow.conf");
+        File.WriteAllText(settings, """
+            akka { remote.startup-timeout = 60s, logger-startup-timeout = 60s }
+            akka.raft {
+              snapshot { entries = 50, trailing-entries = 10 }
+              election-timeout-min = 3s
+              election-timeout-max = 5s
+            }
+            """);
+        await Run(folder, "wine", "winecfg", "-v", "win10");
+        await using var cluster = new HashmapCluster(3, folder, null, "--log", "info") { ConfigFile = new(settings) };
+        foreach (var node in cluster.Nodes)
+        {
+            node.Launch = (program, errors) =>
+                ChildProcess.Start(In(folder, "wine", ["app/hashmap.exe", .. program.ArgumentList.Skip(1)]), errors);
+        }
+
+        await cluster.Start(Long);
+        await using var load = JudgedLoad.Start(cluster);
+        await load.GoesOn();
+        // One of them leads. A node that returns needs a snapshot.
+        foreach (var node in cluster.Nodes)
+        {
+            await node.Kill();
+            await load.GoesOn();
+            node.Start();
+            await node.WhenReady(Long);
+        }
+
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
+        await cluster.Start(Long);
+        await load.GoesOn();
+        await load.Judge(Report.WriteLine);
+
+        Directory.GetFiles(cluster["1"].DataFolder, "snapshot-*", SearchOption.AllDirectories).ShouldNotBeEmpty();
+        await using var second = ChildProcess.Start(In(folder, "wine", "app/hashmap.exe",
+            "server", "1", $"1={cluster.FreeAddress()}", "--data", cluster["1"].DataFolder));
+        (await second.Exited.WaitAsync(Long)).ShouldNotBe(0);
+        second.Errors.Lines.ShouldContain(line => line.Contains("is in use"));
+    });
+
+    /// <summary>As typed at a prompt, in a clone that converts line endings.</summary>
+    [FactWith(Needs.PowerShell | Needs.Git | Needs.Shell)]
+    public Task The_PowerShell_launcher_does_what_the_shell_launcher_does() => WithFolder(async folder =>
+    {
+        await Run(folder, "git", "clone", "--quiet", "--config", "core.autocrlf=true", RepositoryRoot.Folder, "clone");
+        var checkout = new FakeCheckout(folder);
+        checkout.Stub("dotnet", $"""
+            case "$*" in *AkkaRaft.Build*) PATH='{checkout.Stubs}' exec '{ThisMachine.PathOf("dotnet")}' "$@" ;; esac
+            [ "$1" = build ] || exit 7
+            """);
+        string[] lines =
+        [
+            "nonsense", "demo", "mutants --only B69,B70", "bench micro --filter '*'", "bench micro", "clean --help",
+            "simulate --seed 007 --html 'a b.html'", "soak --hours 0.50", "soak process --rounds 1", "test unit",
+        ];
+        var (shell, power) = (Path.Combine(folder, "typed.sh"), Path.Combine(folder, "typed.ps1"));
+        File.WriteAllLines(power,
+        [
+            $"$env:PATH = \"{checkout.Stubs}:$env:PATH\"; $env:DOTNET_NOLOGO = 'mine'",
+            "$before = Get-ChildItem env: | Out-String",
+            .. lines.Select(line => $"clone/build.ps1 {line} | Select-Object -Last 1; \"exit $LASTEXITCODE\""),
+            $"if ($before -ne (Get-ChildItem env: | Out-String) -or $PWD.Path -ne '{folder}') {{ 'leaked' }}",
+            "exit 0",
+        ]);
+        File.WriteAllLines(shell,
+        [
+            $"PATH=\"{checkout.Stubs}:$PATH\"",
+            .. lines.Select(line => $"clone/build.sh {line} | tail -n 1; echo \"exit ${{PIPESTATUS[0]}}\""),
+        ]);
+
+        var ofPowerShell = await Run(folder, "pwsh", "-NoProfile", "-File", power);
+        var calls = Passed(checkout.Calls);
+        var ofShell = await Run(folder, "bash", shell);
+
+        ofPowerShell.ShouldBe(ofShell);
+        ofShell.ShouldContain("exit 7");
+        calls.ShouldContain(call => call.EndsWith("[--only][B69,B70]"));
+        Passed(checkout.Calls).Skip(calls.Count).ShouldBe(calls);
+
+        static List<string> Passed(string[] calls) =>
+            [.. calls.Where(call => !call.Contains("AkkaRaft.Build", StringComparison.Ordinal))];
+    });
+
+    [FactWith(Needs.Actionlint)]
+    public async Task Actionlint_accepts_the_workflow() =>
+        (await Run(RepositoryRoot.Folder, "actionlint", ".github/workflows/ci.yml")).ShouldBeEmpty();
+
+    static ProcessStartInfo In(string folder, string program, params string[] arguments) =>
+        new(ThisMachine.PathOf(program), arguments)
+        {
+            WorkingDirectory = folder,
+            Environment =
+            {
+                ["WINEPREFIX"] = Path.Combine(folder, "wine"),
+                ["WINEDEBUG"] = "-all",
+                // No dialogs that offer downloads, and no debugger after a crash.
+                ["WINEDLLOVERRIDES"] = arguments is ["winecfg", ..] ? "mscoree=;mshtml=" : "winedbg.exe=",
+                // With W^X the runtime can crash under wine 8.
+                ["DOTNET_EnableWriteXorExecute"] = "0",
+            },
+        };
+
+    static async Task<IReadOnlyList<string>> Run(string folder, string program, params string[] arguments)
+    {
+        await using var child = ChildProcess.Start(In(folder, program, arguments));
+        (await child.Exited.WaitAsync(Long))
+            .ShouldBe(0, string.Join('\n', child.Output.Lines.Concat(child.Errors.Lines)));
+        return child.Output.Lines;
+    }
+}
