@@ -2,11 +2,11 @@ using AkkaRaft;
 
 public sealed record Deliver(int Pieces, int Dozens = 0);   // a new member: stored commands have none, and get 0
 
-public sealed record Take(int Pieces);                      // known, and does something else from now on
+public sealed record Take(int Pieces);                      // its behavior changes
 
 public sealed record Set(int Pieces);                       // new
 
-public sealed record Clear;                                 // retired: Set(0) has taken its place
+public sealed record Clear;                                 // retired: Set(0) replaces it
 
 public sealed record Count;
 
@@ -21,7 +21,7 @@ public sealed class Stock : RaftStateMachine
         Command<Take>(take => _pieces -= take.Pieces);                                // until the group runs version 2
         Command<Take>(take => _pieces -= Math.Min(take.Pieces, _pieces), since: 2);   // then: no more than there is
         Command<Set>(set => _pieces = set.Pieces);
-        Command<Clear>(_ => _pieces = 0);                                             // for those that are stored
+        Command<Clear>(_ => _pieces = 0);                                             // for stored commands
         Retire<Clear>();
         Query<Count>(_ => _pieces);
         Snapshot(() => _pieces, pieces => _pieces = pieces);

@@ -10,7 +10,7 @@ public sealed record Shelf(IReadOnlyDictionary<string, int> Pieces);
 
 public sealed class ShelfSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    public override int Identifier => 1001;   // above 100, of no other serializer, and for ever
+    public override int Identifier => 1001;   // unique, above 100, and never changed
 
     public override string Manifest(object o) => o switch
     {

@@ -1,0 +1,26 @@
+using Akka.Hosting;
+using AkkaRaft;
+using AkkaRaft.Hosting;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddRaft();
+builder.Services.AddAkka("seats", akka => akka.WithRaft<Seats>(builder.Configuration.GetSection("Raft")));
+
+var app = builder.Build();
+app.MapPut("/{seat}", (string seat, string buyer, IRaft<Seats> seats) => seats.Propose(new Reserve(seat, buyer)));
+app.MapGet("/{seat}", (string seat, IRaft<Seats> seats) => seats.Query(new BuyerOf(seat)));
+app.Run();
+
+public sealed record Reserve(string Seat, string Buyer) : IRaftCommand<bool>;
+
+public sealed record BuyerOf(string Seat) : IRaftQuery<string?>;
+
+public sealed class Seats : TableStateMachine
+{
+    public Seats()
+    {
+        var buyers = Table<string, string>("buyers");                // replicated and durable
+        Command((Reserve c) => buyers.TryAdd(c.Seat, c.Buyer));      // a transaction, on every node, in log order
+        Query((BuyerOf q) => buyers.GetValueOrDefault(q.Seat));      // linearizable
+    }
+}
