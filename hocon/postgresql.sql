@@ -1,9 +1,10 @@
--- The tables of AkkaRaft over PostgreSQL (postgresql.conf), for users that may not make tables. Run it once, as the database's owner:
+-- AkkaRaft's PostgreSQL schema (postgresql.conf), for users without CREATE rights. Run it once as the database owner:
 --
 --     psql --set ON_ERROR_STOP=1 --dbname raft --file postgresql.sql
 --
--- and give the nodes' user what it needs: GRANT SELECT, INSERT, UPDATE, DELETE ON journal, snapshot TO raft;
--- They are the tables of Akka.Persistence.Sql. The unique rule on journal is vital: it keeps two processes from writing one node's journal.
+-- Then grant the nodes' user access: GRANT SELECT, INSERT, UPDATE, DELETE ON journal, snapshot TO raft;
+-- These are the tables of Akka.Persistence.Sql. Keep the unique constraint on journal: it prevents two processes from
+-- writing one node's journal.
 
 BEGIN;
 

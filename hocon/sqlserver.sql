@@ -1,9 +1,10 @@
--- The tables of AkkaRaft over SQL Server (docs/databases.md), for users that may not make tables. Run it once, as the database's owner:
+-- AkkaRaft's SQL Server schema (docs/databases.md), for users without CREATE rights. Run it once as the database owner:
 --
 --     sqlcmd -b -d raft -i sqlserver.sql
 --
--- and give the nodes' user what it needs: GRANT SELECT, INSERT, UPDATE, DELETE ON journal TO raft, and the same on snapshot.
--- They are the tables of Akka.Persistence.Sql. The unique rule on journal is vital: it keeps two processes from writing one node's journal.
+-- Then grant the nodes' user access: GRANT SELECT, INSERT, UPDATE, DELETE ON journal TO raft, and the same on snapshot.
+-- These are the tables of Akka.Persistence.Sql. Keep the unique constraint on journal: it prevents two processes from
+-- writing one node's journal.
 
 SET XACT_ABORT ON;
 BEGIN TRANSACTION;

@@ -1,8 +1,8 @@
-# For a service made with `dotnet new akkaraft`. In its folder, beside this file:
+# For a service created with `dotnet new akkaraft`. Copy this file there and run:
 #   dotnet publish Service --output publish
 #   dotnet tool install AkkaRaft.Tool --tool-path tools
 #   docker build --tag orders:1 .
-# Any image with the ASP.NET Core 10 runtime can take the place of the first two steps.
+# Any image with the ASP.NET Core 10 runtime can replace the first two instructions.
 FROM ubuntu:24.04
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends aspnetcore-runtime-10.0 \
@@ -11,7 +11,7 @@ RUN apt-get update \
 RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders
 COPY tools /opt/akkaraft
 COPY publish /app
-# The tool reads appsettings.json in the working folder, and the container's environment.
+# The tool reads appsettings.json in the working directory, and the container's environment.
 WORKDIR /app
 ENV PATH="/opt/akkaraft:${PATH}"
 ENV ASPNETCORE_HTTP_PORTS=8080

@@ -1,5 +1,5 @@
 # promtool test rules alerts.test.yml
-# Each alert fires, holds while the trouble lasts, and ends. Series have one value a minute unless they say otherwise.
+# Each alert fires, persists during the fault, and resolves. Series have one sample per minute by default.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:

@@ -1,12 +1,12 @@
-# Prometheus alert rules for AkkaRaft; docs/monitoring.md explains them. Name this file under rule_files, and scrape
+# Prometheus alert rules for AkkaRaft; docs/monitoring.md explains them. List this file under rule_files, and scrape
 # every node. After a change: promtool test rules alerts.test.yml
 groups:
   - name: akkaraft
     rules:
-      # A dead node has no series, so these two rules remember what there should be. Each reads its own last result.
+      # A dead node has no series, so these two rules record the expected ones. Each reads its own last result.
 
-      # When a node of the group was last seen. It outlasts 6 hours without Prometheus. A group that was retired is
-      # forgotten after 7 days.
+      # When a node of the group was last seen. It survives a 6-hour Prometheus outage. A retired group expires after
+      # 7 days.
       - record: akkaraft:group_last_seen:timestamp
         expr: >
           max by (akkaraft_cluster, akkaraft_group) (timestamp(akkaraft_node_role))
@@ -63,7 +63,7 @@ groups:
         annotations:
           summary: More than 1 % of a node's journal writes take over 100 ms. Check its disk.
 
-      # Also if it was found at a start, when the counter has no earlier value.
+      # Also fires for corruption found at startup, when the counter has no earlier value.
       - alert: RaftFoundCorruptData
         expr: >
           akkaraft_storage_corruptions_total > 0
@@ -92,7 +92,7 @@ groups:
         annotations:
           summary: More than 1 % of client operations fail. Check the clients' logs.
 
-      # The minimum: only the node that led at the scheduled time knows of the backup.
+      # min(): only the leader at the scheduled time knows about the backup.
       - alert: RaftBackupIsOverdue
         expr: min by (akkaraft_cluster, akkaraft_group) (akkaraft_backup_overdue_seconds) > 3600
         annotations:

@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try the image of the Dockerfile. They differ in their host names and volumes only.
+# Three nodes on one machine, to try the Dockerfile's image. They differ only in host name, port and volume.
 x-node: &node
   image: orders:1
   restart: unless-stopped

@@ -63,7 +63,7 @@ spec:
           env:
             - name: Raft__ClusterId
               value: orders
-            # The initial members. The list stays the same whatever the number of replicas is.
+            # The initial members. Do not change the list when scaling.
             - name: Raft__Members
               value: >-
                 ["orders-0=orders-0.nodes.orders.svc:4051",
@@ -110,7 +110,7 @@ spec:
         resources:
           requests: { storage: 10Gi }
 ---
-# Shared by all pods. Give it a storage class that does not fail together with their data.
+# Shared by all pods. Use a storage class that fails independently of their data volumes.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
