@@ -48,9 +48,13 @@ internal static class AllocationsBar
     static BarResult Result(int inFlight, List<Compared> rounds)
     {
         var ratio = Spread.MedianOf(rounds.Select(round => round.Ours / round.Floor));
-        return new BarResult($"allocations per write on the leader, {inFlight} in flight ({Spread.MedianOf(rounds.Select(round => round.PerEvent)):0} entries in an event)",
+        var batch = Spread.MedianOf(rounds.Select(round => round.PerEvent));
+        var ours = Spread.MedianOf(rounds.Select(round => round.Ours));
+        var floor = Spread.MedianOf(rounds.Select(round => round.Floor));
+        return new BarResult($"allocations per write on the leader, {inFlight} in flight (batch size {batch:0})",
             BarRun.Text($"at most {Wanted:0.0} x stock Akka.Remote and Akka.Persistence.Sql"),
-            BarRun.Text($"{ratio:0.00} x ({Spread.MedianOf(rounds.Select(round => round.Ours)):#,0} and {Spread.MedianOf(rounds.Select(round => round.Floor)):#,0} bytes)"), ratio <= Wanted);
+            BarRun.Text($"{ours:#,0} B; {ratio:0.00} x stock Akka.Remote and Akka.Persistence.Sql ({floor:#,0} B)"),
+            ratio <= Wanted);
     }
 
     static async Task<(double Bytes, double PerEvent)> Ours(BarRun run, RaftCluster cluster, WorkerProcess client, int inFlight)

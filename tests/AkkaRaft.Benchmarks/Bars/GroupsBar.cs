@@ -44,15 +44,21 @@ internal static class GroupsBar
         }
 
         var (start, threads, ratio) = (many.StartSeconds.Max() - one.StartSeconds.Average(), many.Threads.Max(), Spread.MedianOf(ratios));
+        var (rate, rateOfOne) = (Spread.MedianOf(many.Rates), Spread.MedianOf(one.Rates));
         return
         [
-            new BarResult(BarRun.Text($"start of {groups} groups in one process"), BarRun.Text($"at most {WantedStartSeconds:0} s of CPU more than one group"),
-                BarRun.Text($"{start:0.0} s more"), start <= WantedStartSeconds),
-            new BarResult(BarRun.Text($"threads of a process with {groups} groups"), BarRun.Text($"under {WantedThreads}"), BarRun.Text($"{threads}; with one group {one.Threads.Max()}"), threads < WantedThreads),
-            new BarResult(BarRun.Text($"{groups} idle groups"), BarRun.Text($"under {WantedIdle:0} % of a core in each process"),
-                BarRun.Text($"{idle.Max():0.00} %; Akka.Remote alone {remote:0.00} %"), idle.Max() < WantedIdle),
-            new BarResult(BarRun.Text($"writes to {groups} groups, {InFlight} in flight in all"), "at least those to one group",
-                BarRun.Text($"{ratio:0.00} x ({ratios.Min():0.00} to {ratios.Max():0.00}): {Spread.MedianOf(many.Rates):#,0}/s and {Spread.MedianOf(one.Rates):#,0}/s"), ratio >= 1),
+            new BarResult($"startup of {groups} groups in one process",
+                BarRun.Text($"at most {WantedStartSeconds:0} s of CPU more than one group"),
+                BarRun.Text($"{start:0.0} s of CPU more than one group"), start <= WantedStartSeconds),
+            new BarResult($"threads of a process with {groups} groups", $"under {WantedThreads}",
+                $"{threads}; {one.Threads.Max()} with one group", threads < WantedThreads),
+            new BarResult($"CPU of a process with {groups} idle groups",
+                BarRun.Text($"under {WantedIdle:0} % of a core in each process"),
+                BarRun.Text($"{idle.Max():0.00} % of a core; Akka.Remote alone uses {remote:0.00} %"),
+                idle.Max() < WantedIdle),
+            new BarResult($"writes to {groups} groups, {InFlight} in flight in total", "at least those to one group",
+                BarRun.Text($"{rate:#,0}/s; {Spread.Of(ratios)!.Times} the rate of one group ({rateOfOne:#,0}/s)"),
+                ratio >= 1),
         ];
     }
 

@@ -40,8 +40,12 @@ internal static class IdleBar
     static BarResult Compared(string who, List<IdleRound> rounds, Func<IdleRound, double> points)
     {
         var above = Spread.MedianOf(rounds.Select(round => points(round) - round.Remote));
-        return new BarResult($"idle cluster of three, {who}", BarRun.Text($"at most {Wanted:0.0} points of a core above idle Akka.Remote"),
-            BarRun.Text($"{above:0.00} above ({Spread.MedianOf(rounds.Select(points)):0.00} % and {Spread.MedianOf(rounds.Select(round => round.Remote)):0.00} %)"), above <= Wanted);
+        var ours = Spread.MedianOf(rounds.Select(points));
+        var remote = Spread.MedianOf(rounds.Select(round => round.Remote));
+        return new BarResult($"CPU of an idle {who}, 3 nodes",
+            BarRun.Text($"at most {Wanted:0.0} points of a core above idle Akka.Remote"),
+            BarRun.Text($"{ours:0.00} % of a core; {above:0.00} points above Akka.Remote alone ({remote:0.00} %)"),
+            above <= Wanted);
     }
 
     // All at once: the question costs each the same.

@@ -34,9 +34,9 @@ internal static class RecoveryBar
         var whole = Spread.MedianOf(starts.Select(start => start.ServesSeconds));
         return
         [
-            new BarResult(BarRun.Text($"recovery of {entries:#,0} entries, until a linearizable read is answered"),
+            new BarResult(BarRun.Text($"recovery of {entries:#,0} entries, until the first linearizable read"),
                 BarRun.Text($"at most {WantedSeconds:0.0} s more than an empty node's start"),
-                BarRun.Text($"{more:0.00} s more ({whole:0.00} s and {Spread.MedianOf(empty):0.00} s)"),
+                BarRun.Text($"{whole:0.00} s; {more:0.00} s more than an empty node ({Spread.MedianOf(empty):0.00} s)"),
                 more <= WantedSeconds),
         ];
     }

@@ -64,7 +64,10 @@ internal static class SizesBar
     {
         double[] ratios = [.. rates[size].Zip(rates[s_sizes[0]], (many, few) => many / few)];
         var (ratio, wanted) = (Spread.MedianOf(ratios), (s_sizes[0] - 1d) / (size - 1));
-        return new BarResult($"{s_sizes[0]} -> {size} nodes, writes with {InFlight} in flight", BarRun.Text($"at least {s_sizes[0] - 1}/{size - 1} = {wanted:0.00} of them"),
-            BarRun.Text($"{ratio:0.00} ({ratios.Min():0.00} to {ratios.Max():0.00}): {Spread.MedianOf(rates[s_sizes[0]]):#,0}/s and {Spread.MedianOf(rates[size]):#,0}/s"), ratio >= wanted);
+        var (rate, baseRate) = (Spread.MedianOf(rates[size]), Spread.MedianOf(rates[s_sizes[0]]));
+        return new BarResult($"writes with {size} nodes, {InFlight} in flight",
+            BarRun.Text($"at least {s_sizes[0] - 1}/{size - 1} = {wanted:0.00} of them"),
+            BarRun.Text($"{rate:#,0}/s; {Spread.Of(ratios)!.Times} the rate of {s_sizes[0]} nodes ({baseRate:#,0}/s)"),
+            ratio >= wanted);
     }
 }

@@ -49,16 +49,24 @@ internal static class SnapshotBar
         var share = Spread.MedianOf(installs.Select(one => one.MegabytesPerSecond / one.StreamMegabytesPerSecond));
         var serving = Spread.MedianOf(installs.Select(one => one.ServingSeconds / one.DurableSeconds));
         var slowdown = Spread.MedianOf(installs.Select(one => one.WritesMeanwhile.P99 / one.WritesBefore.P99));
+        var (speed, raw) = (Median(one => one.MegabytesPerSecond), Median(one => one.StreamMegabytesPerSecond));
+        var (durable, serves) = (Median(one => one.DurableSeconds), Median(one => one.ServingSeconds));
+        var (usual, during) = (Median(one => one.WritesBefore.P99), Median(one => one.WritesMeanwhile.P99));
         return
         [
-            new BarResult($"snapshot of {megabytes} MB, durable on a new node", BarRun.Text($"at least {WantedShare:0%} of Akka.Remote's stream"),
-                BarRun.Text($"{share:0%}: {Spread.MedianOf(installs.Select(one => one.MegabytesPerSecond)):0} MB/s ({Spread.MedianOf(installs.Select(one => one.DurableSeconds)):0.00} s) of {Spread.MedianOf(installs.Select(one => one.StreamMegabytesPerSecond)):0} MB/s"),
+            new BarResult($"snapshot transfer of {megabytes} MB, until durable on a new node",
+                BarRun.Text($"at least {WantedShare:0%} of Akka.Remote's stream"),
+                BarRun.Text($"{durable:0.00} s, {speed:0} MB/s; {share:0%} of an Akka.Remote stream ({raw:0} MB/s)"),
                 share >= WantedShare),
-            new BarResult("the new node serves from it", BarRun.Text($"within {WantedServing:0.0} x that time"),
-                BarRun.Text($"{serving:0.00} x ({Spread.MedianOf(installs.Select(one => one.ServingSeconds)):0.00} s)"), serving <= WantedServing),
-            new BarResult(BarRun.Text($"writes meanwhile, {rate:0}/s offered"), BarRun.Text($"p99 at most {WantedSlowdown:0} x what it was before"),
-                BarRun.Text($"{slowdown:0.0} x ({Spread.MedianOf(installs.Select(one => one.WritesBefore.P99)):0.0} ms before, {Spread.MedianOf(installs.Select(one => one.WritesMeanwhile.P99)):0.0} ms meanwhile)"), slowdown <= WantedSlowdown),
+            new BarResult("the same, until the new node serves", BarRun.Text($"within {WantedServing:0.0} x that time"),
+                BarRun.Text($"{serves:0.00} s; {serving:0.00} x the transfer time"), serving <= WantedServing),
+            new BarResult(BarRun.Text($"p99 of writes at {rate:0}/s during the transfer"),
+                BarRun.Text($"p99 at most {WantedSlowdown:0} x what it was before"),
+                BarRun.Text($"{during:0.0} ms; {slowdown:0.0} x the p99 before it ({usual:0.0} ms)"),
+                slowdown <= WantedSlowdown),
         ];
+
+        double Median(Func<Install, double> figure) => Spread.MedianOf(installs.Select(figure));
     }
 
     static async Task Prepare(RaftCluster cluster, WorkerProcess client, int megabytes)

@@ -24,7 +24,7 @@ internal static class TablesBar
             new BarResult("live memory of a node with a million rows of 256 bytes", "at most 600 MB",
                 BarRun.Text($"{large.HeapMegabytes:0} MB; resident with garbage, {large.ProcessMegabytes:0} MB"),
                 large.HeapMegabytes <= 600),
-            new BarResult("pause of the state machine for a snapshot of them", "under 10 ms",
+            new BarResult("pause of the state machine for a snapshot of these rows", "under 10 ms",
                 BarRun.Text($"at most {large.CaptureMilliseconds:0.00} ms"), large.CaptureMilliseconds < 10),
         ];
     }
@@ -65,7 +65,7 @@ internal static class TablesBar
         {
             double[] ratios = [.. rates[cluster].Zip(rates[fields], (own, other) => own / other)];
             return new BarResult($"writes, 1000 in flight: {what}", BarRun.Text($"at least {wanted} x fields"),
-                Spread.Of(ratios)!.Times, Spread.MedianOf(ratios) >= wanted);
+                $"{Spread.Of(ratios)!.Times} the rate with fields", Spread.MedianOf(ratios) >= wanted);
         }
     }
 }

@@ -43,7 +43,8 @@ internal static class TlsBar
         }
 
         return [.. s_works.Select(work =>
-            new BarResult($"raft-tls: {work.Name}, per second", "none", $"{Spread.Of([.. ratios[work]])!.Times} of those without", Met: null))];
+            new BarResult($"{work.Name}, with TLS", "none",
+                $"{Spread.Of([.. ratios[work]])!.Times} the rate without TLS", Met: null))];
     }
 
     static string Settings(string folder)

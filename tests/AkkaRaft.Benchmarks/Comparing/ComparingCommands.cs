@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaRaft.Benchmarks.Bars;
 using AkkaRaft.Benchmarks.Contenders;
 using AkkaRaft.Tool;
 
@@ -28,7 +29,9 @@ internal static class ComparingCommands
             };
             var words = parsed.Tokens.Skip(1).Select(token => Path.IsPathRooted(token.Value) ? Path.GetFileName(token.Value) : token.Value);
             var line = $"./build.sh bench {string.Join(' ', words)}".TrimEnd();
-            Console.WriteLine(await Write(await new Comparison(plan, Console.Error.WriteLine, Keep).Run()));
+            var compared = await new Comparison(plan, Console.Error.WriteLine, Keep).Run();
+            Console.WriteLine(await Write(compared));
+            Console.WriteLine(new BarReport(line, compared.Begun, compared.Bars, Notes: []).ToMarkdown());
             return ExitCodes.Done;
 
             Task Keep(ComparisonResult soFar) => Write(soFar);

@@ -23,7 +23,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     readonly List<Measured> _results = [];
     readonly List<MeasuredFloor> _floors = [];
     readonly List<NodeCost> _costs = [];
-    readonly Dictionary<string, string> _missing = new(AllContenders.OutOfReach);
+    readonly Dictionary<string, string> _missing = [];
     IReadOnlyList<FailOverResult> _failOvers = [];
     IReadOnlyList<BarResult> _ownBars = [];
     double? _peakOfEtcd;

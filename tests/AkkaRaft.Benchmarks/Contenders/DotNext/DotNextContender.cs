@@ -14,8 +14,11 @@ internal sealed class DotNextContender(bool followersFlush, int lowerElectionTim
     public string Title => followersFlush ? $"dotNext {Version}, followers flush" : $"dotNext {Version}";
 
     public string Durability => followersFlush
-        ? "in the logs of a majority of the nodes, each synced (O_SYNC), since followers are made to flush before they acknowledge, and applied by the leader"
-        : "in the leader's log, flushed (msync), in memory that is mapped to the logs of a majority (a follower flushes after it has acknowledged: safe against kill -9, not against a loss of power), and applied by the leader";
+        ? "synced (O_SYNC) to the log on a majority, and applied by the leader. Followers are modified to flush before "
+            + "they acknowledge, which matches AkkaRaft's guarantee"
+        : "flushed (msync) on the leader, in the memory-mapped logs of a majority, and applied by the leader. "
+            + "Followers acknowledge before they flush, regardless of FlushInterval and FlushOnCommit, so a write "
+            + "survives kill -9 but not a power failure";
 
     static string Version => typeof(global::DotNext.Net.Cluster.Consensus.Raft.RaftCluster).Assembly.GetName().Version!.ToString(3);
 

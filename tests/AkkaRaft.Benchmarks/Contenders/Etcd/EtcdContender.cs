@@ -14,7 +14,7 @@ internal sealed class EtcdContender(int? heartbeat = null, int? electionTimeout 
 
     public string Title => s_program.Value is null ? "etcd" : $"etcd {s_version.Value}";
 
-    public string Durability => "in the write-ahead logs of a majority of the nodes, each synced (fdatasync), and applied by the node that answers";
+    public string Durability => "synced (fdatasync) to the WAL on a majority, and applied by the responding node";
 
     public Task<string?> WhyMissing() => Task.FromResult(s_program.Value is null
         ? "there is no program etcd in the PATH and no /usr/bin/etcd. Debian's package etcd-server has it: apt-get install --no-install-recommends etcd-server"

@@ -16,8 +16,9 @@ internal sealed class NatsContender : IContender
     public string Title => s_program.Value is null ? "NATS JetStream" : $"NATS JetStream {s_version.Value}";
 
     public string Durability =>
-        "in the files of a majority of the nodes, in the kernel's memory: each is synced once in two minutes (2.9 has no option for it), so that it survives kill -9 and no loss of power. "
-        + "Reads are answered by the stream's leader, which asks no majority whether it still is: not linearizable";
+        "in the page cache of a majority. Files are synced every two minutes (not configurable in 2.9), so a write "
+        + "survives kill -9 but not a power failure. Reads are not linearizable: the stream leader does not confirm "
+        + "its leadership";
 
     public Task<string?> WhyMissing() => Task.FromResult(s_program.Value is null
         ? "there is no program nats-server in the PATH, /usr/bin or /usr/sbin. Debian's package nats-server has it: apt-get install --no-install-recommends nats-server"

@@ -15,7 +15,7 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public string Title => "AkkaRaft";
 
-    public string Durability => "in the logs of a majority of the nodes, each synced (fdatasync), and applied by the leader";
+    public string Durability => "synced (fdatasync) to the WAL on a majority, and applied by the leader";
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 

@@ -13,7 +13,8 @@ internal sealed class DistributedDataContender : IContender
     public string Title => "Akka.DistributedData, WriteMajority";
 
     public string Durability =>
-        "in the memory of a majority of the nodes; nothing is on any disk, and of concurrent writes to one key all are acknowledged and one is kept, the one with the later wall clock";
+        "in memory on a majority, not on disk. Concurrent writes to one key are all acknowledged, and the last by wall "
+        + "clock wins";
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 

@@ -21,7 +21,8 @@ internal sealed class SingletonContender : IContender
 
     public string Title => "Akka.NET cluster singleton";
 
-    public string Durability => "in one SQLite file that all nodes share (WAL, synchronous=FULL), synced once: a single copy on a single disk, and no majority of anything";
+    public string Durability =>
+        "synced to one SQLite file that all nodes share (WAL, synchronous=FULL); not replicated";
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
