@@ -4,7 +4,7 @@ namespace AkkaRaft.Dashboard;
 /// <param name="name">Unique among the commands.</param>
 /// <param name="label">What the button says.</param>
 /// <param name="run">Does it, and says what was done. The message of an exception is shown. The token is cancelled
-/// after a minute; a browser that goes away does not cancel it.</param>
+/// after a minute; a browser that disconnects does not cancel it.</param>
 public sealed class RaftDashboardCommand(string name, string label,
     Func<RaftDashboardTarget, CancellationToken, Task<string>> run)
 {

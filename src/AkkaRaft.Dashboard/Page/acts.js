@@ -25,15 +25,15 @@ function leadership(group, node) {
   if (!node.answers || node.isVoter === false || !canLead.includes(node.role)) return [];
   const name = plain(node.node);
   const isLeader = node.node === group.leader;
-  const label = isLeader ? 'Hand over' : 'Let it lead';
+  const label = isLeader ? 'Transfer leadership' : 'Make leader';
   return [{
     name: 'lead',
     label,
     longLabel: `${label}: node ${name}`,
     isOff: group.leader === null,
     press: () => isLeader
-      ? transfer(group, null, `Node ${name} hands over leadership?`, label)
-      : transfer(group, node.node, `Let node ${name} lead?`, label),
+      ? transfer(group, null, `Transfer leadership from node ${name}?`, label)
+      : transfer(group, node.node, `Make node ${name} the leader?`, label),
   }];
 }
 
@@ -46,14 +46,14 @@ export function showCommands(data, group) {
 }
 
 function transfer(group, to, title, yes) {
-  const who = to === null ? 'The follower that is most up to date' : `Node ${plain(to)}`;
+  const who = to === null ? 'The most up-to-date follower' : `Node ${plain(to)}`;
   // With what is shown now: a click that comes late must not take leadership from another leader.
   const { leader } = group;
   const term = group.nodes.find(node => node.node === leader)?.term ?? null;
   ask({
     title,
-    text: `${who} gets the leadership of ${plain(group.id)} from node ${plain(group.leader)}. `
-      + 'Writes wait for a moment meanwhile.',
+    text: `${who} takes over leadership of ${plain(group.id)} from node ${plain(group.leader)}. `
+      + 'Writes pause briefly.',
     yes,
     act: async () => tell(await post('transfer', { group: group.id, to, leader, term })),
     tell,
@@ -64,7 +64,7 @@ function run(command, group, node) {
   const yes = plain(command.label);
   ask({
     title: node === null ? `${yes}?` : `${yes} node ${plain(node)}?`,
-    text: `The program that serves this page does it, for ${plain(group.id)}.`,
+    text: `The host application runs this command for ${plain(group.id)}.`,
     yes,
     act: async () => tell(await post('command', { command: command.name, group: group.id, node })),
     tell,
@@ -92,10 +92,10 @@ async function post(what, body) {
 
 async function answerOf(request) {
   const answer = await request.catch(() => {
-    throw new Error('The server of this page does not answer. See below whether it was done.');
+    throw new Error('The dashboard server is not responding. Check below whether the action completed.');
   });
   const told = await answer.json().catch(() => ({}));
   const why = plain(told.detail ?? told.title);
-  if (!answer.ok) throw new Error(why || `The server answers with status ${answer.status}.`);
+  if (!answer.ok) throw new Error(why || `The server returned status ${answer.status}.`);
   return told;
 }

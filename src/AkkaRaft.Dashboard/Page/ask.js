@@ -44,7 +44,7 @@ async function confirm() {
   byId('ask-yes').disabled = true;
   // What is under way cannot be called back.
   say(byId('ask-no'), 'Close');
-  say(byId('ask-answer'), 'Under way …');
+  say(byId('ask-answer'), 'In progress …');
   try {
     await question.act();
     if (asked === question) dialog.close();

@@ -30,7 +30,7 @@ export function showEvents(data, group) {
 
   const none = byId('events-none');
   none.hidden = found.length > 0;
-  say(none, group.events.length > 0 ? 'No such event is known.' : 'The nodes know of no event.');
+  say(none, group.events.length > 0 ? 'No matching events.' : 'No events.');
   each(byId('events'), keyed(visible).reverse(), event => event.key, () => makeEvent(data));
 }
 

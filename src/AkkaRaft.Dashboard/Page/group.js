@@ -37,12 +37,12 @@ function facts(data, group) {
   const clients = clientsNow(data, group);
   const answering = group.nodes.filter(node => node.answers).length;
   return [
-    { name: 'Nodes', value: `${answering} of ${group.nodes.length} answer` },
+    { name: 'Nodes', value: `${answering} of ${group.nodes.length} reachable` },
     ...hasVersions(group) && group.machineVersion
       ? [{ name: 'App version', value: `${group.machineVersion} in use` }] : [],
-    { name: 'Writes', value: clients ? `${figure(clients.writes)} a second` : 'unknown' },
-    ...clients?.p99 ? [{ name: '99 of 100 writes', value: `within ${time(clients.p99)}` }] : [],
-    ...clients?.refused ? [{ name: 'Refused or lost sight of', value: `${figure(clients.refused)} a second` }] : [],
+    { name: 'Writes', value: clients ? `${figure(clients.writes)}/s` : 'unknown' },
+    ...clients?.p99 ? [{ name: 'Write latency, p99', value: time(clients.p99) }] : [],
+    ...clients?.refused ? [{ name: 'Rejected or outcome unknown', value: `${figure(clients.refused)}/s` }] : [],
   ];
 }
 

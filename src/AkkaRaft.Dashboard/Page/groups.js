@@ -21,7 +21,8 @@ const sorted = groups => groups.map(group => ({ group, level: state(group).level
 export function showGroups(groups, chosen) {
   byId('groups').hidden = groups.length < 2;
   const trouble = groups.filter(group => state(group).level !== 'good').length;
-  say(byId('groups-sum'), trouble === 0 ? `All ${groups.length} are well` : `${trouble} of ${groups.length} need care`);
+  say(byId('groups-sum'),
+    trouble === 0 ? `All ${groups.length} healthy` : `${trouble} of ${groups.length} need attention`);
   const oneCluster = new Set(groups.map(group => group.cluster)).size === 1;
   const items = sorted(groups).map(group =>
     ({ group, isChosen: group === chosen, name: oneCluster ? group.group : group.id }));

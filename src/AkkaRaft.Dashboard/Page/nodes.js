@@ -11,13 +11,13 @@ const columns = [
   { name: 'State' },
   { name: 'Term', isNumber: true, of: node => number(node.term) },
   { name: 'Committed', isNumber: true, of: node => number(node.commit) },
-  { name: 'Behind', isNumber: true, of: node => number(node.lag) },
-  { name: 'Waiting', isNumber: true, of: node => number(node.pending) },
+  { name: 'Lag', isNumber: true, of: node => number(node.lag) },
+  { name: 'Pending', isNumber: true, of: node => number(node.pending) },
   { name: 'Disk, mean/max', isNumber: true, of: diskTimes },
   { name: 'Snapshot', isNumber: true, of: node => number(node.snapshot?.last) },
   { name: 'Release', of: node => cut(plain(node.release), 14) },
   { name: 'App version', isNumber: true, of: node => number(node.machineVersion), isShown: hasVersions },
-  { name: 'Up', isNumber: true, of: node => time(node.uptimeMs) },
+  { name: 'Uptime', isNumber: true, of: node => time(node.uptimeMs) },
 ];
 
 const isShown = (column, group) => column.isShown?.(group) ?? true;
@@ -26,7 +26,7 @@ const isShown = (column, group) => column.isShown?.(group) ?? true;
 export function showNodes(group, buttonsOf) {
   const hasButtons = group.nodes.some(node => buttonsOf(node).length > 0);
   const shown = columns.filter(column => isShown(column, group));
-  const heads = hasButtons ? [...shown, { name: 'Do' }] : shown;
+  const heads = hasButtons ? [...shown, { name: 'Actions' }] : shown;
   each(byId('nodes-heads'), heads, column => column.name, makeHead);
   each(byId('nodes'), group.nodes.map(node => ({ node, group, buttons: buttonsOf(node), hasButtons })),
     row => row.node.node, makeRow);

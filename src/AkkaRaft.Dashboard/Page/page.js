@@ -50,7 +50,7 @@ function showOutside(group, others) {
   const { level, word } = group === null ? { level: 'good', word: 'No group' } : state(group);
   set(byId('icon'), 'href', `${base}/${level === 'good' && others === 0 ? 'icon' : 'icon-trouble'}.svg`);
   const name = group === null ? '' : `: ${plain(group.id)}`;
-  const more = others === 0 ? '' : `, and ${others} more in trouble`;
+  const more = others === 0 ? '' : `, and ${others} more unhealthy`;
   document.title = `${word}${name}${more}`;
   announce([`${word}${name}${more}.`, ...group === null ? [] : who(group)].join(' '));
 }
@@ -59,7 +59,7 @@ function who(group) {
   const silent = group.nodes.filter(node => !node.answers).map(node => plain(node.node));
   return [
     `${leaderOf(group)}.`,
-    ...silent.length > 0 && isKnown(group) ? [`No answer from ${silent.join(', ')}.`] : [],
+    ...silent.length > 0 && isKnown(group) ? [`Unreachable: ${silent.join(', ')}.`] : [],
   ];
 }
 
@@ -70,9 +70,9 @@ function tick(lost) {
   const broken = byId('broken');
   broken.hidden = lost === null;
   if (lost !== null) {
-    const age = data && `What you see is of ${clock(heardAt)}, ${ageNow()} ago.`;
-    say(broken, ['No new state arrives.', lost.why, age, 'The page tries again.'].filter(Boolean).join(' '));
-    announce(`No new state arrives. ${lost.why}`);
+    const age = data && `Last update at ${clock(heardAt)}, ${ageNow()} ago.`;
+    say(broken, ['Not receiving updates.', lost.why, age, 'Retrying.'].filter(Boolean).join(' '));
+    announce(`Not receiving updates. ${lost.why}`);
   }
   if (data !== null) showAge(lost);
 }
@@ -80,8 +80,8 @@ function tick(lost) {
 const ageNow = () => time(Math.max(1, Math.round((Date.now() - heardAt) / 1000)) * 1000);
 
 function showAge(lost) {
-  say(byId('stream'), isHeld ? `Held at ${clock(heardAt)}, ${ageNow()} ago`
-    : lost ? `Lost at ${clock(heardAt)}` : `Live, ${clock(heardAt)} ${zone}`);
+  say(byId('stream'), isHeld ? `Paused at ${clock(heardAt)}, ${ageNow()} ago`
+    : lost ? `Disconnected at ${clock(heardAt)}` : `Live, ${clock(heardAt)} ${zone}`);
 }
 
 async function copy() {
@@ -92,7 +92,7 @@ async function copy() {
     setTimeout(() => say(byId('copy'), 'Copy as text'), 2000);
   } catch {
     // Browsers give pages the clipboard only over HTTPS and on localhost.
-    showText('The report', 'Copy it with the keys of your system.', report);
+    showText('Report', 'Press Ctrl+C or Cmd+C to copy it.', report);
   }
 }
 

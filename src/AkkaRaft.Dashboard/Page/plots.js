@@ -12,22 +12,22 @@ const left = 44;
 const perSecond = value => figure(value);
 const plots = [
   {
-    name: 'Writes a second',
+    name: 'Writes per second',
     lines: [{ name: 'writes', of: point => point.writesPerSecond, say: perSecond }],
     isArea: true,
   },
   {
-    name: 'Time of a write',
+    name: 'Write latency',
     lines: [
-      { name: '99 of 100 within', of: point => point.p99Ms, say: time },
-      { name: 'half within', of: point => point.p50Ms, say: time },
+      { name: 'p99', of: point => point.p99Ms, say: time },
+      { name: 'p50', of: point => point.p50Ms, say: time },
     ],
   },
   {
-    name: 'Refused or lost sight of, a second',
+    name: 'Rejected or outcome unknown, per second',
     lines: [
-      { name: 'refused', of: point => point.refusedPerSecond, say: perSecond },
-      { name: 'lost sight of', of: point => point.unknownPerSecond, say: perSecond },
+      { name: 'rejected', of: point => point.refusedPerSecond, say: perSecond },
+      { name: 'outcome unknown', of: point => point.unknownPerSecond, say: perSecond },
     ],
     isArea: true,
     isTrouble: true,
@@ -80,7 +80,7 @@ function show(plot, { legend, back, shapes, front, picture }) {
   const here = pointed === null ? points.at(-1) : nearest(points, end - span + pointed * span);
   each(legend, plot.lines.map((line, place) => ({ line, place, here })), item => item.place, makeLegend);
   const sums = plot.lines.map(line => summary(line, points)).join('; ');
-  set(picture, 'aria-label', `${plot.name}, the last five minutes: ${sums}`);
+  set(picture, 'aria-label', `${plot.name}, last 5 minutes: ${sums}`);
 
   const frame = frameOf(plot);
   set(picture, 'width', frame.width);
@@ -203,7 +203,7 @@ export function wirePlots() {
 function tableOf(points) {
   const lines = plots.flatMap(plot => plot.lines.map(line => ({ ...line, plot: plot.name })));
   return el('table', { class: 'numbers' },
-    el('caption', {}, `As of ${clock(shown.end)}, the newest first`),
+    el('caption', {}, `As of ${clock(shown.end)}, newest first`),
     el('thead', {}, el('tr', {}, ...['Time', ...lines.map(line => `${line.plot}: ${line.name}`)]
       .map(name => el('th', { scope: 'col' }, name)))),
     el('tbody', {}, ...points.toReversed().map(point =>

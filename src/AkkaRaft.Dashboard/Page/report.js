@@ -9,13 +9,13 @@ export function reportOf(data, group) {
   return [
     `${plain(group.id)}, ${utc(data.at)} UTC: ${state(group).word}`,
     plain(group.verdict),
-    ...part('What is wrong, and what to do', group.findings.flatMap(findingLines)),
+    ...part('Problems and recommended actions', group.findings.flatMap(findingLines)),
     ...part('Nodes', nodeLines(group)),
     ...part('Application', versionLines(group)),
-    ...part('Commands that reached a leader', commandLines(data, group)),
-    ...part('Other groups in trouble', data.groups.filter(other => other !== group && state(other).level !== 'good')
+    ...part('Commands received by a leader', commandLines(data, group)),
+    ...part('Other unhealthy groups', data.groups.filter(other => other !== group && state(other).level !== 'good')
       .map(other => `${plain(other.id)}: ${state(other).word}. ${plain(other.verdict)}`)),
-    ...part('What changed (UTC), the newest last', group.events.slice(-lastEvents)
+    ...part('Events (UTC), newest last', group.events.slice(-lastEvents)
       .map(event => `${utc(event.at)}  node ${plain(event.node)}: ${plain(event.text)}`)),
   ].join('\n') + '\n';
 }
@@ -34,7 +34,7 @@ function nodeLines(group) {
     plain(node.node), plain(node.address), role(node)[1], number(node.term), number(node.commit), number(node.lag),
     diskTimes(node), plain(node.release), time(node.uptimeMs),
   ]);
-  const heads = ['node', 'address', 'state', 'term', 'committed', 'behind', 'disk mean/max', 'release', 'up'];
+  const heads = ['node', 'address', 'state', 'term', 'committed', 'lag', 'disk mean/max', 'release', 'uptime'];
   return [
     ...aligned([heads, ...rows]),
     ...group.nodes.flatMap(node => oddities(node, group).map(oddity => `node ${plain(node.node)}: ${oddity.text}`)),
@@ -42,7 +42,8 @@ function nodeLines(group) {
 }
 
 function versionLines(group) {
-  const versions = group.nodes.map(node => `node ${plain(node.node)} has ${node.machineVersion ?? 'an unknown one'}`);
+  const versions = group.nodes
+    .map(node => `node ${plain(node.node)} has ${node.machineVersion ?? 'an unknown version'}`);
   return [
     hasVersions(group) && `version ${group.machineVersion ?? 'unknown'} in use; ${versions.join(', ')}`,
     upgradeOf(group),
@@ -60,11 +61,11 @@ function commandLines(data, group) {
   const writes = group.traffic.map(point => point.writesPerSecond ?? 0);
   const lost = group.traffic.map(point => (point.refusedPerSecond ?? 0) + (point.unknownPerSecond ?? 0));
   return [
-    `committed: ${figure(now.writes)} a second; in the last five minutes ${figure(Math.min(...writes))} to `
+    `committed: ${figure(now.writes)}/s; last 5 minutes: ${figure(Math.min(...writes))} to `
       + figure(Math.max(...writes)),
-    ...now.p99 ? [`99 of 100 within ${time(now.p99)}`] : [],
-    `refused, or lost sight of: ${figure(now.refused)} a second; in the last five minutes up to `
+    ...now.p99 ? [`p99 latency: ${time(now.p99)}`] : [],
+    `rejected or outcome unknown: ${figure(now.refused)}/s; last 5 minutes: up to `
       + figure(Math.max(...lost)),
-    'what found no leader is not counted',
+    'commands that reached no leader are not counted',
   ];
 }

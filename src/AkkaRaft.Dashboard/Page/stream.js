@@ -39,7 +39,7 @@ export function follow(base, hear, tick) {
         why = refusal(answer);
       }
     } catch {
-      why = 'The server of this page does not answer.';
+      why = 'The dashboard server is not responding.';
     }
     asking = false;
   }
@@ -70,7 +70,7 @@ function whole(next, before) {
 
 function refusal(answer) {
   if (answer.type === 'opaqueredirect' || answer.status === 401 || answer.status === 403) {
-    return 'You may not read this page any more: load it again, and sign in.';
+    return 'You are no longer authorized. Reload the page and sign in.';
   }
-  return `The server of this page answers with status ${answer.status}.`;
+  return `The dashboard server returned status ${answer.status}.`;
 }

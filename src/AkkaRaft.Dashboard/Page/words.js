@@ -46,14 +46,14 @@ const roles = {
   precandidate: ['candidate', 'Candidate'],
   candidate: ['candidate', 'Candidate'],
   recovering: ['busy', 'Recovering'],
-  installingsnapshot: ['busy', 'Getting a snapshot'],
+  installingsnapshot: ['busy', 'Installing snapshot'],
   stopping: ['stopped', 'Stopping'],
   stopped: ['stopped', 'Stopped'],
 };
 
 /** A node's state: the name of its symbol, and the word. */
 export function role(node) {
-  if (!node.answers) return ['silent', 'No answer'];
+  if (!node.answers) return ['silent', 'Unreachable'];
   if (node.role === 'follower' && node.isVoter === false) return ['learner', 'Learner'];
   return roles[node.role] ?? ['busy', plain(node.role) || 'Unknown'];
 }
@@ -64,9 +64,9 @@ export const worst = found => found.reduce((a, b) => levels.indexOf(b) > levels.
 /** What is odd about a node, the worst first: [{level, text}]. */
 export function oddities(node, group) {
   if (!node.answers) {
-    const last = node.lastTrouble ? [{ level: 'bad', text: `Its last answer: ${plain(node.lastTrouble)}` }] : [];
+    const last = node.lastTrouble ? [{ level: 'bad', text: `Last response: ${plain(node.lastTrouble)}` }] : [];
     if (isKnown(group)) return [...last, { level: 'bad', text: silence(node.heardAgoMs) }];
-    return last.length > 0 ? last : [{ level: 'bad', text: 'Nothing is known of it' }];
+    return last.length > 0 ? last : [{ level: 'bad', text: 'Status unknown' }];
   }
 
   const found = [...halts(node), ...diskTrouble(node, group), ...lateness(node, group), ...differences(node, group)];
@@ -77,17 +77,17 @@ export function oddities(node, group) {
 const isQuiet = 5000;
 
 function silence(heardAgo) {
-  if (heardAgo === null || heardAgo === undefined) return 'Not heard by other nodes either';
+  if (heardAgo === null || heardAgo === undefined) return 'No contact with other nodes either';
   return heardAgo < isQuiet
-    ? 'Another node has just heard it: it has stopped a moment ago, or cannot be reached from here'
-    : `Last heard by another node ${time(heardAgo)} ago`;
+    ? 'Just seen by another node: it stopped a moment ago, or is unreachable only from here'
+    : `Last seen by another node ${time(heardAgo)} ago`;
 }
 
 function* halts(node) {
   if (node.whyStopped) yield { level: 'bad', text: plain(node.whyStopped) };
-  else if (role(node)[0] === 'stopped') yield { level: 'bad', text: 'Takes no part any more' };
-  if (role(node)[0] === 'busy') yield { level: 'warn', text: 'Takes no part yet' };
-  if (role(node)[0] === 'candidate') yield { level: 'warn', text: 'Hears no leader, and asks for votes' };
+  else if (role(node)[0] === 'stopped') yield { level: 'bad', text: 'No longer participating' };
+  if (role(node)[0] === 'busy') yield { level: 'warn', text: 'Not participating yet' };
+  if (role(node)[0] === 'candidate') yield { level: 'warn', text: 'No contact with a leader; requesting votes' };
 }
 
 // A majority of faster disks hides a slow one from clients. One that hangs is trouble: its node may be next to lead.
@@ -98,12 +98,12 @@ function* diskTrouble(node, group) {
   const disk = node.disk ?? {};
   if (disk.trouble) yield { level: 'bad', text: `Disk: ${plain(disk.trouble)}` };
   if (disk.writingForMs >= hangs) {
-    yield { level: 'bad', text: `Disk: a write has been under way for ${time(disk.writingForMs)}` };
+    yield { level: 'bad', text: `Disk: a write has been in flight for ${time(disk.writingForMs)}` };
   } else if (disk.meanMs > isSlow && group.nodes.some(other => other.disk && other.disk.meanMs * 5 < disk.meanMs)) {
-    yield { level: 'note', text: `Disk: slower than others, ${time(disk.meanMs)} a write` };
+    yield { level: 'note', text: `Disk: slower than others, ${time(disk.meanMs)} per write` };
   }
   if (node.repair) yield { level: node.repair.isInProgress ? 'warn' : 'note', text: `It ${plain(node.repair.text)}` };
-  if (node.snapshot?.trouble) yield { level: 'warn', text: `No new snapshot: ${plain(node.snapshot.trouble)}` };
+  if (node.snapshot?.trouble) yield { level: 'warn', text: `Snapshot failed: ${plain(node.snapshot.trouble)}` };
 }
 
 function* lateness(node, group) {
@@ -111,13 +111,13 @@ function* lateness(node, group) {
   const usual = Math.max(100, 2 * (group.traffic.at(-1)?.writesPerSecond ?? 0));
   if (node.lag > usual) yield { level: 'warn', text: `${number(node.lag)} entries behind the leader` };
   if (group.leader !== null && node.heardAgoMs > isQuiet) {
-    yield { level: 'warn', text: `Not heard by other nodes for ${time(node.heardAgoMs)}` };
+    yield { level: 'warn', text: `No contact with other nodes for ${time(node.heardAgoMs)}` };
   }
 }
 
 function* differences(node, group) {
   if (node.role === 'leader' && group.leader !== node.node) {
-    yield { level: 'warn', text: 'Calls itself leader, and is none any more' };
+    yield { level: 'warn', text: 'Stale leader: it has been replaced' };
   } else if (node.term !== null && group.term !== null && node.term < group.term) {
     yield { level: 'warn', text: `Still in term ${node.term}` };
   }
@@ -141,15 +141,15 @@ export const hasVersions = group => group.machineVersion > 1 || group.nodes.some
 
 /** Who leads, in a few words that begin a sentence. */
 export function leaderOf(group) {
-  if (group.leader !== null) return `Node ${plain(group.leader)} leads`;
-  return isKnown(group) ? 'No leader' : 'No node answers';
+  if (group.leader !== null) return `Leader: node ${plain(group.leader)}`;
+  return isKnown(group) ? 'No leader' : 'All nodes unreachable';
 }
 
-const verdicts = { good: 'All is well', warn: 'Needs care', bad: 'Clients cannot write' };
+const verdicts = { good: 'Healthy', warn: 'Needs attention', bad: 'Unavailable for writes' };
 
 /** How a group is: {level, word}. */
 export function state(group) {
-  if (!isKnown(group)) return { level: 'bad', word: 'Nothing is known' };
+  if (!isKnown(group)) return { level: 'bad', word: 'Status unknown' };
   if (group.canWrite === false) return { level: 'bad', word: verdicts.bad };
   const odd = worst(group.nodes.flatMap(node => oddities(node, group).map(oddity => oddity.level)));
   const level = group.isWell && group.findings.length === 0 && (odd === 'good' || odd === 'note') ? 'good' : 'warn';

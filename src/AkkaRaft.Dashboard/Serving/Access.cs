@@ -51,13 +51,13 @@ internal sealed class Access
             const string option = nameof(_options.ActPolicy);
             return _options.LocalBrowsersMayAct
                 ? LocalBrowser.WhyNot(context, option)
-                : "This page only shows. To let people act on it, name the authorization policy that they must meet: "
+                : "This dashboard is read-only. To enable actions, set the authorization policy that users must meet: "
                 + $"{LocalBrowser.HowToAllow(option)}.";
         }
 
         return (await Judge(context, _options.ActPolicy)).Result.Succeeded
             ? null
-            : $"Only who meets the authorization policy \"{_options.ActPolicy}\" may do this. Nothing was done.";
+            : $"This action requires the authorization policy \"{_options.ActPolicy}\". Nothing was done.";
     }
 
     async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Judge(HttpContext context, string name)

@@ -42,10 +42,10 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
             // A late click must not take leadership from another leader than the page has shown.
             var now = await client.FindLeader(cancellationToken: ended);
             if (now.Node != to && (now.Node.Value != order.Leader || (order.Term ?? now.Term.Value) != now.Term.Value))
-                throw new InvalidOperationException($"Meanwhile node {now.Node} leads, in term {now.Term}. Nothing was "
-                    + "done: see how the group is now, and decide again.");
+                throw new InvalidOperationException($"The leader has changed: it is node {now.Node}, in term "
+                    + $"{now.Term}. Nothing was done. Check the group's current state before you retry.");
             var leader = await client.TransferLeadership(to, cancellationToken: ended);
-            return $"Node {leader.Node} leads in term {leader.Term}.";
+            return $"Node {leader.Node} is the leader in term {leader.Term}.";
         });
     }
 
@@ -53,9 +53,9 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     {
         if (await Read<CommandOrder>(context) is not { } order) return;
         if (options.Commands.FirstOrDefault(one => one.Name == order.Command) is not { } command)
-            await Refuse(context, $"There is no command \"{order.Command}\" here.");
+            await Refuse(context, $"Unknown command \"{order.Command}\".");
         else if (command.NeedsNode && order.Node is null)
-            await Refuse(context, $"The command \"{order.Command}\" needs a node.");
+            await Refuse(context, $"The command \"{order.Command}\" requires a node.");
         else if (await TargetOf(context, order.Group, command.NeedsNode ? order.Node : null) is var (_, target))
         {
             var node = target.Node is { } one ? $"node {one} of " : "";
@@ -69,7 +69,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     {
         if (groups.Find(group) is not { } client)
         {
-            await Refuse(context, $"There is no group \"{group}\" here.");
+            await Refuse(context, $"Unknown group \"{group}\".");
             return null;
         }
 
@@ -96,7 +96,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
 
         if (!_tokens.IsIn(context))
         {
-            await Refuse(context, $"The header {ActTokens.Header} has no valid token. Load the page again.");
+            await Refuse(context, $"The header {ActTokens.Header} has no valid token. Reload the page.");
             return null;
         }
 
@@ -113,7 +113,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
             // Said below.
         }
 
-        await Refuse(context, "The request has not the JSON that this page sends.");
+        await Refuse(context, "The request body is not the expected JSON.");
         return null;
     }
 
@@ -137,7 +137,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         {
             var isLate = cause is OperationCanceledException && limit.IsCancellationRequested;
             text = isLate
-                ? $"This has not ended within {Diagnosis.In(LongestAct)}, and may still be done."
+                ? $"The action did not finish within {Diagnosis.In(LongestAct)}, and may still complete."
                 : cause.Message;
             refusal = isLate || cause is IRaftFailure { IsSurelyNotApplied: false }
                 ? StatusCodes.Status504GatewayTimeout
@@ -153,13 +153,13 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     static Task Refuse(HttpContext context, string why) =>
         Answers.Refuse(context, StatusCodes.Status400BadRequest, $"{why} Nothing was done.");
 
-    [LoggerMessage(LogLevel.Information, "{User} at {Address} asks to {Act}")]
+    [LoggerMessage(LogLevel.Information, "{User} at {Address} requested: {Act}")]
     static partial void Asked(ILogger log, string user, string? address, string act);
 
-    [LoggerMessage(LogLevel.Information, "Done for {User}: {Act}. {Answer}")]
+    [LoggerMessage(LogLevel.Information, "Completed for {User}: {Act}. {Answer}")]
     static partial void Done(ILogger log, string user, string act, string answer);
 
-    [LoggerMessage(LogLevel.Warning, "Not done for {User}, or not known to be done: {Act}. {Error}")]
+    [LoggerMessage(LogLevel.Warning, "Failed for {User}, or outcome unknown: {Act}. {Error}")]
     static partial void Failed(ILogger log, string user, string act, string error);
 
     // Leader and term are those that the page has shown; without a term if the leader did not answer it.

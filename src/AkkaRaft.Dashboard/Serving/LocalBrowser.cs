@@ -29,8 +29,8 @@ internal static class LocalBrowser
                 ? "this request came through a proxy (browsers do not speak HTTP/1.0)"
             : forwarded is not null ? $"this request came through a proxy (it has the header {forwarded})"
             : null;
-        return why is null ? null : "This is only for browsers on the server's own machine, at http://localhost, and "
-            + $"{why}. To allow it to others, name the authorization policy that they must meet: "
+        return why is null ? null : "Access is limited to browsers on the server's own machine, at http://localhost, "
+            + $"and {why}. To allow other users, set the authorization policy that they must meet: "
             + $"{HowToAllow(option)}.";
     }
 

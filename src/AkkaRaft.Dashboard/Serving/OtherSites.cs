@@ -8,7 +8,7 @@ namespace AkkaRaft.Dashboard.Serving;
 /// </summary>
 internal static class OtherSites
 {
-    const string Refusal = "Only the page itself may ask this, and no page of another site.";
+    const string Refusal = "Cross-site requests are not allowed.";
 
     public static string? WhyNot(HttpRequest request)
     {

@@ -33,11 +33,11 @@ internal static class GroupReport
     /// <summary>Clients may reach nodes that this page does not.</summary>
     static GroupData OfNobody(GroupData data, RaftDiagnosis told) => data with
     {
-        Verdict = "No node answers this page. Nothing is known of the group.",
+        Verdict = "The dashboard cannot reach any node. The group's state is unknown.",
         Findings =
         [
-            new FindingData("No node answers here: none runs, or the way from this page's server to them is cut.",
-                "See whether the nodes run, and whether clients reach them.",
+            new FindingData("No node responds: all are down, or unreachable from the dashboard's server.",
+                "Check that the nodes are running and that clients can reach them.",
                 [.. told.Silent.Select(node =>
                     new EvidenceData(node.Node.Value, $"does not answer at {node.Address}"))]),
         ],

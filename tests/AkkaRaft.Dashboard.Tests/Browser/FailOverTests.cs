@@ -20,10 +20,10 @@ public sealed class FailOverTests(Chromium chromium)
 
         await cluster.Stop(int.Parse(old, CultureInfo.InvariantCulture));
 
-        await Expect(window.RowOf(old).Locator(".role")).ToHaveTextAsync("No answer");
+        await Expect(window.RowOf(old).Locator(".role")).ToHaveTextAsync("Unreachable");
         var successor = window.Page.Locator("#nodes > tr").Filter(new() { HasText = "Leader" });
         await Expect(successor).ToHaveCountAsync(1);
-        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Needs care");
+        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Needs attention");
         var next = await successor.Locator(".id").TextContentAsync();
         await Expect(window.Page.Locator("#verdict")).ToContainTextAsync($"node {next}");
         await Expect(window.Page.Locator("#events")).ToContainTextAsync($"Node {next} leads in term");
@@ -45,11 +45,11 @@ public sealed class FailOverTests(Chromium chromium)
         await using var window = await chromium.Open(served);
         var keyboard = window.Page.Keyboard;
         var button = window.RowOf(next).GetByRole(AriaRole.Button);
-        await Expect(button).ToHaveAccessibleNameAsync($"Let it lead: node {next}");
+        await Expect(button).ToHaveAccessibleNameAsync($"Make leader: node {next}");
 
         for (var i = 0; i < 20 && !await HasFocus(button); i++) await keyboard.PressAsync("Tab");
         await keyboard.PressAsync("Enter");
-        await Expect(window.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"Let node {next} lead?");
+        await Expect(window.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"Make node {next} the leader?");
         await keyboard.PressAsync("Tab");
         await keyboard.PressAsync("Enter");
 
@@ -61,11 +61,11 @@ public sealed class FailOverTests(Chromium chromium)
             if (await yes.IsVisibleAsync()) await yes.PressAsync("Enter");
             return await told.TextContentAsync() != "";
         });
-        await Expect(told).ToContainTextAsync($"Node {next} leads in term");
+        await Expect(told).ToContainTextAsync($"Node {next} is the leader in term");
         await Expect(window.RowOf(next).Locator(".role")).ToHaveTextAsync("Leader");
         // Who works by keyboard goes on from there, although the button does something else now.
         await Expect(window.Page.Locator("section:has(#nodes) :focus")).ToHaveCountAsync(1);
-        await Expect(button).ToHaveAccessibleNameAsync($"Hand over: node {next}");
+        await Expect(button).ToHaveAccessibleNameAsync($"Transfer leadership: node {next}");
         window.Complaints.ShouldBeEmpty();
     }
 

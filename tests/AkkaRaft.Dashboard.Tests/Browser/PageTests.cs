@@ -74,7 +74,7 @@ public sealed class PageTests(Chromium chromium)
             await page.SetViewportSizeAsync(width, 900);
             await MadeUpState.Show(page, group, MadeUpState.Group("other"));
         });
-        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Clients cannot write");
+        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Unavailable for writes");
 
         var found = await window.Page.RunAxe();
 
@@ -98,13 +98,13 @@ public sealed class PageTests(Chromium chromium)
         };
         await using var window = await chromium.Open(served, page => MadeUpState.Show(page, group));
 
-        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Needs care");
+        await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Needs attention");
         await Expect(window.RowOf("1").Locator(".odd")).ToBeHiddenAsync();
         await Expect(window.RowOf("2").Locator(".odd li")).ToHaveTextAsync(
-            ["Disk: a write has been under way for 3.8 s", "5,000 entries behind the leader"],
+            ["Disk: a write has been in flight for 3.8 s", "5,000 entries behind the leader"],
             new() { UseInnerText = true });
-        await Expect(window.RowOf("3")).ToContainTextAsync("No answer");
-        await Expect(window.RowOf("3").Locator(".odd")).ToHaveTextAsync("Last heard by another node 42 s ago",
+        await Expect(window.RowOf("3")).ToContainTextAsync("Unreachable");
+        await Expect(window.RowOf("3").Locator(".odd")).ToHaveTextAsync("Last seen by another node 42 s ago",
             new() { UseInnerText = true });
     }
 
@@ -122,8 +122,8 @@ public sealed class PageTests(Chromium chromium)
 
     /// <summary>A leader whose followers' disks hang commits nothing; and what the page does not reach, clients may.</summary>
     [TheoryWith(Needs.Chromium)]
-    [InlineData(true, "Clients cannot write")]
-    [InlineData(false, "Nothing is known")]
+    [InlineData(true, "Unavailable for writes")]
+    [InlineData(false, "Status unknown")]
     public async Task The_headline_says_what_clients_can_do(bool answers, string word)
     {
         await using var served = await ServedPage.Start();
@@ -135,7 +135,7 @@ public sealed class PageTests(Chromium chromium)
         await Expect(window.Page.Locator("#level")).ToHaveTextAsync(word);
         await Expect(window.Page).ToHaveTitleAsync($"{word}: orders/main");
         await Expect(window.Page.GetByRole(AriaRole.Status).First).ToHaveTextAsync(
-            $"{word}: orders/main. {(answers ? "Node 1 leads" : "No node answers")}.");
+            $"{word}: orders/main. {(answers ? "Leader: node 1" : "All nodes unreachable")}.");
     }
 
     /// <summary>Without a leader no node refuses anything, and clients get nothing.</summary>
@@ -153,8 +153,8 @@ public sealed class PageTests(Chromium chromium)
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Copy as text" }).ClickAsync();
 
         var report = await window.Page.Locator("#ask-report").InputValueAsync();
-        report.ShouldContain("orders/main, 2026-01-02 03:04:05 UTC: Clients cannot write");
-        report.ShouldContain("refused, or lost sight of: 0 a second; in the last five minutes up to 0\n  what found no leader is not counted");
+        report.ShouldContain("orders/main, 2026-01-02 03:04:05 UTC: Unavailable for writes");
+        report.ShouldContain("rejected or outcome unknown: 0/s; last 5 minutes: up to 0\n  commands that reached no leader are not counted");
     }
 
     [FactWith(Needs.Chromium)]
@@ -196,8 +196,8 @@ public sealed class PageTests(Chromium chromium)
         await window.Page.UnrouteAllAsync();
         await window.Page.RouteAsync("**/raft/*", route => route.FulfillAsync(new() { Status = 502 }));
         var broken = window.Page.Locator("#broken");
-        await Expect(broken).ToHaveTextAsync(new Regex("status 502. What you see is of [0-9:]{8}, [0-9]+ s ago."));
-        await Expect(window.Page.GetByRole(AriaRole.Status).First).ToContainTextAsync("No new state arrives.");
+        await Expect(broken).ToHaveTextAsync(new Regex("status 502. Last update at [0-9:]{8}, [0-9]+ s ago."));
+        await Expect(window.Page.GetByRole(AriaRole.Status).First).ToContainTextAsync("Not receiving updates.");
 
         await MadeUpState.Show(window.Page, MadeUpState.Group() with { Verdict = "There is a leader: node 1, of term 8." });
         await Expect(broken).ToBeHiddenAsync();

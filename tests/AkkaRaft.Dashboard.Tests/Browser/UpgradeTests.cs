@@ -35,7 +35,7 @@ public sealed class UpgradeTests(Chromium chromium)
         await Expect(window.RowOf("1")).ToContainTextAsync(Why);
 
         await cluster.Stop(1);
-        await Expect(window.RowOf("1")).ToContainTextAsync("No answer");
+        await Expect(window.RowOf("1")).ToContainTextAsync("Unreachable");
         await Expect(window.RowOf("1")).ToContainTextAsync(Why);
         window.Complaints.ShouldBeEmpty();
     }

@@ -83,7 +83,7 @@ public sealed class AccessTests
         using var answer = await page.Get("/raft", ("Host", "orders.example"), ("Accept", "text/html"));
 
         (await answer.Content.ReadAsStringAsync()).ShouldBe(
-            "This is only for browsers on the server's own machine, at http://localhost, and this request is for another host name. To allow it to others, name "
+            "Access is limited to browsers on the server's own machine, at http://localhost, and this request is for another host name. To allow other users, set "
             + "the authorization policy that they must meet: app.MapRaftDashboard(\"/raft\", options => options.ReadPolicy = \"...\").\n");
     }
 

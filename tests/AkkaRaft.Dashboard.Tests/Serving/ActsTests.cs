@@ -23,12 +23,12 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         done.StatusCode.ShouldBe(HttpStatusCode.OK);
         var now = await client.FindLeader(TimeSpan.FromSeconds(60));
         now.Node.Value.ShouldBe(next);
-        (await TextOf(done, "text")).ShouldStartWith($"Node {next} leads in term ");
+        (await TextOf(done, "text")).ShouldStartWith($"Node {next} is the leader in term ");
 
         // The page was held still, or the click came late.
         using var late = await Transfer(null, old);
         late.StatusCode.ShouldBe(HttpStatusCode.Conflict);
-        (await TextOf(late, "detail")).ShouldStartWith($"Meanwhile node {next} leads, in term {now.Term}. Nothing was done");
+        (await TextOf(late, "detail")).ShouldStartWith($"The leader has changed: it is node {next}, in term {now.Term}. Nothing was done");
 
         using var nobody = await Transfer("9", now);
         nobody.StatusCode.ShouldBe(HttpStatusCode.Conflict);
@@ -53,9 +53,9 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         data["commands"]!.ToJsonString().ShouldBe("""[{"name":"kill","label":"Kill","needsNode":true}]""");
         (await Run("kill", "2")).ShouldBe((HttpStatusCode.OK, "Node 2 of default in dashboard-acts is dead."));
         (await Run("kill", "3")).ShouldBe((HttpStatusCode.Conflict, "Node 3 is half dead."));
-        (await Run("kill", null)).ShouldBe((HttpStatusCode.BadRequest, "The command \"kill\" needs a node. Nothing was done."));
-        (await Run("fly", "2")).ShouldBe((HttpStatusCode.BadRequest, "There is no command \"fly\" here. Nothing was done."));
-        (await Run("kill", "2", "orders/main")).ShouldBe((HttpStatusCode.BadRequest, "There is no group \"orders/main\" here. Nothing was done."));
+        (await Run("kill", null)).ShouldBe((HttpStatusCode.BadRequest, "The command \"kill\" requires a node. Nothing was done."));
+        (await Run("fly", "2")).ShouldBe((HttpStatusCode.BadRequest, "Unknown command \"fly\". Nothing was done."));
+        (await Run("kill", "2", "orders/main")).ShouldBe((HttpStatusCode.BadRequest, "Unknown group \"orders/main\". Nothing was done."));
         (await Run("kill", "<b>")).Status.ShouldBe(HttpStatusCode.BadRequest);
 
         async Task<(HttpStatusCode Status, string Text)> Run(string command, string? node, string group = OneNode.Group)
@@ -80,8 +80,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
 
         drain.Log.Lines.ShouldBe(
         [
-            $"(nobody) at 127.0.0.1 asks to run \"drain\" for node 1 of {OneNode.Group}",
-            $"Done for (nobody): run \"drain\" for node 1 of {OneNode.Group}. Node 1 is drained.",
+            $"(nobody) at 127.0.0.1 requested: run \"drain\" for node 1 of {OneNode.Group}",
+            $"Completed for (nobody): run \"drain\" for node 1 of {OneNode.Group}. Node 1 is drained.",
         ]);
     }
 
@@ -94,7 +94,7 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
 
         drain.Time.Advance(TimeSpan.FromMinutes(1));
 
-        const string late = "This has not ended within 60.0 s, and may still be done.";
+        const string late = "The action did not finish within 60.0 s, and may still complete.";
         var (status, detail) = await pressed;
         (status, detail).ShouldBe((504, late));
         drain.Log.Lines[^1].ShouldEndWith(late);
@@ -119,8 +119,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
 
         log.Lines.ShouldBe(
         [
-            $"named::ada at 127.0.0.1 asks to run \"kill\" for {OneNode.Group}",
-            $"Not done for named::ada, or not known to be done: run \"kill\" for {OneNode.Group}. It lives.",
+            $"named::ada at 127.0.0.1 requested: run \"kill\" for {OneNode.Group}",
+            $"Failed for named::ada, or outcome unknown: run \"kill\" for {OneNode.Group}. It lives.",
         ]);
     }
 

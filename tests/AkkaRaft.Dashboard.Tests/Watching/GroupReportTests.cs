@@ -42,7 +42,7 @@ public sealed class GroupReportTests
         var data = Of([], 1, 2, 3);
 
         (data.IsWell, data.Leader, data.Term, data.CanWrite).ShouldBe((false, null, null, null));
-        data.Verdict.ShouldBe("No node answers this page. Nothing is known of the group.");
+        data.Verdict.ShouldBe("The dashboard cannot reach any node. The group's state is unknown.");
         data.Findings.ShouldHaveSingleItem().Evidence.Count.ShouldBe(3);
         data.Nodes.Select(node => (node.Node, node.Answers)).ShouldBe([("1", false), ("2", false), ("3", false)]);
     }
