@@ -7,7 +7,7 @@ using AkkaRaft.Tool;
 
 var nodes = new Option<int>("--nodes")
 {
-    Description = "How many nodes to start, 1 to 9.", HelpName = "N", DefaultValueFactory = _ => 3, Recursive = true,
+    Description = "The number of nodes, 1 to 9.", HelpName = "N", DefaultValueFactory = _ => 3, Recursive = true,
 };
 nodes.Validators.Add(result =>
 {
@@ -15,12 +15,12 @@ nodes.Validators.Add(result =>
 });
 var data = new Option<DirectoryInfo?>("--data")
 {
-    Description = "Where the nodes keep their data and logs. Default: ./launcher-data; of the demo: a temporary "
+    Description = "The folder for the nodes' data and logs. Default: ./launcher-data; for the demo, a temporary "
         + "folder.", HelpName = "DIR", Recursive = true,
 };
 var basePort = new Option<int?>("--base-port")
 {
-    Description = "Node N listens at this port + N. Default: 4050; of the demo: ports that are free.",
+    Description = "Node N listens on this port + N. Default: 4050; for the demo, free ports.",
         HelpName = "PORT", Recursive = true,
 };
 basePort.Validators.Add(result =>
@@ -30,7 +30,7 @@ basePort.Validators.Add(result =>
 
 var web = new Option<int?>("--web")
 {
-    Description = "Serves the cluster as a web page on this machine, too. Default port: a free one.", HelpName = "PORT",
+    Description = "Also serve a dashboard on this machine. Default port: any free port.", HelpName = "PORT",
     Arity = ArgumentArity.ZeroOrOne,
 };
 web.Validators.Add(result =>
@@ -38,12 +38,11 @@ web.Validators.Add(result =>
     if (result.GetValueOrDefault<int?>() is < 1 or > 65_535) result.AddError("--web must be 1 to 65535.");
 });
 
-var config = ConfigFile.Option("A HOCON file for the nodes, and for the launcher as their client, such as "
-    + "hocon/tls.conf.");
+var config = ConfigFile.Option("A HOCON file for the nodes and the launcher's client, such as hocon/tls.conf.");
 config.Recursive = true;
 
 var demo = new Command("demo",
-    "Runs by itself: writes, kills the leader, reads everything back, and says what was lost (nothing).");
+    "Runs unattended: writes, kills the leader, reads everything back, and reports lost writes (none).");
 demo.SetAction((parsed, cancellationToken) =>
     Launcher.RunDemo(parsed.GetValue(nodes), parsed.GetValue(data), parsed.GetValue(basePort), parsed.GetValue(config),
         cancellationToken));
@@ -61,10 +60,9 @@ explain.SetAction(async (parsed, _) => CommandLineProgram.Exit(
             parsed.GetValue(config)), parsed.GetValue(json))));
 
 var runs = new Option<int>("--runs")
-    { Description = "How many rolling restarts.", HelpName = "N", DefaultValueFactory = _ => 10 };
+    { Description = "The number of rolling restarts.", HelpName = "N", DefaultValueFactory = _ => 10 };
 var rolling = new Command("rolling-restart",
-    "Measures: stops and starts one node after the other under load, and prints the longest time without an "
-    + "acknowledged write, and the writes that failed.")
+    "Measures rolling restarts under load: prints the longest gap between acknowledged writes, and the failed writes.")
 {
     runs,
 };
@@ -72,12 +70,13 @@ rolling.SetAction((parsed, cancellationToken) => Launcher.Measure(parsed.GetValu
     new RollingRestart(parsed.GetValue(runs)).Run, cancellationToken));
 
 var seconds = new Option<int>("--seconds")
-    { Description = "How long the overload lasts.", HelpName = "N", DefaultValueFactory = _ => 60 };
+    { Description = "The duration of the overload.", HelpName = "N", DefaultValueFactory = _ => 60 };
 var factor = new Option<double>("--factor")
-    { Description = "How many times the sustainable rate is offered.", HelpName = "X", DefaultValueFactory = _ => 4 };
+    { Description = "The offered load, as a multiple of the sustainable "
+        + "rate.", HelpName = "X", DefaultValueFactory = _ => 4 };
 var overload = new Command("overload",
-    "Measures: a cluster whose journals are slowed to a fixed rate, first at the most it can do, then offered a "
-    + "multiple of that.")
+    "Measures a cluster whose journals are throttled to a fixed rate: first at its maximum throughput, then at a "
+    + "multiple of that load.")
 {
     seconds, factor,
 };
@@ -85,15 +84,15 @@ overload.SetAction((parsed, cancellationToken) => Launcher.Measure(
     parsed.GetValue(nodes), MeasuredCluster.Of(Overload.Settings),
     new Overload(parsed.GetValue(seconds), parsed.GetValue(factor)).Run, cancellationToken));
 
-var root = new RootCommand("Starts a cluster of hashmap nodes on this machine, shows it live, and takes commands that "
-    + "write, read, kill, stop and freeze.")
+var root = new RootCommand("Starts a local cluster of hashmap nodes, shows its live status, and accepts commands to "
+    + "write, read, and kill, stop or pause nodes.")
 {
     nodes, data, basePort, config, web, demo, status, explain, rolling, overload,
 };
 foreach (var command in MeasuringCommands.OfSnapshots()) root.Add(command);
 var ofThatLauncher = HashmapApp.App with
 {
-    Peers = new PeersUnlessTold("those that a launcher runs whose data is in --data",
+    Peers = new PeersUnlessTold("the nodes of the launcher whose data is in --data",
         parsed => Launcher.PeersOf(parsed.GetValue(nodes), parsed.GetValue(data), parsed.GetValue(basePort))),
     DataOf = (parsed, id) => Launcher.FolderOf(parsed.GetValue(data), id),
 };

@@ -11,8 +11,8 @@ public static class Interruption
         using var signal = new EndSignal();
         if (await Task.WhenAny(operation, signal.Came) == operation) return false;
 
-        StderrLogger.Say("Interrupted while the operation was under way. Its outcome is unknown: it may have been "
-            + "applied. Read before you send it again.");
+        StderrLogger.Say("Interrupted while the operation was in flight. Its outcome is unknown: it may have been "
+            + "applied. Read the state before you retry.");
         return true;
     }
 }

@@ -8,31 +8,31 @@ namespace AkkaRaft.Samples.Common;
 public sealed class ReadOptionSet
 {
     readonly Option<bool> _local = new("--local")
-        { Description = "Answer from one node's own state, which may be old; any node unless --node says which." };
-    readonly Option<bool> _lease = new("--lease") { Description = "Answer by the leader's lease, where the nodes have "
-        + "lease-reads on: quicker, and it trusts their clocks." };
+        { Description = "Read one node's local state, which may be stale; any node unless --node is given." };
+    readonly Option<bool> _lease = new("--lease") { Description = "Read under the leader's lease, if the nodes have "
+        + "lease-reads on: faster, but relies on their clocks." };
 
     readonly Option<LogIndex?> _minIndex = new("--min-index")
     {
-        Description = "With --local: the state must have reached this index of the log.",
+        Description = "With --local: the minimum log index that the node must have applied.",
         HelpName = "N",
         CustomParser = Parsed.As<LogIndex?>(text => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture,
             out var index)
             ? new LogIndex(index)
-            : throw new FormatException($"\"{text}\" is no index: a whole number from 0.")),
+            : throw new FormatException($"\"{text}\" is not an index. Use a non-negative integer.")),
     };
 
     readonly Option<TimeSpan?> _maxStaleness = new("--max-staleness")
     {
-        Description = "With --local: how long ago the node may have heard the leader whose commit index it has "
-            + "applied, such as 500ms.",
+        Description = "With --local: the maximum age of the leader's commit index that the node has applied, such as "
+            + "500ms.",
         HelpName = "TIME",
         CustomParser = Parsed.As<TimeSpan?>(text => DurationText.Parse(text)),
     };
 
     readonly Option<NodeId?> _node = new("--node")
     {
-        Description = "Which node answers, by its id in --peers; it need not lead.",
+        Description = "The node to read from, by its id in --peers. It need not be the leader.",
         HelpName = "ID",
         CustomParser = Parsed.As<NodeId?>(text => NodeId.Parse(text)),
     };

@@ -13,43 +13,43 @@ public static class ServerCommand
     /// <param name="run">Runs a node until it stops; returns the exit code.</param>
     public static Command Create(SampleApp app, Func<ServerOptions, Task<int>> run)
     {
-        var id = new Argument<string>("id") { Description = "This node's id: one of the peers." };
+        var id = new Argument<string>("id") { Description = "This node's id; must be one of the peers." };
         var peers = new Argument<string[]>("peer")
         {
-            Description = $"The whole first configuration, this node included, the same on each node: "
-                + $"\"2\" for 127.0.0.1:{app.BasePort + 2}, or \"2=host:port\". "
-                + "It is the address that the others use for the node.",
+            Description = "All initial members, including this node, identical on every node: \"2\" for "
+                + $"127.0.0.1:{app.BasePort + 2}, or \"2=host:port\". Other nodes connect to this address.",
             Arity = ArgumentArity.OneOrMore,
         };
         var data = CommonOptions.Data(app);
         var listen = new Option<HostPort?>("--listen")
         {
-            Description = "Where to listen, if not at this node's own address in the list, such as 0.0.0.0:4051.",
+            Description = "The address to bind, such as 0.0.0.0:4051, if it differs from this node's address in the "
+                + "list.",
             HelpName = "HOST:PORT",
             CustomParser = Parsed.As(HostPort.Parse),
         };
         var join = new Option<bool>("--join")
         {
-            Description = "An empty data folder founds no cluster: the node waits until it is added (members add). "
-                + "The only peer is then the node itself, as ID=HOST:PORT. Once a cluster is founded, all its nodes "
-                + "may be started so.",
+            Description = "With an empty data folder, do not bootstrap a cluster: wait to be added (members add). List "
+                + "only this node as a peer, as ID=HOST:PORT. Once a cluster is bootstrapped, all its nodes can be "
+                + "started this way.",
         };
         var address = new Option<HostPort?>("--address")
         {
-            Description = "Where the others find this node, if not at its entry in the list any more, because it was "
-                + "moved (members move).",
+            Description = "This node's advertised address, if it was moved (members move) and differs from its entry "
+                + "in the list.",
             HelpName = "HOST:PORT",
             CustomParser = Parsed.As(HostPort.Parse),
         };
         var config = ConfigFile.Option(
-            "A HOCON file with settings of the node, such as akka.raft.election-timeout-min = 1s, or hocon/tls.conf. "
-            + "What the command line says is not for the file: cluster-id, node-id, members, and the addresses and "
-            + "ports of akka.remote.dot-netty.tcp are refused there; data-dir counts unless --data is given.");
+            "A HOCON file with node settings, such as akka.raft.election-timeout-min = 1s, or hocon/tls.conf. It must "
+            + "not set what the command line sets: cluster-id, node-id, members, and the addresses and ports of "
+            + "akka.remote.dot-netty.tcp. Its data-dir applies unless --data is given.");
         var cluster = CommonOptions.Cluster(app);
         var log = CommonOptions.Log(LogLevel.InfoLevel);
 
         var command = new Command("server",
-            $"Runs a node of the {app.Name} until SIGTERM or SIGINT. Prints \"ready\" to stderr once it takes part.")
+            $"Runs a {app.Name} node until SIGTERM or SIGINT. Prints \"ready\" to stderr once it is active.")
         {
             id, peers, data, listen, join, address, config, cluster, log,
         };

@@ -20,7 +20,7 @@ public static class StoredValue
     /// <summary>The same for a value to store.</summary>
     public static Answer? ReadNew(string? text, out string value) =>
         Read(text, out value) is { } unreadable ? unreadable
-        : value == JsonValue.Null ? Answer.Refused("JSON null cannot be stored: it stands for a value that is absent.")
+        : value == JsonValue.Null ? Answer.Refused("JSON null cannot be stored: it denotes an absent value.")
         : Encoding.UTF8.GetByteCount(value) > MaxBytes ? Answer.Refused($"The value is longer than {MaxBytes} bytes.")
         : null;
 }

@@ -13,30 +13,31 @@ public static class ClientCommands
     {
         var app = HashmapApp.App;
         var key = new Argument<string>("key") { Description = $"The key, at most {MapState.MaxKeyBytes} bytes." };
-        var value = OperationCommand.Json("json", "A JSON value, not null; a string with its quotes: '\"text\"'.");
+        var value = OperationCommand.Json("json", "A non-null JSON value. A string needs its quotes: '\"text\"'.");
         var expected = OperationCommand.Json("expected",
-            "The JSON value that the key must have now; null if it must be absent.");
-        var next = OperationCommand.Json("new", "The JSON value that it gets then, not null.");
+            "The expected current JSON value; null if the key must be absent.");
+        var next = OperationCommand.Json("new", "The new JSON value, not null.");
         var amount = OperationCommand.Json(
-            "number", $"A JSON number, also negative or with a fraction, of at most {JsonNumber.MaxDigits} digits "
-            + "when it is written out.");
+            "number", $"A JSON number, which may be negative or fractional, of at most {JsonNumber.MaxDigits} digits "
+            + "without an exponent.");
 
         yield return OperationCommand.Create(
-            app, "get", "Prints the value of a key. Exit code 1 if there is none.", result =>
+            app, "get", "Prints the value of a key. Exit code 1 if the key does not exist.", result =>
                 new Get(result.GetRequiredValue(key)), NoSuchKey, new ReadOptionSet(), key);
         yield return OperationCommand.Create(
             app, "put", "Stores a value.", result =>
                 new Put(result.GetRequiredValue(key), result.GetRequiredValue(value)), null, key, value);
         yield return OperationCommand.Create(
-            app, "cas", "Stores a value if the key has the expected one: prints true, or false with exit code 1.",
+            app, "cas", "Compare-and-set: stores a value if the key has the expected value. Prints true, or false with "
+                + "exit code 1.",
             result => new Cas(result.GetRequiredValue(key), result.GetRequiredValue(expected),
                 result.GetRequiredValue(next)), null, key, expected, next);
         yield return OperationCommand.Create(
-            app, "delete", "Removes a key. Exit code 1 if there is none.", result =>
+            app, "delete", "Removes a key. Exit code 1 if the key does not exist.", result =>
                 new Delete(result.GetRequiredValue(key)), NoSuchKey, key);
         yield return OperationCommand.Create(
-            app, "add", "Adds to the number of a key, 0 if there is none, and prints the sum. Exit code 1 if the key "
-                + "has no number.",
+            app, "add", "Adds to a key's value (0 if absent) and prints the sum. Exit code 1 if the value is not a "
+                + "number.",
             result => new Add(result.GetRequiredValue(key), result.GetRequiredValue(amount)), null, key, amount);
         yield return Keys();
 
@@ -48,8 +49,8 @@ public static class ClientCommands
     {
         var options = new ClientOptionSet(HashmapApp.App);
         var command = new Command(
-            "keys", "Prints all keys in order, as a JSON array. When there are very many it reads them in parts, "
-            + "between which the map may change.");
+            "keys", "Prints all keys in order, as a JSON array. A large map is read in pages, and may change between "
+            + "them.");
         options.AddTo(command);
         command.SetAction(async (result, _) =>
         {

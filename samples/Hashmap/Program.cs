@@ -4,8 +4,8 @@ using AkkaRaft.Samples.Hashmap;
 using AkkaRaft.Samples.Hashmap.Driving;
 using AkkaRaft.Tool;
 
-var root = new RootCommand("A replicated map of keys to JSON values: its nodes (server), a command for each "
-    + "operation, and drive for tools.")
+var root = new RootCommand("A replicated map from keys to JSON values: server runs a node, each operation has a "
+    + "command, and drive serves scripts.")
 {
     ServerCommand.Create(HashmapApp.App, options => ServerHost.Run(HashmapApp.App, options)),
 };

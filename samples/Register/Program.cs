@@ -8,20 +8,21 @@ var app = new SampleApp(
     "register", 4150, Props.Create(() => new RegisterMachine()), operation =>
         operation is Read, RegisterMachine.RefusalOf);
 
-var value = OperationCommand.Json("json", "A JSON value, not null; a string with its quotes: '\"text\"'.");
+var value = OperationCommand.Json("json", "A non-null JSON value. A string needs its quotes: '\"text\"'.");
 var expected = OperationCommand.Json("expected",
-    "The JSON value that the register must have now; null if nothing was written yet.");
-var next = OperationCommand.Json("new", "The JSON value that it gets then, not null.");
+    "The expected current JSON value; null if nothing has been written yet.");
+var next = OperationCommand.Json("new", "The new JSON value, not null.");
 
-var root = new RootCommand("One replicated value: its nodes (server), and commands to read and write it.")
+var root = new RootCommand("One replicated value: server runs a node, the other commands read and write it.")
 {
     ServerCommand.Create(app, options => ServerHost.Run(app, options)),
-    OperationCommand.Create(app, "get", "Prints the value. Exit code 1 if nothing was written yet.", _ => new Read(),
+    OperationCommand.Create(app, "get", "Prints the value. Exit code 1 if none was written yet.", _ => new Read(),
         _ => "nothing was written yet", new ReadOptionSet()),
     OperationCommand.Create(app, "put", "Writes the value.", result => new Write(result.GetRequiredValue(value)), null,
         value),
     OperationCommand.Create(
-        app, "cas", "Writes the value if it is the expected one: prints true, or false with exit code 1.",
+        app, "cas", "Compare-and-set: writes the value if the register has the expected value. Prints true, or false "
+            + "with exit code 1.",
         result => new CompareAndSet(result.GetRequiredValue(expected), result.GetRequiredValue(next)), null, expected,
         next),
 };

@@ -31,8 +31,8 @@ public sealed class ClientOptionSet
     readonly Option<GroupId?> _group = CommonOptions.Group();
     readonly Option<string?> _system = new("--system")
     {
-        Description = "The name of the nodes' ActorSystem. Nodes ignore requests under another name. [default: "
-            + "akka.raft.client.system-name of --config, else the cluster's name]",
+        Description = "The name of the nodes' ActorSystem. Nodes ignore requests for any other name. [default: "
+            + "akka.raft.client.system-name of --config, else the cluster name]",
         HelpName = "NAME",
     };
 
@@ -54,23 +54,24 @@ public sealed class ClientOptionSet
                 : "1,2,3 on this machine");
         _peers = new Option<IReadOnlyList<RaftMember>>("--peers")
         {
-            Description = $"The nodes' addresses as in their own lists: 1=host:port,2=host:port,... [default: {peers}]",
+            Description = "The node addresses, exactly as in the nodes' member lists: 1=host:port,2=host:port,... "
+                + $"[default: {peers}]",
             HelpName = "LIST",
             CustomParser = Parsed.As(text => PeerList.Parse([text], app.BasePort)),
         };
         _cluster = CommonOptions.Cluster(app);
         _timeout = new Option<TimeSpan>("--timeout")
         {
-            Description = "How long an operation may take, such as 500ms or 20s. "
-                + $"[default: {_defaultTimeout.TotalSeconds}s]",
+            Description = "The timeout of an operation, such as 500ms or 20s. [default: "
+                + $"{_defaultTimeout.TotalSeconds}s]",
             HelpName = "TIME",
             CustomParser = Parsed.As(DurationText.Parse),
         };
         _config = ConfigFile.Option(app.ServesAnyGroup
-            ? "The application's HOCON file or appsettings.json, of a node or a client. It has the TLS settings, and "
-                + "all that the options do not set. [default without --cluster: ./appsettings.json and the environment]"
-            : "A HOCON file with settings of the client, such as hocon/tls.conf: clients of nodes with TLS need it "
-                + "too.");
+            ? "The HOCON file or appsettings.json of one of the application's nodes or clients. It supplies the TLS "
+                + "settings and anything not set by an option. [default without --cluster: ./appsettings.json and the "
+                + "environment]"
+            : "A HOCON file with client settings, such as hocon/tls.conf. Required if the nodes use TLS.");
         _log = CommonOptions.Log(LogLevel.WarningLevel);
     }
 

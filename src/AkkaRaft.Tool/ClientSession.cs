@@ -57,7 +57,7 @@ public sealed class ClientSession : IAsyncDisposable
         where T : class =>
             Run(_client.QueryDetailed<T>(query, read ?? ReadOptions.Default, timeout), timeout, isQuery: true);
 
-    /// <summary>Asks all nodes why there is no leader or no commit. Silent nodes are no failure.</summary>
+    /// <summary>Asks all nodes why there is no leader or no commit. Unreachable nodes are not an error.</summary>
     /// <param name="timeout">The time limit for each node.</param>
     public Task<RaftDiagnosis> Diagnose(TimeSpan timeout) => _client.Diagnose(timeout);
 

@@ -13,7 +13,7 @@ public static class CommonOptions
         var otherwise = app.ServesAnyGroup ? "akka.raft.data-dir of --config" : $"./{app.Name}-data/<id>";
         return new Option<string?>("--data")
         {
-            Description = $"The folder of this node's journals. [default: {otherwise}]", HelpName = "DIR",
+            Description = $"This node's data folder. [default: {otherwise}]", HelpName = "DIR",
         };
     }
 
@@ -23,8 +23,8 @@ public static class CommonOptions
         ArgumentNullException.ThrowIfNull(app);
         return new Option<ClusterId>("--cluster")
         {
-            Description = "The cluster's name; nodes and clients of different clusters do not speak to each other. "
-                + $"[default: {(app.ServesAnyGroup ? "akka.raft.cluster-id of --config" : app.Name)}]",
+            Description = "The cluster name. Nodes and clients of different clusters do not communicate. [default: "
+                + $"{(app.ServesAnyGroup ? "akka.raft.cluster-id of --config" : app.Name)}]",
             HelpName = "NAME",
             CustomParser = Parsed.As(ClusterId.Parse),
         };
@@ -33,8 +33,7 @@ public static class CommonOptions
     /// <summary><c>--group</c>, for a program that serves any group.</summary>
     public static Option<GroupId?> Group() => new("--group")
     {
-        Description = "The replicated state machine, where the nodes run several. "
-            + "[default: akka.raft.group of --config, else default]",
+        Description = "The Raft group, if the nodes run several. [default: akka.raft.group of --config, else default]",
         HelpName = "NAME",
         CustomParser = Parsed.As<GroupId?>(text => GroupId.Parse(text)),
     };
@@ -42,7 +41,7 @@ public static class CommonOptions
     /// <summary><c>--log</c></summary>
     public static Option<LogLevel> Log(LogLevel unlessTold) => new("--log")
     {
-        Description = $"What to log to stderr. [default: {(unlessTold == LogLevel.InfoLevel ? "info" : "warning")}]",
+        Description = $"The log level for stderr. [default: {(unlessTold == LogLevel.InfoLevel ? "info" : "warning")}]",
         HelpName = "debug|info|warning",
         CustomParser = Parsed.As(LogLevelText.Parse),
     };

@@ -6,7 +6,7 @@ public enum OutcomeKind
     /// <summary>Done, with a result.</summary>
     Ok,
 
-    /// <summary>Surely not applied.</summary>
+    /// <summary>Definitely not applied.</summary>
     Failed,
 
     /// <summary>It may have been applied, or may still be.</summary>
@@ -27,7 +27,7 @@ public sealed record Outcome<T>(OutcomeKind Kind, T? Result, long? Index, string
     public static Outcome<T> Ok(RaftResult<T> result) =>
         new(OutcomeKind.Ok, result.Value, result.Index.Value, result.Answerer.Value, null);
 
-    /// <summary>Surely not applied.</summary>
+    /// <summary>Definitely not applied.</summary>
     public static Outcome<T> Failed(string error) => new(OutcomeKind.Failed, null, null, null, error);
 
     /// <summary>It may have been applied.</summary>

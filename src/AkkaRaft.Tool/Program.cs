@@ -7,8 +7,8 @@ var app = new OperatorProgram("akkaraft", BasePort: 0) { ServesAnyGroup = true }
 // Not a RootCommand: the help would name it AkkaRaft.Tool.
 var root = new Command(
     app.Name,
-    "For operators of AkkaRaft: looks at, changes, backs up and recovers any group of any application, without its "
-    + "types. Name the group by --cluster and --peers, or by --config with the application's own file.")
+    "The AkkaRaft operator tool: inspects, reconfigures, backs up and recovers any group, without the application's "
+    + "types. Select the group with --cluster and --peers, or with --config and the application's configuration file.")
 {
     new HelpOption(), new VersionOption(),
 };

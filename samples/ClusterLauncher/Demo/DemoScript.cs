@@ -125,7 +125,7 @@ internal sealed class DemoScript(HashmapCluster cluster, IAnsiConsole console)
     {
         console.WriteLine();
         Line("acknowledged", $"{_book.Acknowledged.Count}");
-        Line("unknown", $"{_book.Unknown.Count} (under way when node {killed} was killed; {read.UnknownPresent} of "
+        Line("unknown", $"{_book.Unknown.Count} (in flight when node {killed} was killed; {read.UnknownPresent} of "
             + "them were applied)");
         Line("fail-over", $"{failover.TotalMilliseconds:0} ms");
         Line("whole run", $"{_whole.Elapsed.TotalSeconds:0.0} s");

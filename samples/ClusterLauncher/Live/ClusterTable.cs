@@ -61,6 +61,6 @@ internal static class ClusterTable
     }
 
     static string Load(int rate, WriteTally tally) => string.Create(CultureInfo.InvariantCulture,
-        $"load {rate}/s: {tally.Acknowledged} acknowledged, {tally.NotApplied} surely not applied, {tally.Unknown} "
+        $"load {rate}/s: {tally.Acknowledged} acknowledged, {tally.NotApplied} definitely not applied, {tally.Unknown} "
         + $"unknown");
 }

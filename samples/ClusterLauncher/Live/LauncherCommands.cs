@@ -59,10 +59,10 @@ internal sealed class LauncherCommands(HashmapCluster cluster, ClusterClient cli
                 return $"node {node} starts";
             case ["pause", var node]:
                 cluster[node].Pause();
-                return $"node {node} is frozen";
+                return $"node {node} is paused";
             case ["resume", var node]:
                 cluster[node].Resume();
-                return $"node {node} goes on";
+                return $"node {node} is resumed";
             case ["load", var rate] when int.TryParse(rate, NumberStyles.None, CultureInfo.InvariantCulture,
                 out var perSecond):
                 load.Rate = perSecond;

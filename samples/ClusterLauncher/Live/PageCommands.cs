@@ -12,8 +12,8 @@ internal static class PageCommands
         [
             Command("kill", "Kill", "is killed", node => node.Kill()),
             Command("start", "Start", "starts", AtOnce(node => node.Start())),
-            Command("pause", "Pause", "is frozen", AtOnce(node => node.Pause())),
-            Command("resume", "Resume", "goes on", AtOnce(node => node.Resume())),
+            Command("pause", "Pause", "is paused", AtOnce(node => node.Pause())),
+            Command("resume", "Resume", "is resumed", AtOnce(node => node.Resume())),
         ];
 
         RaftDashboardCommand Command(string name, string label, string done, Func<HashmapNode, Task> run) =>

@@ -62,7 +62,7 @@ internal sealed class BigState(int megabytes)
         var had = (await client.WaitFor(Late, "to answer", _ => true, s_limit, cancellationToken)).LastEntry.Index;
         await cluster[Late].Kill();
         await Outrun(cluster, client, had, cancellationToken);
-        await Send(cluster, client, "was killed, was away, and has started again with what it had,", cancellationToken);
+        await Send(cluster, client, "was killed, was down, and has restarted with its data,", cancellationToken);
         await Compare(cluster, client, cancellationToken);
     }
 

@@ -15,10 +15,10 @@ internal static class MeasuringCommands
 
     static Command Snapshots()
     {
-        var megabytes = AtLeast("--megabytes", "The size of the state, in 10^6 bytes.", "N", 500, 10);
-        var seconds = AtLeast("--seconds", "How long writes are measured before.", "N", 30, 5);
+        var megabytes = AtLeast("--megabytes", "The state size, in 10^6 bytes.", "N", 500, 10);
+        var seconds = AtLeast("--seconds", "How long to measure writes before the snapshots.", "N", 30, 5);
         var rate = AtLeast("--rate", "Small writes per second.", "N", 200, 1);
-        var command = new Command("snapshots", "Measures: how long writes take while a follower, then the leader, takes a snapshot of a big state, and before.") { megabytes, seconds, rate };
+        var command = new Command("snapshots", "Measures write latency before and while a follower, then the leader, takes a snapshot of a large state.") { megabytes, seconds, rate };
         command.SetAction((parsed, cancellationToken) =>
         {
             var measure = new SnapshotLatency(parsed.GetValue(megabytes), parsed.GetValue(seconds), parsed.GetValue(rate));
@@ -29,9 +29,9 @@ internal static class MeasuringCommands
 
     static Command LongRun()
     {
-        var entries = AtLeast("--entries", "How many entries are written in all, or some more.", "N", 10_000_000, 1000);
-        var away = AtLeast("--away", "How many of them while a node is away.", "N", 5_000_000, 1);
-        var command = new Command("long-run", "Measures: disk and memory over many entries, and how a node catches up under full load, at its first start and after it was away.") { entries, away };
+        var entries = AtLeast("--entries", "The minimum total number of entries to write.", "N", 10_000_000, 1000);
+        var away = AtLeast("--away", "How many of them to write while a node is down.", "N", 5_000_000, 1);
+        var command = new Command("long-run", "Measures disk and memory use over many entries, and how a node catches up under full load, at its first start and after downtime.") { entries, away };
         command.SetAction((parsed, cancellationToken) => Launcher.Measure(
             Nodes, Measuring.LongRun.Cluster, new LongRun(parsed.GetValue(entries), parsed.GetValue(away)).Run, cancellationToken));
         return command;
@@ -39,8 +39,8 @@ internal static class MeasuringCommands
 
     static Command BigState()
     {
-        var megabytes = AtLeast("--megabytes", "The size of the state, in 2^20 bytes.", "N", 1024, 16);
-        var command = new Command("big-state", "Measures: the memory of nodes that take, restore and send snapshots of a big state, with a heap limited to the state and 400 MB.") { megabytes };
+        var megabytes = AtLeast("--megabytes", "The state size, in 2^20 bytes.", "N", 1024, 16);
+        var command = new Command("big-state", "Measures the memory use of nodes that take, restore and send snapshots of a large state, with the heap limited to the state plus 400 MB.") { megabytes };
         command.SetAction((parsed, cancellationToken) =>
         {
             var measure = new BigState(parsed.GetValue(megabytes));

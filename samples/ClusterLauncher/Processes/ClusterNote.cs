@@ -46,9 +46,8 @@ internal static class ClusterNote
         catch (FormatException problem)
         {
             throw new InvalidOperationException(
-                $"{FileIn(dataFolder)} does not say which nodes there are: {problem.Message} "
-                + "Its first line has those that founded the cluster, its second those that there are now, "
-                + "as 1=host:port,2=host:port.",
+                $"{FileIn(dataFolder)} does not say which nodes there are: {problem.Message} Its first line must list "
+                + "the initial members and its second the current members, as 1=host:port,2=host:port.",
                 problem);
         }
     }

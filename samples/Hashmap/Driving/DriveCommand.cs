@@ -16,16 +16,15 @@ public static class DriveCommand
         var options = new ClientOptionSet(HashmapApp.App);
         var clients = new Option<int>("--clients")
         {
-            Description = "How many clients; line i of the input goes to client i mod N, which runs its lines in "
-                + "order. [default: 1]",
+            Description = "The number of clients. Input line i goes to client i mod N, which runs its lines in order. "
+                + "[default: 1]",
             HelpName = "N",
             CustomParser = Parsed.As(ParseClients),
         };
         var command = new Command(
             "drive",
-            """Runs operations from stdin, one JSON object a line: {"id":7,"op":"add","key":"k","value":1}, """
-            + "and prints a line for each. "
-            + "The input is UTF-8, or UTF-16 with a byte order mark.")
+            """Runs operations from stdin, one JSON object per line: {"id":7,"op":"add","key":"k","value":1}, """
+            + "and prints one result line for each. The input is UTF-8, or UTF-16 with a byte order mark.")
         {
             clients,
         };
@@ -57,8 +56,8 @@ public static class DriveCommand
         {
             StderrLogger.Say(string.Create(
                 CultureInfo.InvariantCulture,
-                $"drive stops after {output.Written} answered lines, for the answers cannot be written: "
-                + $"{broken.Message} What was under way may be applied."));
+                $"drive stops after {output.Written} answered lines, because the answers cannot be written: "
+                + $"{broken.Message} Operations in flight may have been applied."));
             return ExitCodes.Failure;
         }
     }

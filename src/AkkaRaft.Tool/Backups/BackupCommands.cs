@@ -12,23 +12,23 @@ public static class BackupCommands
     {
         ArgumentNullException.ThrowIfNull(app);
         var file = new Argument<string>("file")
-            { Description = "The file. It exists only once it is complete." };
+            { Description = "The backup file. It appears only when it is complete." };
         var node = new Option<NodeId?>("--node")
         {
-            Description = "The node that gives its snapshot. [default: a follower that is up to date]", HelpName = "ID",
+            Description = "The node that provides the snapshot. [default: an up-to-date follower]", HelpName = "ID",
             CustomParser = Parsed.As<NodeId?>(text => NodeId.Parse(text)),
         };
         var force = new Option<bool>("--force")
-            { Description = "A file of that name is replaced, once the backup is whole." };
+            { Description = "Replace an existing file once the backup is complete." };
         var verify = new Option<bool>("--verify")
         {
-            Description = "Makes no backup: reads the file to its end, "
-                + "compares all checksums, and prints what it holds. Exit code 1 if it is not whole.",
+            Description = "Verify the file instead of taking a backup: check all checksums and print its metadata. "
+                + "Exit code 1 if it is not intact.",
         };
         var options = new ClientOptionSet(app, RaftClient.DefaultBackupTimeout);
         var command = new Command("backup",
-            "Writes a consistent backup of the running cluster to a file: all that is acknowledged so far. Writes "
-            + "continue meanwhile. Exit code 1 if the file already exists, 3 if there is no backup.")
+            "Writes a consistent backup of the running cluster to a file, including every write acknowledged so far. "
+            + "Writes are not blocked. Exit code 1 if the file already exists, 3 if no backup was taken.")
         {
             file, node, force, verify,
         };

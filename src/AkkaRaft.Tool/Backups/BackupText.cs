@@ -12,7 +12,7 @@ public static class BackupText
             + $"{backup.Sha256}");
     }
 
-    /// <summary>The whole description, one line for each value.</summary>
+    /// <summary>The full description, one line per value.</summary>
     public static string Of(string file, RaftBackup backup)
     {
         ArgumentNullException.ThrowIfNull(backup);
@@ -27,7 +27,7 @@ public static class BackupText
             ("members", backup.Configuration.ToString()),
             ("made at", $"{Time(backup.MadeAt)}, by AkkaRaft {backup.LibraryVersion}"),
             ("state", string.Create(CultureInfo.InvariantCulture, $"{backup.StateBytes} bytes")),
-            ("whole file", string.Create(CultureInfo.InvariantCulture, $"{backup.FileBytes} bytes")),
+            ("file size", string.Create(CultureInfo.InvariantCulture, $"{backup.FileBytes} bytes")),
             ("sha256", backup.Sha256),
         ];
         return string.Join(Environment.NewLine, lines.Select(line => $"{line.Name,-16}{line.Value}"));

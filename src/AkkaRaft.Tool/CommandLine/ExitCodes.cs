@@ -12,7 +12,7 @@ public static class ExitCodes
     /// <summary>The command line is invalid.</summary>
     public const int Usage = 2;
 
-    /// <summary>Surely not applied: safe to repeat.</summary>
+    /// <summary>Definitely not applied: safe to retry.</summary>
     public const int NotApplied = 3;
 
     /// <summary>It may have been applied.</summary>

@@ -17,14 +17,13 @@ public static class MembersCommands
         var options = new ClientOptionSet(app, DefaultTimeout);
         var json = JsonOption();
         var command = new Command("members",
-            "Shows the members of the cluster: address, role and storage, and how much of the log the leader knows "
-            + "each to have.") { json };
+            "Lists the members: address, role, storage id, and replication progress as known to the leader.") { json };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(json), "",
             (client, said) => client.GetConfiguration(said.Timeout)));
         command.Add(Add(app));
         command.Add(Promote(app));
-        command.Add(OfNode(app, "demote", "Makes a voter a learner: it still gets the log, but no longer votes.",
+        command.Add(OfNode(app, "demote", "Demotes a voter to a learner, which receives the log but cannot vote.",
             "makes voter {0} a learner", (client, node, timeout) => client.DemoteMember(node, timeout)));
         command.Add(Remove(app));
         command.Add(Move(app));
@@ -32,7 +31,7 @@ public static class MembersCommands
         return command;
     }
 
-    static Option<bool> JsonOption() => new("--json") { Description = "As one line of JSON." };
+    static Option<bool> JsonOption() => new("--json") { Description = "Print one line of JSON." };
 
     static Argument<NodeId> NodeArgument(string name, string description) =>
         new(name) { Description = description, CustomParser = Parsed.As(NodeId.Parse) };
@@ -42,18 +41,19 @@ public static class MembersCommands
 
     static Option<TimeSpan> WaitOption() => new("--wait")
     {
-        Description = "How long to wait until the node votes; the leader continues after that time. [default: 1h]",
+        Description = "How long to wait for the node to become a voter; the leader continues after this timeout. "
+            + "[default: 1h]",
         HelpName = "TIME", CustomParser = Parsed.As(DurationText.Parse),
     };
 
     static Command Add(OperatorProgram app)
     {
         var member = MemberArgument("member",
-            $"The node, as ID=HOST:PORT. It was started with {app.Joining} and waits.");
+            $"The node, as ID=HOST:PORT. It must already be running with {app.Joining}.");
         var learner = new Option<bool>("--learner")
-            { Description = "The node stays a learner: it gets the log, but does not vote." };
+            { Description = "Keep the node a learner: it receives the log, but does not vote." };
         var wait = WaitOption();
-        return Changing(app, "add", "Adds a node: as a learner first, which votes as soon as it has caught up.",
+        return Changing(app, "add", "Adds a node as a learner, and promotes it to a voter once it has caught up.",
             [member], [learner, wait], (result, said, json) =>
         {
             var (added, stays) = (result.GetRequiredValue(member), result.GetValue(learner));
@@ -76,13 +76,14 @@ public static class MembersCommands
 
     static Command Promote(OperatorProgram app)
     {
-        var node = NodeArgument("id", "The node.");
+        var node = NodeArgument("id", "The node id.");
         var force = new Option<bool>("--force")
         {
-            Description = "Even if the node, or a majority of the new voters, does not answer: nothing is committed "
-                + "until they do.",
+            Description = "Proceed even if the node, or a majority of the new voters, is unreachable. Nothing commits "
+                + "until they respond.",
         };
-        return Changing(app, "promote", "Makes a learner a voter now.", [node], [force], (result, said, json) =>
+        return Changing(app, "promote",
+            "Promotes a learner to a voter immediately.", [node], [force], (result, said, json) =>
         {
             var id = result.GetRequiredValue(node);
             return Run(app, said, json, $"makes learner {id} a voter",
@@ -92,17 +93,17 @@ public static class MembersCommands
 
     static Command Remove(OperatorProgram app)
     {
-        var node = NodeArgument("id", "The node.");
+        var node = NodeArgument("id", "The node id.");
         var more = new Argument<NodeId[]>("more")
         {
-            Description = "Further nodes, which are removed one after the other.",
+            Description = "Additional nodes, removed one at a time.",
             Arity = ArgumentArity.ZeroOrMore,
             CustomParser = Parsed.AsMany(NodeId.Parse),
         };
         var force = new Option<bool>("--force")
         {
-            Description = "Even if a majority of the remaining voters does not answer: nothing is committed until "
-                + "it does.",
+            Description = "Proceed even if a majority of the remaining voters is unreachable. Nothing commits until it "
+                + "responds.",
         };
         return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
             + "With auto-join and without --group, it is removed from every group of its process.",
@@ -145,8 +146,8 @@ public static class MembersCommands
     static Command Move(OperatorProgram app)
     {
         var member = MemberArgument("member",
-            "The node and its new address, as ID=HOST:PORT. It may have been started there before.");
-        return Changing(app, "move", "Changes the address of a node. Its role and its data stay.",
+            "The node and its new address, as ID=HOST:PORT. It may already be running there.");
+        return Changing(app, "move", "Changes a node's address. It keeps its role and data.",
             [member], [], (result, said, json) =>
         {
             var moved = result.GetRequiredValue(member);
@@ -157,13 +158,13 @@ public static class MembersCommands
 
     static Command Replace(OperatorProgram app)
     {
-        var old = NodeArgument("old", "The node that goes.");
+        var old = NodeArgument("old", "The node to remove.");
         var member = MemberArgument("member",
-            $"The new node, as ID=HOST:PORT, with an id of its own. It was started with {app.Joining} and waits.");
+            $"The new node, as ID=HOST:PORT, with a different id. It must already be running with {app.Joining}.");
         var wait = WaitOption();
         return Changing(app, "replace",
-            "Replaces a node: adds the new one, waits until it votes, removes the old one. If it was interrupted, run "
-            + "it again to continue.",
+            "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
+            + "run it again to resume.",
             [old, member], [wait], (result, said, json) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
@@ -193,7 +194,7 @@ public static class MembersCommands
     static Command OfNode(OperatorProgram app, string name, string description, string plan,
         Func<RaftClient, NodeId, TimeSpan, Task<RaftConfiguration>> change)
     {
-        var node = NodeArgument("id", "The node.");
+        var node = NodeArgument("id", "The node id.");
         return Changing(app, name, description, [node], [], (result, said, json) =>
         {
             var id = result.GetRequiredValue(node);
@@ -236,8 +237,8 @@ public static class MembersCommands
                 var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
                 // For a read without a leader.
                 if (code == ExitCodes.NotApplied && plan.Length == 0)
-                    StderrLogger.Say($"{app.Name} explain asks each node why there is no leader; when a majority is "
-                        + $"lost for good, {app.Name} recover is the way out.");
+                    StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
+                        + $"permanently lost, use {app.Name} recover.");
                 return code;
             }
 

@@ -27,10 +27,10 @@ internal static class ReplicaCommands
     static Command Verify(OperatorProgram app)
     {
         var options = new ClientOptionSet(app, TimeSpan.FromMinutes(10));
-        var json = new Option<bool>("--json") { Description = "One JSON object instead of text." };
+        var json = new Option<bool>("--json") { Description = "Print one JSON object instead of text." };
         var command = new Command("verify",
-            "Has all members compare their states at one index. Writes continue. Exit code 1 if they have diverged, 3 "
-            + "if the others are equal but a member could not be compared.") { json };
+            "Compares the states of all members at one log index. Writes are not blocked. Exit code 1 if they have "
+            + "diverged, 3 if a member could not be compared and the others are equal.") { json };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), async (client, timeout) =>
             Report(await client.Verify(timeout), result.GetValue(json))));
@@ -41,19 +41,20 @@ internal static class ReplicaCommands
     {
         var options = new ClientOptionSet(app, RaftClient.DefaultBackupTimeout);
         var node = new Argument<NodeId>("id")
-            { Description = "The node whose state is wrong.", CustomParser = Parsed.As(NodeId.Parse) };
+            { Description = "The node with the incorrect state.", CustomParser = Parsed.As(NodeId.Parse) };
         var from = new Option<NodeId>("--from")
         {
-            Description = "The node whose state is right.", HelpName = "ID", Required = true,
+            Description = "The node with the correct state.", HelpName = "ID", Required = true,
             CustomParser = Parsed.As(NodeId.Parse),
         };
         var save = new Option<string?>("--save")
         {
-            Description = "The file for the wrong state, a backup. [default: node-ID-TIME.backup]", HelpName = "FILE",
+            Description = "The backup file for the incorrect state. [default: node-ID-TIME.backup]", HelpName = "FILE",
         };
         var command = new Command("resync",
-            "Replaces a running node's state by that of another, and then verifies. The node keeps its log, term and "
-            + "vote; its old state is saved first. Exit code 1 if replicas still differ.") { node, from, save };
+            "Replaces a running node's state with another node's, then verifies the replicas. The node keeps its log, "
+            + "term and vote; its old state is backed up first. Exit code 1 if replicas still "
+            + "differ.") { node, from, save };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), async (client, timeout) =>
         {

@@ -17,12 +17,12 @@ public static class TransferCommand
         var options = new ClientOptionSet(app);
         var to = new Argument<NodeId?>("id")
         {
-            Description = "The voter that becomes the leader. [default: the most up-to-date one]",
+            Description = "The voter to transfer leadership to. [default: the most up-to-date one]",
             Arity = ArgumentArity.ZeroOrOne, CustomParser = Parsed.As<NodeId?>(text => NodeId.Parse(text)),
         };
         var command = new Command("transfer",
-            "Transfers leadership, and prints the new leader. No write fails because of it. Exit code 3 if the old "
-            + "leader still leads.") { to };
+            "Transfers leadership and prints the new leader. The transfer does not fail any write. Exit code 3 if the "
+            + "leader has not changed.") { to };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(to)));
         return command;

@@ -12,11 +12,11 @@ public static class CheckCommand
     {
         var folder = new Argument<DirectoryInfo>("folder")
         {
-            Description = "The data folder of the process, which must be stopped: akka.raft.data-dir.",
+            Description = "The data folder (akka.raft.data-dir). Its process must be stopped.",
         };
         var command = new Command("check",
-            "Verifies a data folder: its write-ahead log, and each node's snapshots and vote. Says what follows from "
-            + "any corruption, and changes nothing. The exit code is 1 if something is corrupt.") { folder };
+            "Verifies a data folder without changing it: the write-ahead log, and each node's snapshots and vote. "
+            + "Reports the consequences of any corruption. Exit code 1 if data is corrupt.") { folder };
         command.SetAction(result => Run(result.GetRequiredValue(folder).FullName));
         return command;
     }
@@ -45,8 +45,8 @@ public static class CheckCommand
             $"{log.Place}: {log.Bytes / Megabyte:0.0} MB, {log.NeededBytes / Megabyte:0.0} MB of them needed");
         foreach (var journal in log.Journals) text.AppendLine($"{journal}");
         if (log.CutAt is { } cut)
-            text.AppendLine($"the last write is not whole, as after a power cut, and the next start drops it: {cut}");
-        if (log.LostEnd is { } end) text.AppendLine($"the end of the log is corrupt or missing: {end}");
+            text.AppendLine($"the last write is incomplete, as after a power loss; the next start discards it: {cut}");
+        if (log.LostEnd is { } end) text.AppendLine($"the end of the write-ahead log is corrupt or missing: {end}");
         foreach (var node in log.Nodes.Where(node => node.Outcome != RaftCheckOutcome.Intact))
             text.AppendLine($"{node}");
         return text.Append(log.IsIntact

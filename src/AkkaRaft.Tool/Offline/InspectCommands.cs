@@ -16,32 +16,32 @@ internal sealed class InspectCommands
 
     readonly Option<GroupId?> _group = new("--group")
     {
-        Description = "The group, where the folder has several.",
+        Description = "The group, if the folder contains several.",
         HelpName = "NAME",
         CustomParser = Parsed.As<GroupId?>(text => GroupId.Parse(text)),
     };
 
-    readonly Option<bool> _json = new("--json") { Description = "One JSON object on each line." };
+    readonly Option<bool> _json = new("--json") { Description = "Print one JSON object per line." };
 
     readonly Option<bool> _raw = new("--raw")
     {
-        Description = "Values exactly as stored: [[\"Seat\"],\"A1\"] for {\"Seat\":\"A1\"}.",
+        Description = "Print values exactly as stored: [[\"Seat\"],\"A1\"] for {\"Seat\":\"A1\"}.",
     };
 
     public static IEnumerable<Command> Create() => [new InspectCommands().Log(), new InspectCommands().State()];
 
     Command Log()
     {
-        var from = new Option<long>("--from") { Description = "The first index.", HelpName = "INDEX" };
-        var to = new Option<long?>("--to") { Description = "The last index.", HelpName = "INDEX" };
+        var from = new Option<long>("--from") { Description = "The first index to print.", HelpName = "INDEX" };
+        var to = new Option<long?>("--to") { Description = "The last index to print.", HelpName = "INDEX" };
         var type = new Option<string?>("--type")
         {
-            Description = "Only commands of this type, with or without its namespace, or only entries of this kind: "
+            Description = "Print only commands of this type (the namespace is optional), or only entries of this kind: "
                 + $"{string.Join(", ", RaftStoredEntry.Kinds)}.",
             HelpName = "NAME",
         };
         var command = new Command("log",
-            "Prints log entries, without the application's types, and changes nothing. Exit code 1 if none matches or "
+            "Prints log entries. Read-only; does not need the application's types. Exit code 1 if no entry matches or "
             + "the log is corrupt.") { _path, from, to, type, _group, _json, _raw };
         command.SetAction((result, _) => Run(result, (data, output) =>
         {
@@ -70,8 +70,8 @@ internal sealed class InspectCommands
     {
         var table = new Option<string?>("--table") { Description = "Only this table or cell.", HelpName = "NAME" };
         var command = new Command("state",
-            "Prints the tables in the newest snapshot, without the application's types, and changes nothing. Exit code "
-            + "1 if no row matches.") { _path, table, _group, _json, _raw };
+            "Prints the tables in the latest snapshot. Read-only; does not need the application's types. Exit code 1 "
+            + "if no row matches.") { _path, table, _group, _json, _raw };
         command.SetAction((result, _) => Run(result, async (data, output) =>
         {
             var (wanted, count, tables) = (result.GetValue(table), 0L, new SortedSet<string?>(StringComparer.Ordinal));

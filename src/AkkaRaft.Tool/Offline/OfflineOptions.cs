@@ -20,7 +20,7 @@ public sealed class OfflineOptionSet
     readonly OperatorProgram _app;
     readonly Argument<NodeId> _id = new("id")
     {
-        Description = "The node's id.", CustomParser = Parsed.As(NodeId.Parse),
+        Description = "The node id.", CustomParser = Parsed.As(NodeId.Parse),
     };
 
     readonly Option<string?> _data;
@@ -34,12 +34,12 @@ public sealed class OfflineOptionSet
         ArgumentNullException.ThrowIfNull(app);
         _app = app;
         if (app.ServesAnyGroup)
-            (_id.Arity, _id.Description) = (ArgumentArity.ZeroOrOne, "The node's id. [default: that of --config]");
+            (_id.Arity, _id.Description) = (ArgumentArity.ZeroOrOne, "The node id. [default: from --config]");
         _data = CommonOptions.Data(app);
         _cluster = CommonOptions.Cluster(app);
         _config = ConfigFile.Option(
-            $"A HOCON file {(app.ServesAnyGroup ? "or appsettings.json " : "")}with the settings of the node, as it is "
-            + "started with: data-dir, or the journal plug-in of another database.");
+            $"A HOCON file {(app.ServesAnyGroup ? "or appsettings.json " : "")}with the settings that the node runs "
+            + "with: data-dir, or the journal plug-in of an external database.");
     }
 
     /// <summary>Adds the options to a command.</summary>

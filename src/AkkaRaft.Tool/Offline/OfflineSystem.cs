@@ -12,8 +12,8 @@ public static class OfflineSystem
     {
         ArgumentNullException.ThrowIfNull(app);
         return app.ServesAnyGroup
-            ? " This needs nothing of the application: its entries and its state are kept as bytes. Only the "
-            + "application itself, with its state machine, can start the node afterwards."
+            ? " This does not need the application: entries and state are treated as opaque bytes. Only the "
+            + "application, with its state machine, can start the node afterwards."
             : "";
     }
 

@@ -20,10 +20,10 @@ public static class OfflineText
             ? string.Create(CultureInfo.InvariantCulture,
                 $"snapshot up to entry {snapshot.Index} of term {snapshot.Term}, {report.SnapshotBytes} bytes; the "
                 + $"log begins behind entry {report.Base.Index}")
-            : report is { Corruption: null, MayHaveAcknowledged: null } ? "no snapshot; the log is whole"
+            : report is { Corruption: null, MayHaveAcknowledged: null } ? "no snapshot; the log is complete"
             : "no snapshot");
         if (report.Corruption is { } corruption)
-            text.AppendLine($"corrupt: {corruption}; these lines describe the intact rest");
+            text.AppendLine($"corrupt: {corruption}; these lines describe the intact part");
         if (report.MayHaveAcknowledged is { } floor)
             text.AppendLine($"the node may have acknowledged {floor}, which its log no longer has");
         text.Append(MembersText.Of(report.Configuration));
@@ -84,9 +84,8 @@ public static class OfflineText
             $"node {before.Node} becomes the only voter, at entry {after.Index}");
         if (gone.Count > 0)
             text.AppendLine(CultureInfo.InvariantCulture,
-                $"members no more, for good: "
-                + $"{string.Join(", ", gone.Select(member => $"{member.Id}={member.Address}"))}; if they come back "
-                + $"they are refused");
+                $"permanently removed: {string.Join(", ", gone.Select(member => $"{member.Id}={member.Address}"))}; "
+                + $"they are rejected if they return");
         if (back.Count > 0)
             text.AppendLine(CultureInfo.InvariantCulture,
                 $"to come back empty (keep a copy of each data-dir), and to vote when they have caught up: "

@@ -15,7 +15,7 @@ public static class RecoverCommand
         var options = new OfflineOptionSet(app);
         var survivors = new Option<IReadOnlyList<NodeId>?>("--survivors")
         {
-            Description = "Which nodes are left, this one included, such as 2,3. The others come back with empty "
+            Description = "The surviving nodes, including this one, such as 2,3. The others rejoin with empty data "
                 + "folders.",
             HelpName = "ID,...",
             CustomParser = Parsed.As<IReadOnlyList<NodeId>?>(text => [.. text.Split(',', StringSplitOptions.TrimEntries)
@@ -23,9 +23,9 @@ public static class RecoverCommand
         };
         var addresses = new Option<string[]>("--addresses")
         {
-            Description = "No node is lost, but members have new addresses and no longer find each other: their new "
-                + "addresses, such as 1=10.0.0.1:4051 2=10.0.0.2:4051. Changes only addresses. Run it on each member, "
-                + "with the same list, while all are stopped.",
+            Description = "The members' new addresses, such as 1=10.0.0.1:4051 2=10.0.0.2:4051, if no node is lost but "
+                + "they can no longer reach each other. Changes only addresses. Stop all members, then run it on each "
+                + "with the same list.",
             HelpName = "ID=HOST:PORT ...",
             Arity = ArgumentArity.OneOrMore,
             AllowMultipleArgumentsPerToken = true,
@@ -34,16 +34,16 @@ public static class RecoverCommand
             () => PeerList.Parse(result.Tokens.Select(token => token.Value), app.BasePort)));
         var lostRows = new Option<bool>("--lost-rows")
         {
-            Description = "All nodes refuse to start, because the database with their journals has lost rows, as after "
-                + "a fail-over to a standby without the newest ones. Recovers all nodes from the one with the most "
-                + "complete log. Run it once, with all nodes stopped.",
+            Description = "Use if all nodes refuse to start because their journal database has lost rows, as after a "
+                + "failover to a lagging standby. Recovers all nodes from the one with the most complete log. Run it "
+                + "once, with all nodes stopped.",
         };
         var write = new Option<bool>("--write")
-            { Description = "Make the change. Without this option the command only shows it." };
+            { Description = "Apply the change. Without this option the command is a dry run." };
         var command = new Command("recover",
-            "When a majority of the cluster is lost for good: makes this stopped node the only voter. What only the "
-            + "lost nodes had is lost. Without --write the command only shows the consequences. If no node is lost and "
-            + "only addresses have changed, use --addresses." + OfflineSystem.WithoutMachine(app));
+            "Makes this stopped node the only voter, after a majority of the cluster is permanently lost. Data that "
+            + "only the lost nodes had is lost. Without --write it is a dry run that shows the consequences. If no "
+            + "node is lost and only addresses have changed, use --addresses." + OfflineSystem.WithoutMachine(app));
         options.AddTo(command);
         command.Add(survivors);
         command.Add(addresses);
@@ -106,7 +106,7 @@ public static class RecoverCommand
         Console.WriteLine(OfflineText.Plan(before, node.Plan(survivors)));
         if (!write)
         {
-            StderrLogger.Say("Nothing was changed. To do it, stop the lost nodes for good and run this again with "
+            StderrLogger.Say("Nothing was changed. To proceed, stop the lost nodes permanently and run this again with "
                 + "--write.");
             return ExitCodes.Done;
         }

@@ -9,19 +9,19 @@ public static class RestoreCommand
     public static Command Create(OperatorProgram app)
     {
         ArgumentNullException.ThrowIfNull(app);
-        var file = new Argument<FileInfo>("file") { Description = "The backup." };
+        var file = new Argument<FileInfo>("file") { Description = "The backup file." };
         var options = new OfflineOptionSet(app);
         var peers = new Argument<string[]>("peer")
         {
-            Description = "The nodes that found the new cluster, this one included, as "
-                + $"{(app.ServesAnyGroup ? "ID=HOST:PORT" : "for server")}; each is restored from the same backup. "
-                + "Or only this node: the others are added later."
+            Description = "The initial members of the new cluster, including this node, as "
+                + $"{(app.ServesAnyGroup ? "ID=HOST:PORT" : "for server")}; restore each from the same backup. Or list "
+                + "only this node, and add the others later."
                 + (app.ServesAnyGroup ? " [default: the members of --config]" : ""),
             Arity = app.ServesAnyGroup ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
         };
         var command = new Command("restore",
-            "Makes the data of a node of a new cluster from a backup, in an empty folder. Give the new cluster a name "
-            + "that no cluster had before (--cluster), and start the nodes with it."
+            "Restores a backup into an empty data folder, for a node of a new cluster. Give the new cluster a name "
+            + "that was never used before (--cluster), and start the nodes with that name."
             + OfflineSystem.WithoutMachine(app)) { file };
         options.AddTo(command);
         command.Add(peers);

@@ -10,13 +10,13 @@ public static class StatusCommands
 
     /// <summary>The help of <c>status</c>.</summary>
     public const string StatusDescription =
-        "Shows how each node is: role, log, snapshot, disk, and how the leader's peers keep up. Exit code 1 if a node "
-        + "does not answer or has stopped, 3 if none answers.";
+        "Shows each node's status: role, log, snapshot, disk, and the leader's replication progress. Exit code 1 if a "
+        + "node is unreachable or has stopped, 3 if all are unreachable.";
 
     /// <summary>The help of <c>explain</c>.</summary>
     public const string ExplainDescription =
-        "Says why there is no leader, or why nothing is committed, with the evidence of all nodes. Exit code 0 if "
-        + "there is no such trouble, 1 if there is, 3 if no node answers.";
+        "Explains why there is no leader or why nothing commits, with evidence from all nodes. Exit code 0 if there is "
+        + "no such problem, 1 if there is, 3 if all nodes are unreachable.";
 
     /// <summary>Creates both commands.</summary>
     public static IEnumerable<Command> Create(OperatorProgram app)
@@ -26,7 +26,7 @@ public static class StatusCommands
     }
 
     /// <summary><c>--json</c></summary>
-    public static Option<bool> JsonOption() => new("--json") { Description = "As one line of JSON." };
+    public static Option<bool> JsonOption() => new("--json") { Description = "Print one line of JSON." };
 
     /// <summary>Shows each node's status; returns the exit code.</summary>
     public static Task<int> Status(OperatorProgram app, ClientOptions options, bool asJson) => Show(app, options,

@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 /// <summary>Nodes' status as JSON: <c>_ms</c> is milliseconds, <c>_bytes</c> bytes, null unknown.</summary>
 public static class StatusJson
 {
-    /// <summary>All nodes; silent ones with <c>"answers":false</c>.</summary>
+    /// <summary>All nodes; unreachable ones with <c>"answers":false</c>.</summary>
     public static JsonObject Status(RaftDiagnosis told)
     {
         ArgumentNullException.ThrowIfNull(told);

@@ -13,8 +13,8 @@ public static class DashboardCommand
         var options = new ClientOptionSet(app);
         var port = PortOption();
         var command = new Command("dashboard",
-            "Serves a web page on this machine until Ctrl-C: is there a leader, which node is odd, what changed, how "
-            + "commands fare. It works without a leader, and can transfer leadership. Who has its address can do that.")
+            "Serves a dashboard on this machine until Ctrl-C: leader, unhealthy nodes, recent events, write rate and "
+            + "latency. It works without a leader. Anyone with its URL can transfer leadership.")
             { port };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(port)));
@@ -25,7 +25,7 @@ public static class DashboardCommand
     static Option<int> PortOption()
     {
         var port = new Option<int>("--port")
-            { Description = "The page's port on this machine. [default: a free one]", HelpName = "PORT" };
+            { Description = "The dashboard's local port. [default: any free port]", HelpName = "PORT" };
         port.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 0 or > HighestPort)

@@ -98,7 +98,7 @@ public sealed class LocalPage : IAsyncDisposable
     static Task Refuse(HttpContext context)
     {
         context.Response.StatusCode = StatusCodes.Status404NotFound;
-        return context.Response.WriteAsync("Open the whole address that the program has printed.\n");
+        return context.Response.WriteAsync("Open the full URL that the program printed.\n");
     }
 
     static int FreePort()

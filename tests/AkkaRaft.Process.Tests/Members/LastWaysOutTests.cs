@@ -27,7 +27,7 @@ public sealed class LastWaysOutTests(ITestOutputHelper output) : ClusterTest(out
             shown.Output.ShouldContain("last entry");
             shown.Output.ShouldNotContain("mark");
             shown.Errors[^1].ShouldStartWith("Nothing was changed.");
-            if (survivors.Length > 0) shown.Output.ShouldContain("members no more, for good: 1=");
+            if (survivors.Length > 0) shown.Output.ShouldContain("permanently removed: 1=");
         }
 
         var recovered = await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--survivors", "2,3", "--write");
