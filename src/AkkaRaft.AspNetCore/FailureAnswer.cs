@@ -17,7 +17,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
             new(StatusCodes.Status413PayloadTooLarge, "The request is too large. Nothing was changed. Send less."),
         QueryFailedException { AwaitsUpgrade: true } => NotNow(ShortestWait),
         CommandFailedException { Outcome: RaftOutcome.Unknown } => new(StatusCodes.Status500InternalServerError,
-            "This failed, and a part of it may have been done. Look before you send it again."),
+            "The request failed, and may have been partly applied. Check the state before you retry."),
         CommandRejectedException or CommandFailedException or QueryFailedException =>
             new(StatusCodes.Status500InternalServerError,
             "The service cannot do this. Nothing was changed."),
@@ -27,12 +27,12 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         ResultUnavailableException { IsQuery: true } => new(StatusCodes.Status500InternalServerError,
             "The answer does not fit into one message. Nothing was changed. Ask for less at a time."),
         IRaftFailure { Outcome: RaftOutcome.Applied } => new(StatusCodes.Status500InternalServerError,
-            "This was done, but its result is lost. Do not send it again."),
+            "The request was applied, but its result is lost. Do not retry."),
         _ => new(StatusCodes.Status504GatewayTimeout,
-            "It is not known whether this was done. Look before you send it again."),
+            "The outcome of the request is unknown. Check the state before you retry."),
     };
 
     static FailureAnswer NotNow(TimeSpan wait) => new(StatusCodes.Status503ServiceUnavailable,
-        "The service cannot do this now. Nothing was changed. Send it again.",
+        "The service is temporarily unavailable. Nothing was changed. Retry the request.",
         TimeSpan.FromSeconds(Math.Max(ShortestWait.TotalSeconds, Math.Ceiling(wait.TotalSeconds))));
 }

@@ -11,10 +11,10 @@ namespace AkkaRaft.AspNetCore;
 /// <summary>Groups in the pipeline of an ASP.NET Core application.</summary>
 public static class RaftApplicationExtensions
 {
-    /// <summary>Answers requests that failed at a group, and sends clients away from a host that stops.</summary>
+    /// <summary>Maps Raft failures to HTTP responses, and drains clients from a stopping host.</summary>
     /// <remarks>
     /// <para>An <see cref="IRaftFailure"/> that an endpoint does not catch becomes problem details: 503 with
-    /// <c>Retry-After</c> where surely nothing was changed, 504 where that is not known, and 500 where another try
+    /// <c>Retry-After</c> where definitely nothing was changed, 504 where that is not known, and 500 where a retry
     /// would not help. They speak of the operation that failed: an endpoint that proposes several commands has to catch
     /// errors itself.</para>
     /// <para>While the host drains, answers carry <c>Connection: close</c>. Then event streams and web sockets end:

@@ -67,7 +67,7 @@ public sealed record RaftClusterSettings
     /// <summary>How often the autopilot looks; at least 100 ms. Default 1 s.</summary>
     public TimeSpan Interval { get; private init; }
 
-    /// <summary>How long a learner must be well before its promotion. Default 10 s.</summary>
+    /// <summary>How long a learner must be healthy before its promotion. Default 10 s.</summary>
     public TimeSpan StableAfter { get; private init; }
 
     /// <summary>How many entries a learner may lack for its promotion. Default 1000.</summary>
@@ -100,7 +100,7 @@ public sealed record RaftClusterSettings
     }
 
     /// <summary>Reads <c>akka.raft.cluster</c>.</summary>
-    /// <param name="config">A whole configuration; missing keys have their defaults.</param>
+    /// <param name="config">A root configuration; missing keys have their defaults.</param>
     public static RaftClusterSettings Create(Config config)
     {
         ArgumentNullException.ThrowIfNull(config);
@@ -228,8 +228,8 @@ public sealed record RaftClusterSettings
     internal IReadOnlyList<string> ErrorsWith(RaftSettings group) =>
         [.. Errors(), .. Autopilot && RemoveDead && RemoveDeadAfter <= group.ElectionTimeoutMax
         ? new[] { $"{Section}.autopilot.remove-dead-after = {Of(RemoveDeadAfter)}: it must be longer than "
-        + $"{group.PathOf(SettingKeys.ElectionTimeoutMax)} = {Of(group.ElectionTimeoutMax)}, the silence that is "
-        + "usual in Raft." }
+        + $"{group.PathOf(SettingKeys.ElectionTimeoutMax)} = {Of(group.ElectionTimeoutMax)}, for which even a healthy "
+        + "Raft node may go unheard." }
         : []];
 
     internal static RaftSettingsException Refusal(IReadOnlyList<string> errors) =>

@@ -45,7 +45,7 @@ public sealed record RaftClusterStatus
         if (LastDecision is { } decision)
             text.Append($"; autopilot: {decision.Action?.What ?? "nothing to do"}, {decision.Reason}");
         if (LastAction is not { } action) return text.ToString();
-        var outcome = !action.IsOver ? "under way"
+        var outcome = !action.IsOver ? "in progress"
             : action.Failure is { } failure ? $"failed: {failure.Message}"
             : "made";
         return text.Append($"; last change: {action.Action.What}, {outcome}").ToString();
@@ -87,5 +87,5 @@ public sealed record RaftAutopilotDecision(RaftAutopilotAction? Action, string R
 /// <param name="Action">The change.</param>
 /// <param name="Reason">Why.</param>
 /// <param name="IsOver">Whether it has ended.</param>
-/// <param name="Failure">Null if it is made or under way; else it failed, or its outcome is unknown.</param>
+/// <param name="Failure">Null if it is complete or in progress; else it failed, or its outcome is unknown.</param>
 public sealed record RaftAutopilotResult(RaftAutopilotAction Action, string Reason, bool IsOver, Exception? Failure);

@@ -3,7 +3,7 @@ namespace AkkaRaft.Hosting;
 /// <summary>A group, for the constructors of services, endpoints and actors.</summary>
 /// <remarks>
 /// <para>It can be used at once: an operation waits for the start of the group within its time-out.</para>
-/// <para>Where one type stands for several groups, <c>[FromKeyedServices("eu")]</c> names the group.</para>
+/// <para>Where one type identifies several groups, <c>[FromKeyedServices("eu")]</c> names the group.</para>
 /// </remarks>
 /// <typeparam name="T">The type that <c>WithRaft</c> or <c>WithRaftClient</c> was called with.</typeparam>
 public interface IRaft<T>

@@ -109,7 +109,7 @@ public static class RaftHostingExtensions
     /// <summary>Connects this process to a group that runs elsewhere, with settings in code and in HOCON.</summary>
     /// <remarks>Akka.Remote is set up as clients need it, where nothing else is said before this call. Nodes must reach
     /// this process at its address, too.</remarks>
-    /// <typeparam name="T">Any type that stands for the group in <see cref="IRaft{T}"/>.</typeparam>
+    /// <typeparam name="T">Any type that identifies the group in <see cref="IRaft{T}"/>.</typeparam>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>
     /// <param name="configure">Sets what HOCON leaves out; a contradiction is an error. Null if HOCON has all.</param>
     public static AkkaConfigurationBuilder WithRaftClient<T>(this AkkaConfigurationBuilder akka,

@@ -14,8 +14,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.NodeId" />
     public string? NodeId { get; set; }
 
-    /// <summary>The whole first configuration as <c>id=host:port</c>, the same on each node. Required unless
-    /// <see cref="Join"/>.</summary>
+    /// <summary>
+    /// All initial members as <c>id=host:port</c>, identical on every node. Required unless <see cref="Join"/>.
+    /// </summary>
     /// <remarks>Akka.Remote listens at this node's own address, unless it is configured otherwise.</remarks>
     public IList<string>? Members { get; set; }
 

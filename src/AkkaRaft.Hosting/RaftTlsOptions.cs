@@ -12,7 +12,7 @@ public sealed class RaftTlsOptions
     /// <summary>The password of an encrypted private key.</summary>
     public string? PrivateKeyPassword { get; set; }
 
-    /// <summary>The PEM file of the only authority that is trusted. Required.</summary>
+    /// <summary>The PEM file of the only trusted certificate authority (CA). Required.</summary>
     public string? Authority { get; set; }
 
     /// <summary>Whether a peer's certificate must name the address that it connects from. Default true.</summary>

@@ -41,7 +41,7 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
 
         run.ExitCode.ShouldBe(3, $"{run}");
         run.Output.ShouldBeEmpty();
-        run.Errors[^1].ShouldContain("surely not applied");
+        run.Errors[^1].ShouldContain("definitely not applied");
     }
 
     [Fact]

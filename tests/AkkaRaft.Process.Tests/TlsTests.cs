@@ -40,7 +40,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     /// <summary>Each program first checks its own certificate as a peer would.</summary>
     [Theory]
     [InlineData("expired", "has expired on ")]
-    [InlineData("foreign", "was issued by \"CN=foreign\", which is no authority of ")]
+    [InlineData("foreign", "was issued by \"CN=foreign\", which is not a certificate authority (CA) in ")]
     [InlineData("other-host", "names other.invalid, and not 127.0.0.1. That is this system's own address.")]
     [InlineData("none", "there is no such file")]
     public Task Node_and_client_with_a_wrong_certificate_refuse_to_start_and_say_why(string what, string reason) => WithTls(async (cluster, authority) =>
@@ -119,7 +119,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         var run = await Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--timeout", "1s");
 
         run.ExitCode.ShouldBe(3, $"{run}");
-        run.Errors[^1].ShouldContain("surely not applied");
+        run.Errors[^1].ShouldContain("definitely not applied");
         await cluster["1"].Process!.Errors.WaitFor("the refusal", line => line.Contains("A connection from 127.0.0.1 did not complete the TLS handshake"), Patience);
     });
 

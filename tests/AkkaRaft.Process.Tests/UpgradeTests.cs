@@ -72,7 +72,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
         {
             var answer = await node.Say(command);
             answer.ShouldStartWith("CommandNotAgreedException: ");
-            answer.ShouldContain("surely not applied");
+            answer.ShouldContain("definitely not applied");
             foreach (var old in waitsFor) answer.ShouldContain(old);
         }
     }

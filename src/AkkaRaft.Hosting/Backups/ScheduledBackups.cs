@@ -69,8 +69,8 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
         metrics.Set(now, schedule.After(now));
         if (_folder.Prune(schedule.Keep, now) is { } fuller)
             log.Warning("{0}", $"The backup {fuller} has more entries than a later one: group "
-                + $"\"{group.Settings.GroupId}\" has lost data since, or has begun anew. That backup and earlier ones "
-                + "are not deleted. Restore it, or move them away.");
+                + $"\"{group.Settings.GroupId}\" has lost data since, or was bootstrapped again. That backup and "
+                + "earlier ones are not deleted. Restore it, or move them elsewhere.");
         return TimeSpan.Zero;
     }
 }

@@ -76,7 +76,7 @@ internal sealed class HostedGroups(TimeProvider time)
 
         var names = string.Join(", ", others.Select(id => $"\"{id}\""));
         throw Missing(type, name, others, name is null
-            ? $"stands for several groups: {names}. Name one: [FromKeyedServices(\"{others[0]}\")]."
+            ? $"identifies several groups: {names}. Name one: [FromKeyedServices(\"{others[0]}\")]."
             : $"has no such group. There are: {names}.");
     }
 

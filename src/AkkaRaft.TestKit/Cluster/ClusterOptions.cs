@@ -12,12 +12,12 @@ public sealed record ClusterOptions
     /// </summary>
     public Func<RaftStateMachine>? NextStateMachine { get; init; }
 
-    /// <summary>Founding nodes, 1 to 9. Default 3.</summary>
+    /// <summary>Initial members, 1 to 9. Default 3.</summary>
     public int Nodes { get; init; } = 3;
 
     /// <summary>
-    /// Further nodes, numbered after the founders, which wait for <see cref="SimulatedCluster.AddMember"/>. At most 9
-    /// nodes in all. Default 0.
+    /// Further nodes, numbered after the initial members, which wait for <see cref="SimulatedCluster.AddMember"/>. At
+    /// most 9 nodes in all. Default 0.
     /// </summary>
     public int Spares { get; init; }
 
@@ -61,15 +61,15 @@ public sealed record ClusterOptions
     public bool RestartStoppedNodes { get; init; }
 
     /// <summary>
-    /// Whether nodes keep their data in the real log and snapshot files, on a simulated disk: a crash keeps any part of
-    /// what was not synced. Default true. Otherwise, and with <see cref="SharedDatabase"/>, journal and snapshot store
-    /// are simulated, too.
+    /// Whether nodes keep their data in the real write-ahead log and snapshot files, on a simulated disk: a crash keeps
+    /// any part of what was not synced. Default true. Otherwise, and with <see cref="SharedDatabase"/>, journal and
+    /// snapshot store are simulated, too.
     /// </summary>
     public bool OwnLog { get; init; } = true;
 
     /// <summary>
-    /// Whether other processes could open the journals, as in PostgreSQL: a start then waits until the last process is
-    /// silent, and nodes watch their journals. Default false: a locked folder.
+    /// Whether other processes could open the journals, as in PostgreSQL: a start then waits until the previous process
+    /// has stopped writing, and nodes watch their journals. Default false: a locked folder.
     /// </summary>
     public bool SharedDatabase { get; init; }
 

@@ -38,7 +38,7 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
 
     void Require(bool holds, string what)
     {
-        if (!holds) fail($"another group in the log of node {node.Number} {what}");
+        if (!holds) fail($"another group in the write-ahead log of node {node.Number} {what}");
     }
 
     TimeSpan Pause() => random.Between(5, 300).Milliseconds();

@@ -15,7 +15,7 @@ public sealed record RunCounters
     /// <summary>New leaders.</summary>
     public long Elections { get; set; }
 
-    /// <summary>Nodes that began to rest, since their group had nothing to do.</summary>
+    /// <summary>Nodes that became quiescent because their group was idle.</summary>
     public long Rests { get; set; }
 
     /// <summary>Committed entries.</summary>
@@ -24,7 +24,7 @@ public sealed record RunCounters
     /// <summary>Operations with a result.</summary>
     public long OperationsDone { get; set; }
 
-    /// <summary>Operations that surely were not carried out.</summary>
+    /// <summary>Operations that were definitely not applied.</summary>
     public long OperationsNotDone { get; set; }
 
     /// <summary>Operations with an unknown outcome.</summary>
@@ -81,7 +81,7 @@ public sealed record RunCounters
     /// <summary>Changes of clocks.</summary>
     public long ClockChanges { get; set; }
 
-    /// <summary>Cuts of followers' logs after a conflict.</summary>
+    /// <summary>Truncations of followers' logs after a conflict.</summary>
     public long Truncations { get; set; }
 
     /// <summary>Snapshots that nodes took and stored.</summary>
@@ -105,7 +105,7 @@ public sealed record RunCounters
     /// <summary>Messages between hosts.</summary>
     public long MessagesSent { get; set; }
 
-    /// <summary>Lost or cut off messages between hosts.</summary>
+    /// <summary>Messages between hosts that were lost, or dropped by a partition.</summary>
     public long MessagesLost { get; set; }
 
     /// <summary>Messages that a stalled link delayed.</summary>
@@ -234,19 +234,16 @@ public sealed record RunCounters
     /// <summary>One line.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"{Runs} runs, {VirtualTime.TotalSeconds:0} virtual s, {Messages} messages handled, {Elections} elections, "
-        + $"{Rests} rests, {Commits} commits, "
-        + $"operations {OperationsDone} done {OperationsNotDone} not done {OperationsUnknown} unknown, "
-        + $"{LocalOperations} in a node's process, {StateMachineStalls} state machine stalls, "
-        + $"{Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, "
-        + $"{TransfersAsked} transfers asked {TransfersDone} done, {Reconfigurations} reconfigurations, "
-        + $"{DisksWiped} disks wiped {WipedRefused} refused, {Recoveries} recoveries, "
-        + $"{Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
+        + $"{Rests} times quiescent, {Commits} commits, operations {OperationsDone} done {OperationsNotDone} not done "
+        + $"{OperationsUnknown} unknown, {LocalOperations} in a node's process, {StateMachineStalls} state machine "
+        + $"stalls, {Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, {TransfersAsked} transfers "
+        + $"asked {TransfersDone} done, {Reconfigurations} reconfigurations, {DisksWiped} disks wiped {WipedRefused} "
+        + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
-        + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, "
-        + $"{FailedCommands} failed and {LargeCommands} large commands, {StateChecks} state checks, "
-        + $"{Cuts} cuts, {ClockChanges} clock changes, {Truncations} truncations, "
-        + $"snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} gaps {SnapshotsInstalled} "
-        + $"installed {SnapshotStarts} started from {Compactions} compactions, "
-        + $"network {MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} held up {MessagesDuplicated} doubled, "
-        + $"disk {Writes} writes {WritesLost} lost {WritesKept} kept {WritesFailed} failed {ReadErrors} read errors");
+        + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
+        + $"{LargeCommands} large commands, {StateChecks} state checks, {Cuts} cuts, {ClockChanges} clock changes, "
+        + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} "
+        + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "
+        + $"{MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} held up {MessagesDuplicated} doubled, disk "
+        + $"{Writes} writes {WritesLost} lost {WritesKept} kept {WritesFailed} failed {ReadErrors} read errors");
 }

@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit;
 
 public sealed partial class SimulatedCluster
 {
-    /// <summary>Changes the network. Messages under way keep their fate, except for cuts.</summary>
+    /// <summary>Changes the network. Messages in flight are affected only by partitions.</summary>
     public NetworkFaults NetworkFaults
     {
         get => Network.Faults;
@@ -20,7 +20,7 @@ public sealed partial class SimulatedCluster
         }
     }
 
-    /// <summary>Cuts the network. A node without a group is alone. Clients reach only the first group.</summary>
+    /// <summary>Partitions the network. A node in no group is isolated. Clients reach only the first group.</summary>
     /// <param name="groups">Numbers of nodes, each at most once.</param>
     public void Partition(params int[][] groups) => CutInto(groups, Reach.FirstGroup);
 
@@ -77,7 +77,7 @@ public sealed partial class SimulatedCluster
         Observer?.CutsChanged($"cut {from} -> {to}");
     }
 
-    /// <summary>Cuts a node off from all nodes and clients.</summary>
+    /// <summary>Isolates a node from all nodes and clients.</summary>
     /// <param name="node">Its number.</param>
     public void Isolate(int node)
     {
@@ -133,7 +133,7 @@ public sealed partial class SimulatedCluster
         if (Leader is { } leader) StallLinks(leader, duration, direction);
     }
 
-    /// <summary>Ends all cuts.</summary>
+    /// <summary>Heals all partitions and cut links.</summary>
     public void Heal()
     {
         _trace.Note(Now, "", "heal");
@@ -342,8 +342,8 @@ public sealed partial class SimulatedCluster
     }
 
     /// <summary>
-    /// Corrupts a node's data for good; the node is to repair itself when it finds that. No effect where it could not
-    /// (docs/repair.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
+    /// Corrupts a node's data permanently; the node should repair itself when it detects this. No effect where it could
+    /// not (docs/repair.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
     /// with zeros, a truncation or a deletion that looks like a crash during a write. Those three need a node that is
     /// down.
     /// </summary>

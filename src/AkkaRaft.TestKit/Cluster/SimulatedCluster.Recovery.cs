@@ -11,7 +11,7 @@ public sealed partial class SimulatedCluster
     TimeSpan? _leftBehindUntil;
 
     /// <summary>
-    /// Loses a majority for good: all nodes crash, and the survivor becomes the only voter with its own data
+    /// Loses a majority permanently: all nodes crash, and the survivor becomes the only voter with its own data
     /// (<see cref="RaftOfflineNode.Recover"/>). The others are left behind: one at a time may <see cref="Restart"/>
     /// with old data, if it cannot serve clients alone. <see cref="StartAnew"/> and a membership change bring them
     /// back. No effect if the survivor was left behind, wiped or corrupted, has no data, or is no member.

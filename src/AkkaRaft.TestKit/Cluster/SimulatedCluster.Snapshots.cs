@@ -34,13 +34,13 @@ public sealed partial class SimulatedCluster
         }
 
         throw new InvalidOperationException(
-            $"Nothing was damaged: the disk of node {node} has "
+            $"Nothing was corrupted: the disk of node {node} has "
             + (rows.Newest is { } newest ? $"a snapshot of {newest.Last} without a chunk {chunk}." : "no snapshot."));
     }
 
     /// <summary>
     /// The next time that the node's state machine restores a snapshot while it arrives, storing it hangs until the
-    /// leader has begun to send it again, and then fails.
+    /// leader has begun to resend it, and then fails.
     /// </summary>
     /// <param name="node">Its number.</param>
     public void FailInstall(int node) => NodeAt(node).FailsInstall = HasDataFolders;

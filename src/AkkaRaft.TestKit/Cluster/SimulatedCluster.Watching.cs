@@ -239,8 +239,8 @@ public sealed partial class SimulatedCluster
     }
 
     void OnOversize(SimulatedHost from, object message, int bytes) =>
-        Fail("frame size", $"{from.Name} sent {MessageText.Of(message)} of {bytes} bytes, which Akka.Remote drops in "
-            + $"silence: a frame has {HostConfig.MaxFrameSize}");
+        Fail("frame size", $"{from.Name} sent {MessageText.Of(message)} of {bytes} bytes, which Akka.Remote silently "
+            + $"drops: a frame has {HostConfig.MaxFrameSize}");
 
     void ThrowIfFailed()
     {

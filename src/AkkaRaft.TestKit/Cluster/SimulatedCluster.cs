@@ -195,7 +195,7 @@ public sealed partial class SimulatedCluster : IDisposable
         return ClientAt(client).Begin(input, isQuery, limit, read);
     }
 
-    /// <summary>Repeats an input, each time as a new operation, until it succeeds or is refused for good.</summary>
+    /// <summary>Retries an input, each time as a new operation, until it succeeds or is permanently rejected.</summary>
     /// <param name="input">The command or query.</param>
     /// <param name="client">Its number, from 1.</param>
     /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>

@@ -10,7 +10,7 @@ public sealed class SimulationFailedException : Exception
     /// <summary>Makes the exception.</summary>
     /// <param name="seed">The seed of the run.</param>
     /// <param name="problem">In short; equal for equal failures.</param>
-    /// <param name="message">The whole report.</param>
+    /// <param name="message">The full report.</param>
     /// <param name="cause">The exception behind it.</param>
     public SimulationFailedException(ulong seed, string problem, string message, Exception? cause = null)
         : base(message, cause)

@@ -18,7 +18,7 @@ public enum Corruption
     /// <summary>The file ends before it.</summary>
     Truncation,
 
-    /// <summary>The whole file is gone.</summary>
+    /// <summary>The file is deleted.</summary>
     Deletion,
 }
 

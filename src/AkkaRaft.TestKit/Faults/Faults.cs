@@ -8,7 +8,7 @@ public sealed record Faults
     /// <summary>None: usual delays and disks.</summary>
     public static Faults Calm { get; } = new(FaultKinds.None);
 
-    /// <summary>Slow, lost, duplicated and reordered messages; hanging links; cuts.</summary>
+    /// <summary>Slow, lost, duplicated and reordered messages; hanging links; partitions.</summary>
     public static Faults Network { get; } = new(FaultKinds.Network);
 
     /// <summary>Disks that are slow, hang, fail, reject writes or cannot be read.</summary>
@@ -26,7 +26,7 @@ public sealed record Faults
             | FaultKinds.Transfers | FaultKinds.SlowDisk);
 
     /// <summary>
-    /// A majority is lost for good, once or twice, and returns empty, sometimes with old data first. Meanwhile
+    /// A majority is permanently lost, once or twice, and returns empty, sometimes with old data first. Meanwhile
     /// processes crash and pause, and links and disks hang.
     /// </summary>
     public static Faults Recoveries { get; } =
@@ -90,7 +90,7 @@ public enum FaultKinds
     /// <summary>A node cannot reach any other.</summary>
     Isolation = 1 << 7,
 
-    /// <summary>Short cuts in quick succession.</summary>
+    /// <summary>Short partitions in quick succession.</summary>
     Flapping = 1 << 8,
 
     /// <summary>Links delay all messages, and lose none.</summary>
@@ -103,7 +103,7 @@ public enum FaultKinds
     /// <summary>Nodes crash, alone or together, and restart.</summary>
     Crash = 1 << 10,
 
-    /// <summary>Processes stand still.</summary>
+    /// <summary>Processes are paused.</summary>
     Pause = 1 << 11,
 
     /// <summary>Clocks run at different rates.</summary>
@@ -133,7 +133,7 @@ public enum FaultKinds
     /// <summary>A starting node cannot read its journals.</summary>
     ReadErrors = 1 << 19,
 
-    /// <summary>Nodes are away, or start late, until they need a snapshot; some crash while they get it.</summary>
+    /// <summary>Nodes are down, or start late, until they need a snapshot; some crash while they get it.</summary>
     LongAbsence = 1 << 20,
 
     /// <summary>All faults of disks.</summary>
@@ -148,7 +148,7 @@ public enum FaultKinds
     /// <summary>Leadership transfers.</summary>
     Transfers = 1 << 21,
 
-    /// <summary>A majority is lost for good; one survivor continues.</summary>
+    /// <summary>A majority is permanently lost; one survivor continues.</summary>
     Recovery = 1 << 24,
 
     /// <summary>Nodes change between two releases of the application.</summary>

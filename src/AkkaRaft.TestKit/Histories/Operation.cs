@@ -6,7 +6,7 @@ public enum OperationOutcome
     /// <summary>Carried out, with a known result.</summary>
     Done,
 
-    /// <summary>Surely not carried out, now or later.</summary>
+    /// <summary>Definitely not applied, now or later.</summary>
     NotDone,
 
     /// <summary>Perhaps carried out, or still to be.</summary>

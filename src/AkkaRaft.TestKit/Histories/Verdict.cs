@@ -25,7 +25,7 @@ public sealed class Verdict
         return new Verdict(reason) { IsUndecided = true };
     }
 
-    /// <summary>Whether the history is surely correct.</summary>
+    /// <summary>Whether the history is definitely correct.</summary>
     public bool IsPassed => Failure is null;
 
     /// <summary>The check gave up; that is no pass.</summary>

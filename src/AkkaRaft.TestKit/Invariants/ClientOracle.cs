@@ -71,8 +71,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             + $"sent");
         Holds(sent.Begun == 0 || found.Times <= sent.MayBeCommitted, cluster,
             $"entry {entry.Id} is committed with the command {what}, checksum {what.Checksum:x8}, which is committed "
-            + $"{found.Times} times now (before at index {before}); {sent.Begun} operations had it, and "
-            + $"{sent.NotDone} of them were reported as surely not carried out");
+            + $"{found.Times} times now (before at index {before}); {sent.Begun} operations had it, and {sent.NotDone} "
+            + $"of them were reported as definitely not applied");
     }
 
     void JudgeAcknowledgement(Operation operation, BegunOperation begun, ClusterView cluster)
@@ -145,9 +145,9 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         var found = _commands.GetValueOrDefault(command);
         var sent = cluster.Clients.SentOf(command);
         Holds(found.Times <= sent.MayBeCommitted, cluster,
-            $"{Show(operation)} was reported as surely not carried out, and its command is committed {found.Times} "
-            + $"times, last at index {found.Last}; {sent.Begun} operations had it, and "
-            + $"{sent.NotDone} of them were reported so");
+            $"{Show(operation)} was reported as definitely not applied, and its command is committed {found.Times} "
+            + $"times, last at index {found.Last}; {sent.Begun} operations had it, and {sent.NotDone} of them were "
+            + $"reported so");
     }
 
     static string Show(Operation operation) =>

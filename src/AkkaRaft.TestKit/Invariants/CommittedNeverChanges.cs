@@ -15,7 +15,7 @@ internal sealed class CommittedNeverChanges(CommittedLog committed) : ClusterInv
         var kept = effect is AppendToLog write ? write.Previous : ((RestartLog)effect).Base;
         var past = _past[node];
         Holds(!ReferenceEquals(past.State, node.State) || kept.Index >= past.Commit, cluster,
-            $"{node} asks its journal to cut its log after {kept}, and has committed up to {past.Commit}");
+            $"{node} asks its journal to truncate its log after {kept}, and has committed up to {past.Commit}");
     }
 
     public override void OnStep(NodeView node, ClusterView cluster)

@@ -49,7 +49,7 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
         var lost = committed[past.Held.Next].Entry.Id;
         cluster.Report(Name, node.Disk.Find(past.Held.Next) is { } other && other.Id != lost
             ? $"the journal of {node} wrote entry {other.Id} over entry {lost}, which was committed and stored there"
-            : $"the journal of {node} cut off entry {lost}, which was committed and stored there");
+            : $"the journal of {node} truncated entry {lost}, which was committed and stored there");
     }
 
     void Follow(NodeView node, ClusterView cluster)

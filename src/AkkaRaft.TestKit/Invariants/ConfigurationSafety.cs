@@ -63,7 +63,7 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         committed.Founders ??= (node.Id, founders);
         var (first, expected) = committed.Founders.Value;
         Holds(founders.Equals(expected), cluster,
-            $"{node} was founded with the voters {founders}, and node {first} with {expected}");
+            $"{node} was bootstrapped with the voters {founders}, and node {first} with {expected}");
     }
 
     void Read(NodeView node, NodeState state, List<(LogIndex Index, Configuration Configuration)> changes,

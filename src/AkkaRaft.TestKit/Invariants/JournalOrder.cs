@@ -128,7 +128,7 @@ internal sealed class JournalOrder : ClusterInvariant
             cluster,
             $"{node} asks for votes in term {request.Term}, and its disk holds {OnDisk(node)}");
         Holds(node.Disk.Holds(request.LastEntry), cluster,
-            $"{node} stands for election with a log up to {request.LastEntry}, and its disk holds "
+            $"{node} starts an election with a log up to {request.LastEntry}, and its disk holds "
             + $"{EntryOnDisk(node, request.LastEntry.Index)}");
     }
 

@@ -86,11 +86,11 @@ internal sealed class SnapshotOnDisk : ClusterInvariant
     void JudgeDeletion(NodeView node, DiskView disk, ClusterView cluster)
     {
         Holds(disk.CompactionEvent > disk.DeletedTo, cluster,
-            $"the journal of {node} deleted its events up to {disk.DeletedTo}, and no later one says what stands for "
-            + $"them; the newest that does is {disk.CompactionEvent}");
+            $"the journal of {node} deleted its events up to {disk.DeletedTo}, and no later one says what covers them; "
+            + $"the newest that does is {disk.CompactionEvent}");
         Holds(disk.OldestNeededEvent == 0 || disk.OldestNeededEvent > disk.DeletedTo, cluster,
             $"the journal of {node} deleted its events up to {disk.DeletedTo}, and event {disk.OldestNeededEvent} has "
-            + $"entry {disk.LogBase.Index.Next}, which nothing stands for");
+            + $"entry {disk.LogBase.Index.Next}, which no snapshot covers");
     }
 
     static string NotThere(NodeView node) => node.Disk.Snapshots.Slots.Count == 0

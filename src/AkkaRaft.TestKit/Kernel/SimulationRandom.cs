@@ -24,7 +24,7 @@ public sealed class SimulationRandom
     /// <summary>64 random bits.</summary>
     public ulong Bits() => _stream.Next();
 
-    /// <summary>A whole number within the bounds.</summary>
+    /// <summary>An integer within the bounds.</summary>
     /// <param name="min">The smallest.</param>
     /// <param name="max">The largest; not below <paramref name="min"/>.</param>
     public int Between(int min, int max)

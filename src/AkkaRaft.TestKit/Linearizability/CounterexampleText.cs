@@ -22,7 +22,7 @@ internal static class CounterexampleText
             + $"and would have had to answer {ShownOperations.RightAnswers(counterexample)}.");
         AppendOrder(text, counterexample);
         if (!counterexample.IsMinimal)
-            text.AppendLine("There may be a smaller example: the search for one was cut short.");
+            text.AppendLine("A smaller example may exist: the search stopped early.");
         if (shown.Count <= LanesAtMost) AppendLanes(text, shown);
         return text.ToString().TrimEnd();
     }

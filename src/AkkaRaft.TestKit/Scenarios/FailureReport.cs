@@ -122,8 +122,8 @@ internal sealed class FailureReport
         Line($"The run could not be made smaller: {instead}."
             + (shrunk.Run is null
                 ? ""
-                : " Something in it depends on more than the seed: look for clocks, threads, static state and "
-                + "unseeded chance in the state machine, the commands and the workload."));
+                : " Something in it depends on more than the seed: look for clocks, threads, static state and unseeded "
+                + "randomness in the state machine, the commands and the workload."));
         Line();
     }
 
@@ -142,8 +142,8 @@ internal sealed class FailureReport
         _files.Write(".txt", OriginalReport());
         if (!ReferenceEquals(told, _original)) _files.Write(".cs", ScriptText.File(_scenario, told, _test));
         if ((told.Verdict?.Picture ?? _original.Verdict?.Picture) is { } picture) _files.Write(".svg", picture);
-        Line("Files: the whole report of the original run, with its trace (.txt); the script (.cs); the picture of "
-            + "the history (.svg); those that there are:");
+        Line("Files: the full report of the original run, with its trace (.txt); the script (.cs); the picture of the "
+            + "history (.svg); those that there are:");
         foreach (var path in _files.Written) Line($"  {path}");
         if (_files.Problem is { } problem) Line($"  {problem}");
     }
@@ -157,7 +157,7 @@ internal sealed class FailureReport
             + $"seconds: {facts.What}");
         report.AppendLine(CultureInfo.InvariantCulture, $"Repeat it: {facts.ReplayCommand}").AppendLine();
         report.AppendLine(CultureInfo.InvariantCulture, $"What really happened: {_original.Counters}").AppendLine();
-        report.AppendLine("The whole plan as a script; an operation of a client that was far behind was left out, and "
+        report.AppendLine("The full plan as a script; an operation of a client that was far behind was left out, and "
             + "the script does not do that:").AppendLine();
         report.AppendLine(ScriptText.Test(_scenario, _original.Plan, _test));
         report.AppendLine("What the clients saw (virtual seconds):");

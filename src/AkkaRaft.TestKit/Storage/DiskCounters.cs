@@ -45,7 +45,7 @@ public sealed class DiskCounters
     /// <summary>Writes that a crash lost.</summary>
     public long Lost { get; internal set; }
 
-    /// <summary>Unfinished writes that a crash left whole.</summary>
+    /// <summary>Unfinished writes that a crash left intact.</summary>
     public long KeptWhole { get; internal set; }
 
     /// <summary>Unfinished writes that a crash left in part.</summary>

@@ -5,7 +5,7 @@ namespace AkkaRaft.TestKit;
 /// <summary>A node's disk, for journal and snapshots. Changes affect new operations, and all crashes.</summary>
 public sealed record DiskFaults
 {
-    /// <summary>Quick and without faults; crashes still cut writes short.</summary>
+    /// <summary>Fast and fault-free; crashes still tear writes.</summary>
     public static DiskFaults None { get; } = new();
 
     /// <summary>The shortest time of an operation.</summary>
@@ -38,7 +38,9 @@ public sealed record DiskFaults
     /// <summary>The share of failed writes that are on disk.</summary>
     public double FailedButStored { get; init; } = 0.5;
 
-    /// <summary>The probability that an atomic write, not its whole batch, is rejected and surely not stored.</summary>
+    /// <summary>
+    /// The probability that an atomic write, not its whole batch, is rejected and definitely not stored.
+    /// </summary>
     public double RejectProbability { get; init; }
 
     /// <summary>The probability that a recovery's read fails, perhaps after some events.</summary>

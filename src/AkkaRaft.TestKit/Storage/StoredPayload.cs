@@ -32,8 +32,7 @@ internal readonly struct StoredPayload
     public StoredPayload Damaged()
     {
         if (_bytes is null)
-            throw new InvalidOperationException("This disk keeps objects instead of bytes: nothing of them can be "
-                + "damaged.");
+            throw new InvalidOperationException("This disk keeps objects instead of bytes: they cannot be corrupted.");
         var damaged = _bytes.ToArray();
         damaged[damaged.Length / 2] ^= 0x10;
         return new StoredPayload(null, damaged, _serializer, _manifest);

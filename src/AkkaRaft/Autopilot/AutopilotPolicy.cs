@@ -186,14 +186,14 @@ internal sealed class AutopilotPolicy
                 Wait($"node {member.Id} is a member with storage {member.Storage}, which still answers. Two processes "
                     + "use this node id: stop one");
             else if (DeadFor(member.Id) < _rules.ReplaceAfter || claim.Age < _rules.ReplaceAfter)
-                Wait($"node {member.Id} has a new storage, which replaces the old one when that has been silent for "
+                Wait($"node {member.Id} has a new storage, which replaces the old one once that is unreachable for "
                     + Seconds(_rules.ReplaceAfter));
             else if (_now.Learners.FirstOrDefault(learner => learner.PromoteWhenCaughtUp && _view.IsHeard(learner.Id))
                 is { } before)
                 Wait($"node {member.Id} is replaced when node {before.Id} has caught up");
             else
                 yield return (Act(AutopilotStepKind.Replace, $"removes node {member.Id} with storage {member.Storage}",
-                    Without(member.Id)), $"that is silent, and storage {storage} answers under its name");
+                    Without(member.Id)), $"that storage is unreachable, and storage {storage} responds under its name");
         }
     }
 
@@ -265,8 +265,8 @@ internal sealed class AutopilotPolicy
         : seen;
 
     string WhyDead(NodeId node) =>
-        $"is {(_view.Claims.ContainsKey(node) ? "unreachable in" : "no member of")} the cluster and silent in "
-        + $"Raft for {Seconds(DeadFor(node))}";
+        $"is {(_view.Claims.ContainsKey(node) ? "unreachable in" : "not a member of")} the cluster, and has not "
+        + $"responded in Raft for {Seconds(DeadFor(node))}";
 
     string WhyWell(NodeId node) => $"is stable for {Seconds(_view.Now - _memory.StableSince[node])}";
 

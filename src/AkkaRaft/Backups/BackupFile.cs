@@ -122,7 +122,7 @@ internal sealed class BackupFile : IDisposable
         start.CopyTo(bytes, 0);
         if (file.ReadAtLeast(bytes.AsSpan(start.Length), bytes.Length - start.Length,
             throwOnEndOfStream: false) < bytes.Length - start.Length)
-            throw Truncated(file.Name, $"it has {file.Length} bytes, and not even its header is whole");
+            throw Truncated(file.Name, $"it has {file.Length} bytes, and even its header is incomplete");
         all.AppendData(bytes);
         var hashAt = bytes.Length - BackupFormat.HeaderHashBytes;
         if (XxHash64.HashToUInt64(bytes.AsSpan(0,
@@ -173,12 +173,12 @@ internal sealed class BackupFile : IDisposable
         RaftBackupFailure.NewerVersion);
 
     static RaftBackupException Truncated(string path, string what) => new(
-        $"The backup {path} is cut off: {what}. {Nothing} Copy it again from where it came, or use another backup.",
+        $"The backup {path} is truncated: {what}. {Nothing} Copy it again from its source, or use another backup.",
         RaftBackupFailure.Truncated);
 
     static RaftBackupException Damaged(string path, string what, Exception? cause = null) => new(
-        $"The backup {path} is damaged: {what.TrimEnd('.')}. {Nothing} Copy it again from where it came, or use "
-        + "another backup.", RaftBackupFailure.Damaged, cause);
+        $"The backup {path} is corrupt: {what.TrimEnd('.')}. {Nothing} Copy it again from its source, or use another "
+        + "backup.", RaftBackupFailure.Damaged, cause);
 
     static RaftBackupException Unreadable(string path, Exception cause) => new(
         $"The backup {path} cannot be read: {cause.Message.TrimEnd('.')}. {Nothing} Look whether the file is there, "

@@ -102,8 +102,8 @@ internal sealed class BackupFileTarget : BackupTarget
         catch (IOException cause) when (replaces)
         {
             // The older backup is gone: without this one there would be none.
-            throw new RaftBackupException($"The backup {_path} is whole, but a power failure may bring back the older "
-                + $"one that it replaced: {FileTrouble.Words(cause)}. Make another backup elsewhere.",
+            throw new RaftBackupException($"The backup {_path} is complete, but a power failure may restore the older "
+                + $"file that it replaced: {FileTrouble.Words(cause)}. Make another backup elsewhere.",
                 RaftBackupFailure.NotWritten, cause);
         }
         catch (IOException cause)

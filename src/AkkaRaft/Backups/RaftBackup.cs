@@ -45,7 +45,7 @@ public sealed record RaftBackup
     /// <param name="path">The file.</param>
     /// <param name="cancellationToken">Cancels the reading.</param>
     /// <returns>Its description.</returns>
-    /// <exception cref="RaftBackupException">The file is no backup, of a newer version, damaged, or
+    /// <exception cref="RaftBackupException">The file is not a backup, or is of a newer version, corrupt or
     /// unreadable.</exception>
     public static RaftBackup Verify(string path, CancellationToken cancellationToken = default)
     {

@@ -27,7 +27,7 @@ public enum RaftBackupFailure
     /// <summary>The nodes take no snapshots, and a backup is one.</summary>
     NoSnapshots,
 
-    /// <summary>No node sent a whole snapshot in time.</summary>
+    /// <summary>No node sent a complete snapshot in time.</summary>
     NotSent,
 }
 

@@ -1,8 +1,8 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// The client is closed, or its actor system ends. Surely not applied. Operations that were under way then, and may be
-/// applied, end with <see cref="OutcomeUnknownException"/>.
+/// The client is closed, or its actor system ends. Definitely not applied. Operations that were in flight then, and may
+/// be applied, end with <see cref="OutcomeUnknownException"/>.
 /// </summary>
 public sealed class ClientClosedException : ObjectDisposedException, IRaftFailure
 {

@@ -23,9 +23,9 @@ public sealed partial class RaftClient
 
     /// <summary>
     /// Writes a backup of the running group to a file: its state at one moment of the log, with every write that was
-    /// acknowledged before this call. The file appears when it is whole and durable.
+    /// acknowledged before this call. The file appears when it is complete and durable.
     /// </summary>
-    /// <param name="path">Until the file is whole, its name ends with <c>.partial</c>.</param>
+    /// <param name="path">Until the file is complete, its name ends with <c>.partial</c>.</param>
     /// <param name="options">From which node, and whether a file may be overwritten.</param>
     /// <param name="progress">Is told how many bytes have come.</param>
     /// <param name="timeout">For all of it, including the wait for a leader and for unreachable nodes. After
@@ -52,8 +52,8 @@ public sealed partial class RaftClient
     }
 
     /// <summary>
-    /// Writes a backup of the running group to a stream, which stays open. Throw away what a failed backup has written.
-    /// Only with a stream that can seek can another node take over.
+    /// Writes a backup of the running group to a stream, which stays open. Discard what a failed backup has written.
+    /// Failing over to another node requires a seekable stream.
     /// </summary>
     /// <inheritdoc path="/*[not(self::summary)]"
     ///   cref="Backup(string, RaftBackupOptions?, IProgress{RaftBackupProgress}?, TimeSpan?, CancellationToken)"/>

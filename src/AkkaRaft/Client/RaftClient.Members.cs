@@ -82,7 +82,8 @@ public sealed partial class RaftClient
     /// Makes a learner a voter now; a voter stays one. The leader refuses if too many voters would lack the log.
     /// </summary>
     /// <param name="node">The member.</param>
-    /// <param name="force">Whether to do it even if most voters are away, or no leader has heard the node.</param>
+    /// <param name="force">Whether to do it even if most voters are unreachable, or no leader has heard the
+    /// node.</param>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait, not the change.</param>
     /// <returns>The new configuration. Fails as <see cref="ChangeMembers"/> does.</returns>

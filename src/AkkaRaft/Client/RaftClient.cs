@@ -16,13 +16,13 @@ namespace AkkaRaft;
 /// <remarks>
 /// <para>Operations that run at the same time have no order. To order them, await each before the next.</para>
 /// <para>
-/// Commands are applied once, in a session (thesis 6.3): an unanswered command is sent again until its time-out. If its
-/// outcome is still not known then, or its session has expired, it ends with <see cref="OutcomeUnknownException"/>. To
-/// propose it again is another command. An unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>, or
-/// until the client is disposed of.
+/// Commands are applied once, in a session (thesis 6.3): an unanswered command is retried until its time-out. If its
+/// outcome is still not known then, or its session has expired, it ends with <see cref="OutcomeUnknownException"/>.
+/// Proposing it again creates a new command. An unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>,
+/// or until the client is disposed of.
 /// </para>
 /// <para>
-/// Without sessions (<see cref="RaftClientSettings.Sessions"/>) a command that may be in a log is never sent again. It
+/// Without sessions (<see cref="RaftClientSettings.Sessions"/>) a command that may be in a log is never retried. It
 /// ends with <see cref="OutcomeUnknownException"/> at its time-out, or when its node is gone or replaced as the leader.
 /// </para>
 /// <para>
@@ -129,7 +129,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait; the command may still be applied.</param>
     /// <returns>
     /// The result. The task fails with <see cref="NotLeaderException"/>, <see cref="OverloadedException"/>,
-    /// <see cref="CommandRejectedException"/> or <see cref="CommandNotAgreedException"/> (surely not applied),
+    /// <see cref="CommandRejectedException"/> or <see cref="CommandNotAgreedException"/> (definitely not applied),
     /// <see cref="OutcomeUnknownException"/>, or <see cref="ResultUnavailableException"/> (applied).
     /// </returns>
     public async Task<T> Propose<T>(object command, TimeSpan? timeout = null,

@@ -47,11 +47,11 @@ public sealed record RaftClientSettings
     public TimeSpan RequestTimeout { get; private init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether unanswered commands are sent again, and still applied once (thesis 6.3). Default true.
+    /// Whether unanswered commands are retried, and still applied once (thesis 6.3). Default true.
     /// </summary>
     public bool Sessions { get; private init; } = true;
 
-    /// <summary>When a command in a session is sent again if a living leader does not answer. Default 1 s.</summary>
+    /// <summary>When a command in a session is retried if a live leader does not answer. Default 1 s.</summary>
     public TimeSpan RetryInterval { get; private init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>While no leader is known, one contact point is asked in each interval. Default 100 ms.</summary>
@@ -60,10 +60,10 @@ public sealed record RaftClientSettings
     /// <summary>How long a leader may owe an answer before other nodes are asked who leads. Default 300 ms.</summary>
     public TimeSpan SilenceBeforeProbe { get; private init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Operations under way; more end with <see cref="OverloadedException"/>. Default 20,000.</summary>
+    /// <summary>Operations in flight; more end with <see cref="OverloadedException"/>. Default 20,000.</summary>
     public int MaxPendingRequests { get; private init; } = 20_000;
 
-    /// <summary>Bytes of commands and queries under way. Default 32 MiB.</summary>
+    /// <summary>Bytes of commands and queries in flight. Default 32 MiB.</summary>
     public long MaxPendingBytes { get; private init; } = 32L * 1024 * 1024;
 
     /// <summary>Commands or queries in one message. Default 1000.</summary>

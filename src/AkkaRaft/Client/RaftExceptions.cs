@@ -3,10 +3,10 @@ namespace AkkaRaft;
 /// <summary>What is known about an operation that failed. Branch on it, not on exception types.</summary>
 public enum RaftOutcome
 {
-    /// <summary>It changed nothing and never will. It may be sent again.</summary>
+    /// <summary>It changed nothing and never will. It is safe to retry.</summary>
     NotApplied,
 
-    /// <summary>It may have been applied, or may still be. Query the state before you send it again.</summary>
+    /// <summary>It may have been applied, or may still be. Query the state before you retry.</summary>
     Unknown,
 
     /// <summary>It was applied (a query: answered), but its result did not reach the caller.</summary>
@@ -22,7 +22,7 @@ public interface IRaftFailure
     /// <summary>What is known about the operation.</summary>
     RaftOutcome Outcome { get; }
 
-    /// <summary>Whether the operation changed nothing and never will, so that it may be sent again.</summary>
+    /// <summary>Whether the operation changed nothing and never will, so that it is safe to retry.</summary>
     bool IsSurelyNotApplied { get; }
 }
 
@@ -40,7 +40,7 @@ public abstract class RaftException : Exception, IRaftFailure
     public bool IsSurelyNotApplied => Outcome == RaftOutcome.NotApplied;
 }
 
-/// <summary>No leader took the operation in time. Surely not applied.</summary>
+/// <summary>No leader took the operation in time. Definitely not applied.</summary>
 public sealed class NotLeaderException : RaftException
 {
     /// <summary>Makes the exception.</summary>
@@ -51,7 +51,7 @@ public sealed class NotLeaderException : RaftException
     public LeaderInfo? Leader { get; }
 }
 
-/// <summary>Too much is waiting, in this client or at the leader. Surely not applied; try again later.</summary>
+/// <summary>Too much is waiting, in this client or at the leader. Definitely not applied; retry later.</summary>
 public sealed class OverloadedException : RaftException
 {
     /// <summary>Makes the exception.</summary>
@@ -66,7 +66,7 @@ public sealed class OverloadedException : RaftException
 }
 
 /// <summary>
-/// The command is too large, damaged, or of an unknown type. Surely not applied; it would fail again.
+/// The command is too large, corrupt, or of an unknown type. Definitely not applied; it would fail again.
 /// </summary>
 public sealed class CommandRejectedException : RaftException
 {
@@ -81,7 +81,7 @@ public sealed class CommandRejectedException : RaftException
 }
 
 /// <summary>
-/// The command's handler threw. With tables the command is rolled back on every node, for good: the outcome is
+/// The command's handler threw. With tables the command is permanently rolled back on every node: the outcome is
 /// <see cref="RaftOutcome.NotApplied"/>. With fields what the handler changed stays, and it is
 /// <see cref="RaftOutcome.Unknown"/>.
 /// </summary>
@@ -104,7 +104,7 @@ public sealed class CommandFailedException : RaftException
     /// <summary>The full name of what the handler threw, such as <c>System.InvalidOperationException</c>.</summary>
     public string ExceptionType { get; }
 
-    /// <summary>Its message, cut after 500 characters. The nodes log the stack trace.</summary>
+    /// <summary>Its message, truncated to 500 characters. The nodes log the stack trace.</summary>
     public string ExceptionMessage { get; }
 
     internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) => new(
@@ -121,8 +121,8 @@ public sealed class CommandFailedException : RaftException
 }
 
 /// <summary>
-/// Some members, which the message names, cannot apply the command yet: the application is being updated node by node.
-/// Surely not applied; try again when all are updated.
+/// Some members, which the message names, cannot apply the command yet: a rolling upgrade of the application is in
+/// progress. Definitely not applied; retry when all are upgraded.
 /// </summary>
 public sealed class CommandNotAgreedException : RaftException
 {
@@ -143,7 +143,7 @@ public sealed class OutcomeUnknownException : RaftException
     {
     }
 
-    /// <summary>Whether it was a query, which may be sent again.</summary>
+    /// <summary>Whether it was a query, which is safe to retry.</summary>
     public bool IsQuery { get; init; }
 }
 

@@ -34,8 +34,9 @@ public sealed record RaftMembershipChange(IReadOnlyList<RaftWantedMember> Member
     public RaftJointUse Joint { get; init; }
 
     /// <summary>
-    /// Makes the change even if most voters are away or lack the log, or no leader has heard a new voter. Start those
-    /// nodes first: until they have the log, nothing is committed, and if the leader fails, no other can be elected.
+    /// Makes the change even if most voters are unreachable or lack the log, or no leader has heard a new voter. Start
+    /// those nodes first: until they have the log, nothing is committed, and if the leader fails, no other can be
+    /// elected.
     /// </summary>
     public bool Force { get; init; }
 
@@ -81,13 +82,13 @@ public sealed record RaftMembershipChange(IReadOnlyList<RaftWantedMember> Member
 /// <summary>Why the members were not changed.</summary>
 public enum MembershipChangeFailure
 {
-    /// <summary>Another change, or a leadership transfer, was under way until the time-out.</summary>
+    /// <summary>Another change, or a leadership transfer, was in progress until the time-out.</summary>
     Busy,
 
     /// <summary>Another configuration is in force than was expected.</summary>
     ConfigurationChanged,
 
-    /// <summary>The leader refused, most often because a majority would be nodes that are away.</summary>
+    /// <summary>The leader refused, most often because a majority would be unreachable.</summary>
     Refused,
 }
 

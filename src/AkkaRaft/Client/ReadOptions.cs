@@ -26,8 +26,8 @@ public sealed record ReadOptions
     /// <summary>
     /// For <see cref="ReadConsistency.Local"/>: the node answers if it has applied the commit index that a leader told
     /// it within this time. Above 0, up to 1 day, or null for any age; a time below <c>heartbeat-interval</c> and the
-    /// network's delay is seldom met. The state may be older in true time: the message was under way for some time, and
-    /// a leader that is cut off notices that only after <c>election-timeout-max</c>.
+    /// network's delay is seldom met. The state may be older in true time: the message was in flight for some time, and
+    /// a partitioned leader notices that only after <c>election-timeout-max</c>.
     /// </summary>
     public TimeSpan? MaxStaleness { get; init; }
 

@@ -1,6 +1,6 @@
 namespace AkkaRaft;
 
-/// <summary>Names an entry for ever. Two logs that hold the same id are equal up to there (Raft 5.3).</summary>
+/// <summary>Identifies an entry permanently. Two logs that hold the same id are equal up to there (Raft 5.3).</summary>
 /// <param name="Index">The entry's place in the log.</param>
 /// <param name="Term">The term of the leader that made it.</param>
 public readonly record struct EntryId(LogIndex Index, Term Term)

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaRaft;
 
-/// <summary>The name of a Raft node, unique in its cluster for ever, whatever its address or process.</summary>
+/// <summary>The name of a Raft node, permanently unique in its cluster, whatever its address or process.</summary>
 /// <param name="Value">1 to 64 characters of <c>A-Z a-z 0-9 - _ .</c>; <see cref="Parse"/> checks it.</param>
 public readonly record struct NodeId(string Value) : IComparable<NodeId>
 {

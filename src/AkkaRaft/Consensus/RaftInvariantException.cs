@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace AkkaRaft;
 
 /// <summary>
-/// A rule on which Raft's safety rests is broken, by a bug here or by a peer. The node stops rather than go on with
-/// data that it cannot trust; what it acknowledged is in its journals and at its peers.
+/// A Raft safety invariant is violated, by a bug here or by a peer. The node stops rather than go on with data that it
+/// cannot trust; what it acknowledged is in its journals and at its peers.
 /// </summary>
 public sealed class RaftInvariantException : Exception
 {

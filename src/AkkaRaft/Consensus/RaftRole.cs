@@ -12,7 +12,7 @@ public enum RaftRole
     /// <summary>Asks whether it could win an election, without disturbing other nodes (thesis 9.6).</summary>
     PreCandidate,
 
-    /// <summary>Stands for election in a term of its own (Raft 5.2).</summary>
+    /// <summary>Has started an election in a new term (Raft 5.2).</summary>
     Candidate,
 
     /// <summary>Takes proposals and replicates them (Raft 5.3).</summary>

@@ -2,7 +2,7 @@ namespace AkkaRaft.Events;
 
 /// <summary>
 /// Another configuration is in force at the node: one was appended to its log, which counts at once (Raft 6), or was
-/// cut off again, or came with a snapshot.
+/// truncated from it, or came with a snapshot.
 /// </summary>
 /// <param name="Configuration">The one in force now, which may not be committed yet.</param>
 public sealed record ConfigurationChanged(RaftConfiguration Configuration) : RaftEvent;

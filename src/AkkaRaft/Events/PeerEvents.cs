@@ -1,13 +1,13 @@
 namespace AkkaRaft.Events;
 
 /// <summary>
-/// A peer is silent; published once for each silence. A leader notices after <c>akka.raft.election-timeout-max</c>. Any
+/// A peer is unreachable; published once per outage. A leader notices after <c>akka.raft.election-timeout-max</c>. Any
 /// node notices a peer that it has not heard since it joined, after <c>akka.raft.peer-unreachable-warning-after</c>.
 /// Otherwise followers expect nothing of each other.
 /// </summary>
-/// <param name="Peer">The silent peer.</param>
+/// <param name="Peer">The unreachable peer.</param>
 /// <param name="Address">Where the node looks for it, <c>host:port</c>.</param>
-/// <param name="Silence">How long the peer has been silent.</param>
+/// <param name="Silence">How long the peer has been unreachable.</param>
 public sealed record PeerUnreachable(NodeId Peer, string Address, TimeSpan Silence) : RaftEvent;
 
 /// <summary>A peer was heard first since this node joined, or again after <see cref="PeerUnreachable"/>.</summary>

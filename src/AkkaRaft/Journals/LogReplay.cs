@@ -55,7 +55,7 @@ internal sealed class LogReplay
                 _hasBegun = true;
                 return null;
             default:
-                return $"a {stored.GetType().Name} stands in a log journal";
+                return $"a log journal contains a {stored.GetType().Name}";
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class LogReplay
         }
 
         return _wasCut && (_compacted is null || _compacted.Value.Index < Outline.Base.Index)
-            ? $"the events before entry {Outline.Base.Index.Next} are gone, and nothing stands for them"
+            ? $"the events before entry {Outline.Base.Index.Next} are missing, and no snapshot covers them"
             : null;
     }
 

@@ -204,7 +204,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
     }
 
     protected static RaftInvariantException Unreadable(string what) =>
-        new($"The stored journal is damaged or was written by two nodes: {what}. Nothing was changed. Restore it, or "
+        new($"The stored journal is corrupt or was written by two nodes: {what}. Nothing was changed. Restore it, or "
             + "remove the node and add it again empty.");
 
     string Name => _kind == JournalKind.Term ? "term journal" : "log journal";

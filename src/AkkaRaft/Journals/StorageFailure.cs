@@ -26,7 +26,7 @@ internal static class StorageFailure
         "The plug-in cannot work as it is configured: correct its block in the configuration, and see that the "
         + "application references the database's driver.";
 
-    const string Damaged = "What is stored is damaged. " + SnapshotErrors.WaysOut;
+    const string Damaged = "The stored data is corrupt. " + SnapshotErrors.WaysOut;
 
     /// <summary>Null if the failure may pass.</summary>
     public static string? WayOut(Exception? cause) =>

@@ -92,7 +92,7 @@ internal sealed class TermJournal : NodeJournal
                 _changes++;
                 break;
             default:
-                throw Unreadable($"a {stored.GetType().Name} stands in a term journal");
+                throw Unreadable($"a term journal contains a {stored.GetType().Name}");
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class TermJournal : NodeJournal
             Lost = _lost, Basis = _basis, Floor = _floor, Attempts = _attempts,
             HasOneCopy = !isSame || _missing is not null,
             Fault = !isOutdated ? fault
-                : new NodeFault(JournalKind.Log, FaultType.Corrupt, $"the log is older than {_file!.Path}"),
+                : new NodeFault(JournalKind.Log, FaultType.Corrupt, $"the WAL is older than {_file!.Path}"),
             IsLogOutdated = isOutdated,
         };
     }

@@ -5,10 +5,10 @@ internal static class WaysOut
 {
     public const string OfLostEnd =
         "If other nodes of the group have a leader, remove this node from it, empty its folder, and add it again. "
-        + "Otherwise restore a backup (docs/recovery.md), or put back a copy of the whole data-dir that was made "
-        + "after the process last stopped.";
+        + "Otherwise restore a backup (docs/recovery.md), or a copy of the entire data-dir that was made after the "
+        + "process last stopped.";
 
     /// <summary>The journals can still be read up to the damage.</summary>
     public const string OfCorruption =
-        OfLostEnd + " If the group uses format 5, recover keeps what precedes the damage.";
+        OfLostEnd + " If the group uses format 5, recover keeps what precedes the corruption.";
 }

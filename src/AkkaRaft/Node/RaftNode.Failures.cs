@@ -44,8 +44,8 @@ internal sealed partial class RaftNode
                     $"Node \"{_settings.NodeId}\" stops: {told.TrimEnd('.')}. {way}", cause));
             return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
                 $"Node \"{_settings.NodeId}\" stops: its journal failed {_trouble.Failures} times in a row ({told}). "
-                + $"What it acknowledged is in {_options.DataPlace} and at its peers. Mend the storage (disk full? "
-                + "database down?) and start it again. If the stored data itself is damaged: "
+                + $"What it acknowledged is in {_options.DataPlace} and at its peers. Fix the storage (disk full? "
+                + "database down?) and restart the node. If the stored data itself is corrupt: "
                 + SnapshotErrors.WaysOut, cause));
         }
 

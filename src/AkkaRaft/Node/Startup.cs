@@ -316,14 +316,15 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         // Join and auto-join only decide what an empty folder becomes.
         if (settings.Join || settings.AutoJoin || stored.FirstConfiguration.Equals(configured)) return;
         throw stored.FirstConfiguration.Members.IsEmpty
-            ? Refuse($"it joined its cluster, the configuration says that it founded one with the members {configured}",
+            ? Refuse("it joined its cluster, but the configuration says that it bootstrapped one with the members "
+                + $"{configured}",
                 $"Set {settings.PathOf(SettingKeys.Join)} = on, and members to []; or set "
                 + $"{settings.PathOf(SettingKeys.AutoJoin)} = on.")
-            : Refuse($"its cluster was founded with the members {stored.FirstConfiguration}, the configuration says "
-            + $"{configured}",
-            "Name the members that the cluster was founded with, the same on each node; the log has the current "
-            + "members and their addresses. If all members have new addresses and no longer find each other, run "
-            + "recover --addresses, or RaftOfflineNode.ChangeAddresses, on each of them.");
+            : Refuse($"its cluster was bootstrapped with the members {stored.FirstConfiguration}, but the "
+            + $"configuration says {configured}",
+            "List the cluster's initial members, identically on every node; the log has the current members and their "
+            + "addresses. If all members have new addresses and no longer find each other, run recover --addresses, or "
+            + "RaftOfflineNode.ChangeAddresses, on each of them.");
     }
 
     RaftNodeException RefuseLoss(LostRows lost)

@@ -3,15 +3,16 @@ using AkkaRaft.Journals;
 
 namespace AkkaRaft;
 
-/// <summary>The log of a data folder that no process uses.</summary>
-/// <param name="Place">The log's folder.</param>
+/// <summary>The write-ahead log (WAL) of a data folder that no process uses.</summary>
+/// <param name="Place">The WAL's folder.</param>
 /// <param name="Bytes">The size of its files.</param>
-/// <param name="NeededBytes">What the events need of it. The rest is room, and goes when the log is used.</param>
+/// <param name="NeededBytes">What the events need of it. The rest is free space, reclaimed when the WAL is
+/// used.</param>
 /// <param name="Journals">Two for each node: its log, and its term with the vote.</param>
 public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     IReadOnlyList<RaftOfflineJournal> Journals)
 {
-    /// <summary>File and offset of a last write that is not whole, which the next start drops; else null.</summary>
+    /// <summary>File and offset of an incomplete last write, which the next start drops; else null.</summary>
     public string? CutAt { get; init; }
 
     /// <summary>Where the log breaks off although more was stored; else null.</summary>
@@ -25,10 +26,12 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         && Nodes.All(node => node.Outcome == RaftCheckOutcome.Intact);
 
     /// <summary>
-    /// Verifies the log and its nodes' snapshots and other files, and changes nothing. Foreign files are ignored.
+    /// Verifies the write-ahead log and its nodes' snapshots and other files, and changes nothing. Foreign files are
+    /// ignored.
     /// </summary>
     /// <param name="dataDir">The data folder, <see cref="RaftSettings.DataDir"/>.</param>
-    /// <exception cref="RaftStorageException">There is no log, a process uses it, or it cannot be read.</exception>
+    /// <exception cref="RaftStorageException">There is no write-ahead log, a process uses it, or it cannot be
+    /// read.</exception>
     public static RaftOfflineLog Read(string dataDir)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
@@ -49,7 +52,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
                 return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
                     found.Segments.Sum(segment => segment.Live),
                     [.. JournalsOf(found.Contents, dataDir), .. gone.Select(mark =>
-                        Of(mark.Owner, "log", 1, 0) with { Damage = "the log has nothing of this node" })])
+                        Of(mark.Owner, "log", 1, 0) with { Damage = "the write-ahead log has no data of this node" })])
                 {
                     CutAt = found.CutAt,
                     LostEnd = found.LostEnd,
@@ -67,7 +70,8 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or RaftInvariantException or JournalRefusedException or SerializationException)
         {
-            throw new RaftStorageException($"The log in {place} cannot be read: {FileTrouble.Words(unreadable)}. "
+            throw new RaftStorageException($"The write-ahead log in {place} cannot be read: "
+                + $"{FileTrouble.Words(unreadable)}. "
                 + $"Nothing was changed. {StorageFailure.WayOut(unreadable) ?? FileTrouble.KnownWayOut(unreadable)}"
                     .TrimEnd(), unreadable);
         }
@@ -153,5 +157,5 @@ public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId
     /// <summary>One line for a log.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, {Name}: events {First} to {Last}, {Bytes} bytes")
-        + (Damage is { } damage ? $"; DAMAGED: {damage}" : "");
+        + (Damage is { } damage ? $"; CORRUPT: {damage}" : "");
 }

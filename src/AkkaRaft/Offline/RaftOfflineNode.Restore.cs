@@ -12,17 +12,17 @@ namespace AkkaRaft;
 public sealed partial class RaftOfflineNode
 {
     /// <summary>
-    /// Makes the data of a new cluster's node from a backup. Restore all founders from one backup with the same
+    /// Makes the data of a new cluster's node from a backup. Restore all initial members from one backup with the same
     /// <see cref="RaftSettings.Members"/>, or restore one and add the others. Use a new cluster id for each restore:
     /// two clusters with one id cannot tell their nodes and clients apart, and no check can notice it.
     /// </summary>
     /// <param name="system">Runs the journals.</param>
-    /// <param name="settings">The node's settings, with the new cluster's id and founders. The data folder must be
-    /// empty or missing.</param>
+    /// <param name="settings">The node's settings, with the new cluster's id and initial members. The data folder must
+    /// be empty or missing.</param>
     /// <param name="backup">A file that <c>RaftClient.Backup</c> made.</param>
     /// <returns>The node's data. Dispose it before you start the node.</returns>
     /// <exception cref="RaftSettingsException">The settings are invalid, or name the backup's own cluster.</exception>
-    /// <exception cref="RaftBackupException">The file is no backup, damaged, or unreadable. Nothing was
+    /// <exception cref="RaftBackupException">The file is not a backup, or is corrupt or unreadable. Nothing was
     /// changed.</exception>
     /// <exception cref="RaftStorageException">There is data already (nothing was changed), or the journals failed:
     /// empty the folder and try again.</exception>
@@ -95,8 +95,8 @@ public sealed partial class RaftOfflineNode
     {
         var errors = new List<string>();
         if (settings.Join)
-            errors.Add($"{settings.PathOf(SettingKeys.Join)} = on: a restored node founds a cluster. Set it off, and "
-                + $"{settings.PathOf(SettingKeys.Members)} to the nodes that are restored from this backup.");
+            errors.Add($"{settings.PathOf(SettingKeys.Join)} = on: a restored node bootstraps a cluster. Set it to "
+                + $"off, and {settings.PathOf(SettingKeys.Members)} to the nodes that are restored from this backup.");
         else if (settings.Self is null)
             errors.Add($"{settings.PathOf(SettingKeys.NodeId)} = \"{settings.NodeId}\" is not an initial member. "
                 + "Restore the initial members, and start this node with an empty folder: it joins by itself.");

@@ -99,7 +99,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes this survivor the only voter, for good. Use it only when a majority is lost. Acknowledged entries that
+    /// Makes this survivor the only voter, irreversibly. Use it only when a majority is lost. Acknowledged entries that
     /// this node lacks are lost; all its own count, committed or not. The new configuration has a mark, by which a lost
     /// node that comes back is refused (docs/recovery.md). The started node leads at once. Start the other survivors
     /// with empty folders and <see cref="RaftSettings.Join"/>.

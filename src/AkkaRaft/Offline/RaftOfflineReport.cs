@@ -11,7 +11,7 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// <summary>The stored term.</summary>
     public required Term Term { get; init; }
 
-    /// <summary>The last entry that only a snapshot covers; 0/0 if the log is whole.</summary>
+    /// <summary>The last entry that only a snapshot covers; 0/0 if the log is complete.</summary>
     public required EntryId Base { get; init; }
 
     /// <summary>
@@ -40,7 +40,9 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// <summary>Confirmed data that the journals lost: the node refuses to start. Null if no loss is known.</summary>
     public RaftLostRows? Lost { get; init; }
 
-    /// <summary>What is corrupt, with file and offset. The report is of the rest. Null if all is intact.</summary>
+    /// <summary>
+    /// What is corrupt, with file and offset. The report covers the intact part. Null if all is intact.
+    /// </summary>
     public string? Corruption { get; init; }
 
     /// <summary>

@@ -55,7 +55,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         {
             var mark = LogMark.Read(files);
             var fault = mark is null ? $"{path} is gone"
-                : mark.Number != number ? $"{path} names other data than the log has"
+                : mark.Number != number ? $"{path} refers to data other than that in the write-ahead log"
                 : mark.Fault;
             if (fault is not null) _corruption.Add(fault);
             return mark?.Number == number ? mark : null;
@@ -91,7 +91,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         return (new TermJournalRecovered(copy?.Identity ?? identity, newest?.Term ?? Term.Zero, newest?.VotedFor)
         {
             Basis = newest?.Basis, Floor = newest?.Floor, IsLogOutdated = isOutdated,
-            Fault = isOutdated ? new(JournalKind.Log, FaultType.Corrupt, $"the log is older than {path}") : null,
+            Fault = isOutdated ? new(JournalKind.Log, FaultType.Corrupt, $"the WAL is older than {path}") : null,
         }, copy is not null);
     }
 

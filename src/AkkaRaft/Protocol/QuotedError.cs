@@ -25,14 +25,15 @@ internal static partial class QuotedError
     [GeneratedRegex("""
         \s?\b(?:
           (?:The\ request|This\ one)\ was\ not\ appended
-        | (?:Nothing\ was\ (?:changed|sent)|Surely\ not\ applied|The\ query\ was\ not\ answered)
+        | (?:Nothing\ was\ (?:changed|sent)|(?:Surely|Definitely)\ not\ applied|The\ query\ was\ not\ answered)
         | This\ copy(?:\ of\ the\ command)?\ was\ not\ applied(?:;\ what\ became\ of\ others\ is\ forgotten)?
         | Entry\ \S+\ was\ not\ applied
         | None\ was\ opened,\ and\ nothing\ was\ applied
         | The\ request\ was\ carried\ out;\ only\ its\ result\ is\ not\ sent
         | It\ may\ or\ may\ not\ be\ committed\.\ Read\ the\ state\ before\ you\ try\ again
         | It\ may\ have\ been\ applied,\ or\ may\ still\ be\.
-          \ Read\ the\ state\ before\ you\ propose\ it\ again,\ unless\ twice\ does\ no\ harm
+          \ Read\ the\ state\ before\ you
+          \ (?:retry,\ unless\ the\ command\ is\ idempotent|propose\ it\ again,\ unless\ twice\ does\ no\ harm)
         )\.
         """, RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Outcomes();

@@ -4,12 +4,12 @@ internal static class SnapshotErrors
 {
     /// <summary>For an unreadable snapshot: the node has no other copy of its content.</summary>
     public const string WaysOut =
-        "There are two ways out: put back a copy of the whole data-dir that was made after any of its nodes last "
-        + "ran; or remove the node from the group, empty its group's folder and add it again: then it gets everything "
-        + "from a peer.";
+        "There are two ways to recover: restore a copy of the entire data-dir that was made after any of its nodes "
+        + "last ran; or remove the node from the group, empty its group's folder and add it again, so that it gets "
+        + "everything from a peer.";
 
     /// <summary>For a snapshot that the state machine refuses: the machine may have changed.</summary>
     public static string WaysOutOf(Exception cause) => cause is not PayloadUnreadableException ? WaysOut :
         "If the application's types have changed, change them so that they read this, and start the node again: the "
-        + "data stays as it is. If it is damaged: " + WaysOut;
+        + "data stays as it is. If it is corrupt: " + WaysOut;
 }

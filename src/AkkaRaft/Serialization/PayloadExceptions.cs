@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>This node cannot read a command, query, result or snapshot. Nothing was changed.</summary>
-/// <remarks>The bytes are damaged, the type is not registered, or the serializer is missing or fails.</remarks>
+/// <remarks>The bytes are corrupt, the type is not registered, or the serializer is missing or fails.</remarks>
 public sealed class PayloadUnreadableException : Exception
 {
     internal PayloadUnreadableException(int serializerId, string manifest, string message, Exception? cause = null)

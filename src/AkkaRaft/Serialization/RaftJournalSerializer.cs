@@ -50,7 +50,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         {
             throw new SerializationException(
                 $"A journal event of kind \"{manifest}\" ({bytes?.Length ?? 0} bytes) cannot be read: {e.Message}. "
-                + "Nothing was changed. The database is damaged, or a newer version of AkkaRaft wrote it: start that "
+                + "Nothing was changed. The database is corrupt, or a newer version of AkkaRaft wrote it: start that "
                 + "version, or restore the node's data.", e);
         }
     }

@@ -28,8 +28,8 @@ internal static class SerializerRegistration
         if (errors.Count > 0)
         {
             throw new RaftSettingsException(
-                "AkkaRaft cannot register its serializers: the configuration gives their names or ids away. Nothing "
-                + "was started.", errors);
+                "AkkaRaft cannot register its serializers: the configuration assigns their names or ids to others. "
+                + "Nothing was started.", errors);
         }
 
         var handedOut = system.Serialization;

@@ -37,8 +37,8 @@ internal static class ConfigWarnings
         return
         [
             .. config.Root.GetObject().Items.Keys.Where(key => key.StartsWith('\ufeff')).Select(key =>
-                $"{key.TrimStart('\ufeff')}: a byte order mark stands before it, which makes it another key. "
-                + "HoconFile.Read(path) reads the file without."),
+                $"{key.TrimStart('\ufeff')}: a byte order mark precedes it, which makes it a different key. "
+                + "HoconFile.Read(path) strips the mark."),
             .. AkkaHocon.Loops(config).Select(loop => $"{loop.Path} = {loop.Written}: {AkkaHocon.Misread}"),
         ];
     }

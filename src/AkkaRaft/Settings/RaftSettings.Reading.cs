@@ -151,5 +151,5 @@ public sealed partial class RaftSettings
     static ulong? ParseSeed(string text) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
             ? seed
-            : throw new FormatException("it must be empty or a whole number from 0 to 18446744073709551615.");
+            : throw new FormatException("it must be empty or an integer from 0 to 18446744073709551615.");
 }

@@ -45,7 +45,7 @@ public sealed partial class RaftSettings
         private set;
     }
 
-    /// <summary>The whole first configuration, the same on each node. Required unless <see cref="Join"/>.</summary>
+    /// <summary>All initial members, identical on every node. Required unless <see cref="Join"/>.</summary>
     public IReadOnlyList<RaftMember> Members { get; private set; } = [];
 
     /// <summary>Whether the node waits until <c>RaftClient.AddMember</c> adds it to a group. Default false.</summary>
@@ -57,7 +57,9 @@ public sealed partial class RaftSettings
     /// </summary>
     public bool AutoJoin { get; private set; }
 
-    /// <summary>How long a member must be silent before a new storage of its name replaces it. Default 10 s.</summary>
+    /// <summary>
+    /// How long a member must be unreachable before a new storage of its name replaces it. Default 10 s.
+    /// </summary>
     public TimeSpan ReplaceAfter { get; private set; }
 
     /// <summary>The service in Akka.Discovery that gives further addresses of nodes. Default empty: none.</summary>
@@ -150,13 +152,13 @@ public sealed partial class RaftSettings
     /// <summary>The most requests that wait for the next batch. Default 20,000.</summary>
     public int MaxBufferedRequests { get; private set; }
 
-    /// <summary>The silence after which the node logs a peer's address. Default 10 s.</summary>
+    /// <summary>How long a peer is unreachable before the node logs its address. Default 10 s.</summary>
     public TimeSpan PeerUnreachableWarningAfter { get; private set; }
 
-    /// <summary>The time between greetings to a silent peer. Default 1 s.</summary>
+    /// <summary>The interval between handshakes with an unreachable peer. Default 1 s.</summary>
     public TimeSpan GreetingInterval { get; private set; }
 
-    /// <summary>0 to 100: the possible leader with the highest stands first. Default 50.</summary>
+    /// <summary>0 to 100: the eligible node with the highest value starts an election first. Default 50.</summary>
     public int ElectionPriority { get; private set; }
 
     /// <summary>Whether a stopping leader first transfers its leadership. Default true.</summary>
@@ -177,7 +179,7 @@ public sealed partial class RaftSettings
     /// <summary>The file for protocol events (docs/trace.md). Default empty: none.</summary>
     public string TraceFile { get; private set; } = "";
 
-    /// <summary>The life of a client session without entries, in log time; at least 1 s. Default 10 minutes.</summary>
+    /// <summary>The lifetime of an idle client session, in log time; at least 1 s. Default 10 minutes.</summary>
     /// <remarks>A session keeps the value of the leader that opened it.</remarks>
     public TimeSpan SessionTimeout { get; private set; }
 

@@ -56,12 +56,12 @@ internal sealed class SettingsReader
         return time;
     });
 
-    public int Count(string key) => Read(key, "a whole number, such as 1000", (config, k) =>
+    public int Count(string key) => Read(key, "an integer, such as 1000", (config, k) =>
         int.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
     /// <summary><see cref="int.MaxValue"/> for "unlimited".</summary>
     public int Limit(string key) =>
-        Read(key, "a whole number, such as 5, or unlimited",
+        Read(key, "an integer, such as 5, or unlimited",
             (config, k) => config.GetString(k, "") is var text && text == "unlimited"
         ? int.MaxValue
         : int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));

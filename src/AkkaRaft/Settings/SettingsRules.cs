@@ -120,7 +120,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     internal static string? TooManyMembers(RaftSettings settings) => settings.Members.Count <= Configuration.MaxMembers
         ? null
         : $"{settings.PathOf(SettingKeys.Members)} = [{settings.Members.Count} members]: a group has at most "
-            + $"{Configuration.MaxMembers} members. Found it with three, five or seven, and add others as learners.";
+            + $"{Configuration.MaxMembers} members. Bootstrap it with three, five or seven, and add others as "
+            + "learners.";
 
     // For an application's own journal this is unknown until it is open; the node's first start checks again.
     bool MayBeInUse()
@@ -196,7 +197,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         Holds(
             SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, SettingKeys.AppendMaxBytes,
             settings.AppendMaxBytes, 0,
-            "one AppendEntries of the largest size must be allowed to be under way");
+            "one AppendEntries of the largest size must be allowed in flight");
         Holds(
             SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, SettingKeys.MaxCommandSize,
             settings.MaxCommandSize, RaftSettings.EntryOverhead,
@@ -271,7 +272,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         Holds(
             SettingKeys.SnapshotWindowBytes, settings.SnapshotWindowBytes, SettingKeys.SnapshotChunkBytes,
             settings.SnapshotChunkBytes, 0,
-            "one message with a piece of a snapshot must be allowed to be under way");
+            "one message with a piece of a snapshot must be allowed in flight");
     }
 
     void CheckPayloadTypes()
@@ -280,8 +281,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         {
             Error(
                 SettingKeys.PayloadTypeNames, Of(name),
-                "there is no such type. Write Namespace.Type, Assembly; the assembly must stand beside the "
-                + "application.");
+                "there is no such type. Write Namespace.Type, Assembly; the assembly must be in the application's "
+                + "folder.");
         }
     }
 

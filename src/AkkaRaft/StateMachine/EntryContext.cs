@@ -12,8 +12,8 @@ namespace AkkaRaft;
 public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOffset Time)
 {
     /// <summary>
-    /// The time that has passed under the group's leaders, by their monotonic clocks. It never falls along the log, and
-    /// stands still while no node leads. Between two entries at least their difference has passed, once no member
+    /// The time that has passed under the group's leaders, by their monotonic clocks. It never decreases along the log,
+    /// and is paused while there is no leader. Between two entries at least their difference has passed, once no member
     /// runs release 0.2. A restart of all nodes loses the time since the last entry: at most a minute while a client
     /// session is open. 0 as long as a member runs a release before 0.2 (docs/formats.md).
     /// </summary>

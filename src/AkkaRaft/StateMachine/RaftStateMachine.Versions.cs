@@ -6,14 +6,14 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
-    /// Declares a version: needed to do something else with known commands. The group goes over to it in one entry,
-    /// once all members have it; until then each node does what the version before did. Afterwards a node without it
-    /// refuses to start.
+    /// Declares a version: needed to do something else with known commands. The group upgrades to it in one entry, once
+    /// all members have it; until then each node does what the version before did. Afterwards a node without it refuses
+    /// to start.
     /// </summary>
     /// <param name="number">2 for the first change, then 3, and so on. Keep a declaration as long as a group may have
     /// an older version.</param>
     /// <param name="upgrade">Turns the state of the version before into that of this one. It runs once on each node, in
-    /// the entry with which the group goes over, and may use what a command handler may.</param>
+    /// the entry with which the group upgrades, and may use what a command handler may.</param>
     /// <exception cref="ArgumentException">The version is declared already, or less than 2.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Version(int number, Action? upgrade = null) =>
@@ -58,8 +58,8 @@ public abstract partial class RaftStateMachine
             command => handler((TCommand)command), since);
 
     /// <summary>
-    /// Leaders refuse this command from now on; it is surely not applied. Its handler must stay for stored entries, and
-    /// may go in the release after that.
+    /// Leaders refuse this command from now on; it is definitely not applied. Its handler must stay for stored entries,
+    /// and may go in the release after that.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
     /// <exception cref="ArgumentException">It has no handler.</exception>

@@ -120,7 +120,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     /// <summary>
     /// Registers how snapshots are taken and restored, with the whole state as one object (Raft 7). Without snapshots
-    /// the log grows for ever, and a node that starts applies all of it again.
+    /// the log grows without bound, and a node that starts applies all of it again.
     /// </summary>
     /// <typeparam name="T">A type that the payload serializer can write; this registers it. The serialized state is in
     /// memory for a while, and at most 2 GiB: above some tens of megabytes use the streaming form.</typeparam>

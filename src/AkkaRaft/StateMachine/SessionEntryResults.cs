@@ -30,7 +30,7 @@ internal static class SessionEntryResults
             + (cause is null ? "be serialized; the nodes' logs say more." : "be serialized.");
 
     static string Forgotten(LogIndex index) =>
-        $"The command was applied at index {index}, but its result is not kept any more: the session's results were "
-        + "more than its limit in bytes. Do not send the command again. Raise akka.raft.sessions.max-result-bytes on "
-        + "the nodes, or return less.";
+        $"The command was applied at index {index}, but its result is no longer kept: the session's results exceeded "
+        + "its byte limit. Do not retry the command. Raise akka.raft.sessions.max-result-bytes on the nodes, or return "
+        + "less.";
 }

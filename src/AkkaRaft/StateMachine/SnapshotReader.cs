@@ -21,7 +21,7 @@ internal sealed class SnapshotReader(
 
     public async Task RequireEnd()
     {
-        if (await Fill()) throw Bad($"{_piece.Length} bytes stand behind its end");
+        if (await Fill()) throw Bad($"{_piece.Length} bytes follow its end");
     }
 
     /// <summary>For the checksum's sake.</summary>

@@ -53,7 +53,7 @@ public enum RaftHappeningKind
     /// <summary>The node's journals.</summary>
     Disk,
 
-    /// <summary>The way to another node.</summary>
+    /// <summary>The connection to another node.</summary>
     Peer,
 
     /// <summary>The node's start and end, and what only newer releases know.</summary>
@@ -66,7 +66,7 @@ public sealed record RaftTraffic
     /// <summary>Commands that the node committed as the leader.</summary>
     public long Committed { get; init; }
 
-    /// <summary>Commands that it refused, surely not applied.</summary>
+    /// <summary>Commands that it refused, definitely not applied.</summary>
     public long Refused { get; init; }
 
     /// <summary>Commands that were in its log when it lost its leadership.</summary>

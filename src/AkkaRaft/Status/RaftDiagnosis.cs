@@ -1,7 +1,8 @@
 namespace AkkaRaft;
 
-/// <summary>Why there is no leader, why nothing is committed, and which node is odd, from the evidence of all
-/// nodes.</summary>
+/// <summary>
+/// Why there is no leader, why nothing is committed, and which node is unhealthy, from the evidence of all nodes.
+/// </summary>
 /// <param name="NoLeader">The first answer.</param>
 /// <param name="CommitStuck">The second answer.</param>
 /// <param name="Explanations">The evidence, ordered by node.</param>
@@ -14,7 +15,7 @@ public sealed record RaftDiagnosis(
     /// findings of <see cref="NoLeader"/> say of a node.</summary>
     public RaftAnswer OddNodes { get; init; } = new("Nothing is said of single nodes.", []);
 
-    /// <summary>Whether there is a leader, and commits go on. Nodes may be odd all the same.</summary>
+    /// <summary>Whether there is a leader, and commits progress. Some nodes may still be unhealthy.</summary>
     public bool IsWell => NoLeader.Findings.Count == 0 && CommitStuck.Findings.Count == 0;
 
     /// <summary>One line for logs.</summary>
@@ -23,7 +24,7 @@ public sealed record RaftDiagnosis(
 
 /// <summary>An answer with its causes.</summary>
 /// <param name="Verdict">One sentence.</param>
-/// <param name="Findings">The causes, the most important first; empty if all is well.</param>
+/// <param name="Findings">The causes, the most important first; empty if there is no problem.</param>
 public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findings)
 {
     /// <summary>One line for logs.</summary>
@@ -71,7 +72,7 @@ public enum RaftCause
     /// <summary>Other nodes hear a leader, but this client does not reach it.</summary>
     LeaderNotReachedFromHere,
 
-    /// <summary>Running voters do not reach each other: the network is cut, or an address is wrong.</summary>
+    /// <summary>Running voters do not reach each other: the network is partitioned, or an address is wrong.</summary>
     VotersDoNotHearEachOther,
 
     /// <summary>Voters hear a leader that the candidate does not hear (thesis 4.2.3).</summary>
@@ -86,7 +87,7 @@ public enum RaftCause
     /// <summary>Several candidates split the votes of a term (Raft 5.2).</summary>
     VotesSplit,
 
-    /// <summary>A candidate's term was over before it stood (Raft 5.1).</summary>
+    /// <summary>A candidate started an election in a stale term (Raft 5.1).</summary>
     TermOver,
 
     /// <summary>A node has stopped, by request or by a failure.</summary>
@@ -95,7 +96,7 @@ public enum RaftCause
     /// <summary>A node reads its journals, or waits to open them again.</summary>
     NodeRecovering,
 
-    /// <summary>A node gets a snapshot, and cannot stand for election meanwhile (Raft 7).</summary>
+    /// <summary>A node is receiving a snapshot, and cannot start an election meanwhile (Raft 7).</summary>
     NodeInstallsSnapshot,
 
     /// <summary>A node is no voter (Raft 6).</summary>
@@ -104,7 +105,7 @@ public enum RaftCause
     /// <summary>A disk does not confirm its writes.</summary>
     DiskPending,
 
-    /// <summary>All is well: an election is under way, or its timer runs.</summary>
+    /// <summary>Nothing is wrong: an election is in progress, or its timer is running.</summary>
     ElectionUnderWay,
 
     /// <summary>Only a leader can commit (Raft 5.3).</summary>

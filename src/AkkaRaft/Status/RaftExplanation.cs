@@ -18,7 +18,7 @@ public sealed record RaftExplanation(RaftStatus Status)
             ? [new MajorityQuorum([.. voters])]
             : [new MajorityQuorum([.. voters]), new MajorityQuorum([.. outgoing])]);
 
-    /// <summary>Why the node does not stand for election now.</summary>
+    /// <summary>Why the node does not start an election now.</summary>
     public RaftElectionObstacle Obstacle { get; init; } = RaftElectionObstacle.TakesNoPart;
 
     /// <summary>Its last campaign since it joined, won or not, or null.</summary>
@@ -40,7 +40,7 @@ public sealed record RaftExplanation(RaftStatus Status)
     public override string ToString() => LogText.Of(this);
 }
 
-/// <summary>Why a node does not stand for election.</summary>
+/// <summary>Why a node does not start an election.</summary>
 public enum RaftElectionObstacle
 {
     /// <summary>No obstacle: it asks for votes, or will with its next tick.</summary>
@@ -52,7 +52,9 @@ public enum RaftElectionObstacle
     /// <summary>It hears a leader (Raft 5.2).</summary>
     LeaderAlive,
 
-    /// <summary>Its election timer runs since it heard a leader, voted or stood (Raft 5.2).</summary>
+    /// <summary>
+    /// Its election timer has been running since it heard a leader, voted or started an election (Raft 5.2).
+    /// </summary>
     TimerRunning,
 
     /// <summary>It is no voter in the present configuration, nor in the last committed one (Raft 6).</summary>

@@ -30,7 +30,7 @@ public enum RaftNodeFailure
     /// <summary>The node's data or surroundings do not fit its settings or its state machine.</summary>
     RefusedToStart,
 
-    /// <summary>A journal failed too often, or in a way that no retry mends.</summary>
+    /// <summary>A journal failed too often, or in a way that no retry fixes.</summary>
     JournalFailed,
 
     /// <summary>The state machine cannot restore a snapshot, or the store cannot read it.</summary>

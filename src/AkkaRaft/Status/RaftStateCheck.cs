@@ -42,7 +42,7 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
     /// </summary>
     public string? Table { get; init; }
 
-    /// <summary>That row's key, as JSON, cut after 500 characters.</summary>
+    /// <summary>That row's key, as JSON, truncated to 500 characters.</summary>
     public string? Key { get; init; }
 
     /// <summary>What an operator can do.</summary>

@@ -40,7 +40,7 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     /// <summary>The bytes of entries without a reply.</summary>
     public long InflightBytes { get; init; }
 
-    /// <summary>The snapshot on its way to the peer, or null.</summary>
+    /// <summary>The snapshot in flight to the peer, or null.</summary>
     public RaftSnapshotTransfer? Transfer { get; init; }
 
     /// <summary>Whether the peer has told the leader that it is repairing its log.</summary>
@@ -53,7 +53,7 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     public RaftReleaseStatus? Release { get; init; }
 }
 
-/// <summary>A snapshot on its way between two nodes.</summary>
+/// <summary>A snapshot in flight between two nodes.</summary>
 /// <param name="Peer">The other node.</param>
 /// <param name="Last">The last entry in the snapshot.</param>
 /// <param name="Moved">The bytes that this node has sent or received.</param>

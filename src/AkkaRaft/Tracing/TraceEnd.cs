@@ -29,7 +29,7 @@ internal readonly record struct TraceEnd(long Length, long Stamp)
 
     static IOException NoTrace(string path) =>
         new($"{path} exists and does not end like a trace. Nothing was changed. Name another file, or move this one "
-            + "away.");
+            + "elsewhere.");
 
     static ReadOnlySpan<byte> LineStart => """{"ts":"""u8;
 

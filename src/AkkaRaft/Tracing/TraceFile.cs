@@ -128,7 +128,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
         _file.Dispose();
         _report($"The trace {Path} of node {node} ends too early: a line could not be written ({problem}). Missing are "
             + $"{Start(lost)} and all later events of this process; the node itself goes on. Correct the cause, and "
-            + "move the file away before the node is started again: a trace with a gap cannot be checked.");
+            + "move the file elsewhere before you restart the node: a trace with a gap cannot be checked.");
     }
 
     static string Start(string line) => line.Length <= 200 ? line : line[..200] + "...";

@@ -67,7 +67,7 @@ public sealed class InjectionTests : HostedTest
 
         var unnamed = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup()
             .ShouldThrowAsync<GroupNotRunningException>();
-        unnamed.Message.ShouldBe("IRaft<Tally> stands for several groups: \"eu\", \"us\". Name one: "
+        unnamed.Message.ShouldBe("IRaft<Tally> identifies several groups: \"eu\", \"us\". Name one: "
             + "[FromKeyedServices(\"eu\")]. Nothing was sent.");
         var unknown = await Of("asia").GetGroup().ShouldThrowAsync<GroupNotRunningException>();
         unknown.Message.ShouldBe("IRaft<Tally> with the key \"asia\" has no such group. There are: \"eu\", "

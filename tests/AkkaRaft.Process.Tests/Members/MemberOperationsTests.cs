@@ -93,7 +93,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         (await wiped.Process!.Exited.WaitAsync(Patience)).ShouldBe(70);
         var why = string.Join('\n', wiped.LastLines(3));
         why.ShouldContain($"Node \"{wiped.Id}\"");
-        why.ShouldContain("its name stands for storage");
+        why.ShouldContain("its name has belonged to storage");
         why.ShouldContain("add it again");
 
         var change = new Operator(cluster, Report.WriteLine);
@@ -161,7 +161,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         await Patiently.Put(client, "k", "1");
         stranger.Errors.Lines.ShouldNotContain(line => line.Contains(" leads term ", StringComparison.Ordinal));
 
-        static bool IsRefusal(string line) => line.Contains("was founded with another list of members", StringComparison.Ordinal) && line.Contains("the same, letter for letter, on each node", StringComparison.Ordinal);
+        static bool IsRefusal(string line) => line.Contains("was bootstrapped with a different list of members", StringComparison.Ordinal) && line.Contains("must be identical on every node", StringComparison.Ordinal);
     });
 
     static async Task<string> Leader(ClusterClient client) => (await client.FindLeader(Patience, default)).Node.Value;

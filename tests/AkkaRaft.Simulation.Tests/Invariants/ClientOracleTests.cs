@@ -68,7 +68,7 @@ public sealed class ClientOracleTests
 
     [Fact]
     public void A_committed_command_whose_client_is_told_that_it_surely_was_not_carried_out_is_reported() =>
-        _world.Commits(1, 1).Ends(1, OperationOutcome.NotDone).ShouldBreak("operation 1", "surely not carried out",
+        _world.Commits(1, 1).Ends(1, OperationOutcome.NotDone).ShouldBreak("operation 1", "definitely not applied",
             "committed 1 times, last at index 1");
 
     [Fact]

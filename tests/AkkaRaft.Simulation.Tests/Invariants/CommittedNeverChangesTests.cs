@@ -25,7 +25,7 @@ public sealed class CommittedNeverChangesTests
     [Fact]
     public void A_cut_below_what_is_committed_is_reported_even_if_it_writes_the_same_again() =>
         _world.Wants(1, new AppendToLog(1, World.Entry(1, 1), [World.CommandAt(2, 1), World.CommandAt(3, 2)]))
-            .ShouldBreak("node 1", "to cut its log after 1/1", "committed up to 2");
+            .ShouldBreak("node 1", "to truncate its log after 1/1", "committed up to 2");
 
     World WithSnapshot() => _world.Commits(1, 3).Start(3, term: 2).Installs(3, _world.Snapshot(3, 2));
 
@@ -53,5 +53,5 @@ public sealed class CommittedNeverChangesTests
 
     [Fact]
     public void A_log_that_begins_anew_below_what_is_committed_is_reported() =>
-        _world.Wants(1, new RestartLog(1, World.Entry(1, 1))).ShouldBreak("node 1", "to cut its log after 1/1", "committed up to 2");
+        _world.Wants(1, new RestartLog(1, World.Entry(1, 1))).ShouldBreak("node 1", "to truncate its log after 1/1", "committed up to 2");
 }

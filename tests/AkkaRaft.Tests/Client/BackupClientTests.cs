@@ -58,7 +58,7 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         Tell(BackupChunk.Gone(Id(2), Next<BackupChunkRequest>(2)), from: 2);
         Tell(Ready(3, Next<BackupRequest>(3)), from: 3);
 
-        FailureOf<RaftBackupException>(backup).Message.ShouldContain("Throw away what the stream got");
+        FailureOf<RaftBackupException>(backup).Message.ShouldContain("Discard what was written to the stream");
     }
 
     [Fact]

@@ -150,7 +150,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
 
         var busy = FailureOf<MembershipChangeException>(add);
         busy.Failure.ShouldBe(MembershipChangeFailure.Busy);
-        busy.Message.ShouldContain("another change is under way, that of index 6");
+        busy.Message.ShouldContain("another change is in progress, at index 6");
         Asked.ShouldBeEmpty();
     }
 

@@ -20,7 +20,7 @@ public sealed class CorruptFolderTests
         var at = intact.IndexOfAny([.. "0123456789"], intact.IndexOf("number=", StringComparison.Ordinal));
         await File.WriteAllTextAsync(mark, $"{intact[..at]}{(char)(intact[at] ^ 1)}{intact[(at + 1)..]}");
 
-        (await Refusal(cluster)).ShouldContain(hasChecksum ? "checksum" : "has nothing of");
+        (await Refusal(cluster)).ShouldContain(hasChecksum ? "checksum" : "has no data of");
 
         await File.WriteAllTextAsync(mark, intact);
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 3);

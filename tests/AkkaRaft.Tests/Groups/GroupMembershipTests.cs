@@ -87,7 +87,7 @@ public sealed class GroupMembershipTests
         Directory.Delete(Path.GetDirectoryName(cluster.FolderOf(3))!, recursive: true);
         var wiped = cluster.Start(3);
         var stopped = await wiped.WhenStopped.WaitAsync(Patience);
-        stopped.Cause.ShouldNotBeNull().Message.ShouldContain("its name stands for storage");
+        stopped.Cause.ShouldNotBeNull().Message.ShouldContain("its name has belonged to storage");
         stopped.Cause.Message.ShouldContain("Remove the node from the members and add it again");
 
         await cluster.Stop(3);

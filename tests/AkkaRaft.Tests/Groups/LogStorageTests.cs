@@ -55,7 +55,7 @@ public sealed class LogStorageTests
         away.ForEach(file => File.Move(file, $"{file}.away"));
         var left = Directory.GetFiles(log);
 
-        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience))).Message.ShouldContain("newest part");
+        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience))).Message.ShouldContain("end of the write-ahead log");
 
         await cluster.Stop(1);
         Directory.GetFiles(log).ShouldBe(left, ignoreOrder: true);
@@ -103,6 +103,6 @@ public sealed class LogStorageTests
         File.Move($"{mark}.away", mark);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(data, "+log"), "*.log")) File.Delete(file);
 
-        RaftOfflineLog.Read(data).Journals.ShouldHaveSingleItem().Damage.ShouldNotBeNull().ShouldContain("nothing");
+        RaftOfflineLog.Read(data).Journals.ShouldHaveSingleItem().Damage.ShouldNotBeNull().ShouldContain("has no data");
     }
 }

@@ -67,7 +67,7 @@ public sealed class SqliteMoveTests
 
         var refused = await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience));
 
-        refused.Message.ShouldContain("put back a copy");
+        refused.Message.ShouldContain("restore a copy");
         IsInTheLog(cluster).ShouldBeFalse();
     }
 

@@ -95,7 +95,7 @@ public sealed class LogCompactionTests : JournalTestKit
 
         var damage = replay.End(out var log);
 
-        if (!isStoodFor) damage.ShouldNotBeNull().ShouldContain("nothing stands for them");
+        if (!isStoodFor) damage.ShouldNotBeNull().ShouldContain("no snapshot covers them");
         else (damage, log.Base, log.Entries.Single().Id).ShouldBe((null, Id(146, 11), Id(147, 11)));
     }
 

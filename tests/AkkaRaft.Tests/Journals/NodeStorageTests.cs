@@ -167,7 +167,7 @@ public sealed class NodeStorageTests : IDisposable
     [InlineData(28, "Make room")]
     [InlineData(24, "open more files")]
     [InlineData(11, "has the file open")]
-    [InlineData(5, "Look whether the path is right")]
+    [InlineData(5, "Check that the path is correct")]
     public void What_to_do_depends_on_the_number_that_the_system_gives(int error, string wayOut)
     {
         var failure = new IOException("it failed", error);

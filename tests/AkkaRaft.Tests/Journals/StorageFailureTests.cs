@@ -37,7 +37,7 @@ public sealed class StorageFailureTests
     [InlineData("42501", "lacks a right")]
     [InlineData("42P01", "hocon/postgresql.sql")]
     [InlineData("42703", "tables are missing, or are not those of")]
-    [InlineData("XX001", "damaged")]
+    [InlineData("XX001", "corrupt")]
     public void What_people_must_mend_has_a_way_out(string state, string way) =>
         StorageFailure.WayOut(new ServerError(state, "no")).ShouldNotBeNull().ShouldContain(way);
 
@@ -67,7 +67,7 @@ public sealed class StorageFailureTests
     [Fact]
     public void Stored_events_that_cannot_be_read_do_not_get_better() =>
         StorageFailure.WayOut(new SerializationException("event 7 cannot be read"))
-            .ShouldNotBeNull().ShouldContain("two ways out");
+            .ShouldNotBeNull().ShouldContain("two ways to recover");
 
     [Fact]
     public void Layers_above_the_cause_hide_nothing()

@@ -53,7 +53,7 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
         told.Happenings.Select(happening => (happening.Number, happening.Text)).ShouldBe(
         [
             (1, "7 commands were refused: too many waited."),
-            (2, "1 command waited when the node lost its leadership: it does not know what became of them."),
+            (2, "1 command was pending when the node lost leadership: outcome unknown."),
             (3, "5 commands were refused: too many waited."),
         ]);
         (told.Traffic.Refused, told.Traffic.Unknown).ShouldBe((12, 1));

@@ -16,7 +16,7 @@ public sealed class NodeIdentityTests : NodeTestKit
     [InlineData("of another group", "of group \"other\"")]
     [InlineData("for another node", "for node \"9\"")]
     [InlineData("of this node's own id", "of a node with this node's own id")]
-    [InlineData("of other founders", "founded with another list of members")]
+    [InlineData("of other founders", "bootstrapped with a different list of members")]
     [InlineData("for another storage", "Its disk was wiped, or its name is used twice, or the sender has not heard yet")]
     [InlineData("of another storage", "Remove node \"2\" from the members and add it again with an empty folder")]
     public void A_stranger_is_dropped_counted_and_told_to_people_once(string kind, string told)
@@ -143,7 +143,7 @@ public sealed class NodeIdentityTests : NodeTestKit
         node.Tell(Refusal());
 
         var cause = Group.ExpectMsg<NodeFailed>().Cause.Message;
-        cause.ShouldContain("in cluster \"test\" its name stands for storage ee since entry 3, according to node \"2\" "
+        cause.ShouldContain("in cluster \"test\" its name has belonged to storage ee since entry 3, according to node \"2\" "
             + "at 127.0.0.1:4002");
         cause.ShouldContain($"the storage here is {Own} (the test's probes)");
         cause.ShouldContain("Nothing was changed. Remove the node from the members and add it again with an empty folder, or give it a name of its own.");

@@ -86,7 +86,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     public void It_refuses_members_that_its_cluster_was_not_founded_with()
     {
         var settings = Settings(3);
-        RefusesToStart(settings, Identity(Settings(1)), Identity(settings).Storage).ShouldContain("founded with");
+        RefusesToStart(settings, Identity(Settings(1)), Identity(settings).Storage).ShouldContain("bootstrapped with");
     }
 
     /// <summary>Akka.Remote drops messages to another spelling of an address.</summary>
@@ -267,7 +267,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         var cause = Group.ExpectMsg<NodeFailed>().Cause;
         cause.Message.ShouldContain("3 times in a row");
         cause.Message.ShouldContain("disk on fire");
-        cause.Message.ShouldContain("two ways out");   // a damaged file is no disk that is full
+        cause.Message.ShouldContain("two ways to recover");   // a damaged file is no disk that is full
         Group.ExpectMsg<Ended>();
     }
 

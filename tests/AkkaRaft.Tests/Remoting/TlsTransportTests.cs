@@ -46,7 +46,7 @@ public sealed class TlsTransportTests : IAsyncLifetime
     /// <summary>It accepts its own certificate because of its clock, its authorities or a setting.</summary>
     [Theory]
     [InlineData("expired", "\"CN=bad\" has expired on")]
-    [InlineData("foreign", "\"CN=bad\" was issued by \"CN=foreign\", which is no authority of")]
+    [InlineData("foreign", "\"CN=bad\" was issued by \"CN=foreign\", which is not a certificate authority (CA) in")]
     [InlineData("other-host", "\"CN=bad\" names other.invalid, and not 127.0.0.1")]
     public async Task Who_has_a_wrong_certificate_gets_no_word_in_and_both_sides_say_why(string what, string reason)
     {
@@ -81,8 +81,8 @@ public sealed class TlsTransportTests : IAsyncLifetime
 
         var verdict = await FramedTls.VerdictWithoutCertificate(tcp, TimeSpan.FromSeconds(60));
 
-        verdict.ShouldStartWith("it has shown no certificate");
-        await said.Has("A connection from 127.0.0.1 was refused: it has shown no certificate");
+        verdict.ShouldStartWith("it presented no certificate");
+        await said.Has("A connection from 127.0.0.1 was refused: it presented no certificate");
     }
 
     [Fact]

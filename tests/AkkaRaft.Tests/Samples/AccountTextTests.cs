@@ -51,14 +51,14 @@ public sealed class AccountTextTests
     public void A_diagnosis_is_each_verdict_with_its_causes_and_below_them_their_evidence() =>
         StatusText.Diagnosis(Diagnosis.Of([Told.By(1, peersHeardMsAgo: 12_300)], [Told.Silent(2), Told.Silent(3)])).ShouldBe("""
             There is no leader.
-              * Of 3 voters 2 are needed, and 1 takes part. Start nodes 2, 3 again, or mend the way there.
+              * Of 3 voters 2 are needed, and 1 takes part. Restart nodes 2, 3, or check the network connection.
                   node 2: does not answer at h:2; node 1 heard it last, 12.3 s ago
                   node 3: does not answer at h:3; node 1 heard it last, 12.3 s ago
             Nothing is known to be committed: no leader answers.
               * Only a leader commits (Raft 5.3). See why there is none.
                   node 2: does not answer at h:2; node 1 heard it last, 12.3 s ago
                   node 3: does not answer at h:3; node 1 heard it last, 12.3 s ago
-            No other node is odd.
+            No other node is unhealthy.
             """.ReplaceLineEndings("\n"));
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
         using var variable = ActorSystem.Create("variable", ConfigurationFactory.ParseString("shop { port = ${?PORT} }"));
 
         RaftSettings.Create(marked).Errors()
-            .ShouldContain(error => error.StartsWith("akka: a byte order mark stands before it", StringComparison.Ordinal));
+            .ShouldContain(error => error.StartsWith("akka: a byte order mark precedes it", StringComparison.Ordinal));
         RaftSettings.Create(variable).Errors()
             .ShouldContain(error => error.StartsWith("shop.port = ${?PORT}: ", StringComparison.Ordinal));
         RaftClientSettings.Create(variable).Errors()

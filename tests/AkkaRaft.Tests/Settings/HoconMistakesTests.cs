@@ -19,11 +19,11 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("a.b = 1\na { b = 2 }", "line 2: a.b is set there again, and line 1 has no effect")]
     [InlineData("a = ${?AKKARAFT_TEST_UNSET}\na = 2", "line 2: a is set there again, and line 1 has no effect")]
     [InlineData("a { b = 1 }\na = 2", "line 2: a is set there again, and line 1 has no effect")]
-    [InlineData("a = \"C:\\new\"", "line 1: \"C:\\new\" has a control character where a backslash and a letter stand; write \"C:/new\" or double each backslash")]
+    [InlineData("a = \"C:\\new\"", "line 1: \"C:\\new\" has a control character in place of a backslash and a letter; write \"C:/new\" or double each backslash")]
     [InlineData("a = \"x\ny\"", "line 1: the text that begins there ends in line 2; is a quote missing?")]
     [InlineData("a = 5;", "line 1: the semicolon belongs to the value 5;; HOCON needs none")]
     [InlineData("a = 'x'", "line 1: the quotes belong to the value 'x'; HOCON knows \" only")]
-    [InlineData("a = \"${HOST}:1\"", "line 1: ${HOST} stands within quotes, where it is text; write \"...\"${HOST}\"...\"")]
+    [InlineData("a = \"${HOST}:1\"", "line 1: ${HOST} is inside quotes, where it is literal text; write \"...\"${HOST}\"...\"")]
     public void Is_read_and_warned_of(string text, string warning)
     {
         Read(text);
@@ -60,7 +60,7 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("a = [", "line 1: the list a = [ is not closed by ]")]
     [InlineData("\na = \"x\nb = 1\n", "line 2: a quote begins a text there that never ends")]
     [InlineData("a = \"x\nb = \"y\nc\"", "(The text that begins in line 1 ends in line 2; is a quote missing?)")]
-    [InlineData("a =\nb = 2", "line 2: '=' stands where the value of a, line 1, would end")]
+    [InlineData("a =\nb = 2", "line 2: '=' appears where the value of a, line 1, would end")]
     [InlineData("a = http://x", "needs quotes")]
     [InlineData("a = “x”", "“ is a typographic quote")]
     [InlineData("a = \"C:\\data\"", "line 1: \\d means nothing within quotes; write \"C:/data\" or double each backslash")]
@@ -79,7 +79,7 @@ public sealed class HoconMistakesTests : IDisposable
         string Repeated(string text) => string.Concat(Enumerable.Repeat(text, 100_000));
 
         foreach (var text in new[] { "a = " + Repeated("["), Repeated("a {"), Repeated("a."), "a = " + Repeated("[{ a = ") })
-            Should.Throw<HoconFileException>(() => Read(text)).Message.ShouldContain("within one another");
+            Should.Throw<HoconFileException>(() => Read(text)).Message.ShouldContain("are nested there");
         Should.Throw<HoconFileException>(() => Read(string.Join('\n', Enumerable.Range(0, 50_000).Select(i => $"a{i} = ${{a{i + 1}}}"))))
             .Message.ShouldContain("too many others");
     }

@@ -114,7 +114,7 @@ public sealed class MachineSnapshotTests : TestKit
         bytes[^2]++;
         Fails(Started(kind), snapshot, bytes).ShouldContain("checksum");
         bytes[^2]--;
-        Fails(Started(kind), snapshot, bytes[..^1]).ShouldContain("two ways out");
+        Fails(Started(kind), snapshot, bytes[..^1]).ShouldContain("two ways to recover");
         Fails(Started(kind == typeof(Simple) ? typeof(Streaming) : typeof(Simple)), snapshot, bytes).ShouldContain("form");
     }
 

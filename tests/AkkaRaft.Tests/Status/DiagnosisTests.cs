@@ -46,7 +46,7 @@ public sealed class DiagnosisTests
     {
         var finding = NoLeader(RaftCause.NoMajority, [By(1, peersHeardMsAgo: 12_300)], Silent(2), Silent(3));
 
-        finding.Verdict.ShouldBe("Of 3 voters 2 are needed, and 1 takes part. Start nodes 2, 3 again, or mend the way there.");
+        finding.Verdict.ShouldBe("Of 3 voters 2 are needed, and 1 takes part. Restart nodes 2, 3, or check the network connection.");
         finding.Evidence[0].ShouldBe(new RaftEvidence(Id(2), "does not answer at h:2; node 1 heard it last, 12.3 s ago"));
     }
 
@@ -142,7 +142,7 @@ public sealed class DiagnosisTests
 
         var finding = NoLeader(RaftCause.DiskPending, [log, vote, By(3)]);
 
-        finding.Evidence[0].Fact.ShouldBe("waits for its log journal: 5 entries above index 4 are not durable, the oldest write under way for 7.0 s");
+        finding.Evidence[0].Fact.ShouldBe("waits for its log journal: 5 entries above index 4 are not durable, the oldest write in flight for 7.0 s");
         finding.Evidence[1].Fact.ShouldContain("term journal");
     }
 
@@ -185,7 +185,7 @@ public sealed class DiagnosisTests
 
         var missing = Diagnosis.Of([By(1), failing], [new RaftSilentNode(Id(2), "b:1")]).NoLeader.Findings[0];
 
-        missing.Verdict.ShouldEndWith("Mend the storage of node 3: then it serves again without a restart. Start node 2 again, or mend the way there.");
+        missing.Verdict.ShouldEndWith("Fix the storage of node 3: then it serves again without a restart. Restart node 2, or check the network connection.");
         missing.Evidence.Single(e => e.Node == Id(3)).Fact.ShouldBe(
             "its journals have failed for 90.0 s, 3 times in a row; it tries again in 400 ms; last failure: a write: disk full");
     }
@@ -228,8 +228,8 @@ public sealed class DiagnosisTests
         var finding = Stuck(RaftCause.DiskPending, [leader, slow, By(3).Follows(1)]);
 
         finding.Evidence.ShouldBe([
-            new RaftEvidence(Id(1), "its own disk has confirmed up to index 8 of 9; the oldest write has been under way for 5.0 s"),
-            new RaftEvidence(Id(2), "its own disk has confirmed up to index 8 of 9; the oldest write has been under way for 2.0 s")]);
+            new RaftEvidence(Id(1), "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 5.0 s"),
+            new RaftEvidence(Id(2), "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 2.0 s")]);
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class DiagnosisTests
             .WithPeer(2, p => p with { State = RaftPeerState.Replicate, Lag = 6, InflightAppends = 4 }).WithPeer(3, p => p with { State = RaftPeerState.Probe, Lag = 6 });
 
         Stuck(RaftCause.VoterLags, [leader, By(2).Follows(1), By(3).Follows(1)]).Evidence.Select(e => e.Fact).ShouldBe([
-            "is 6 entries behind; the leader has 4 appends under way to it, and the leader heard it last 50 ms ago",
+            "is 6 entries behind; the leader has 4 appends in flight to it, and the leader heard it last 50 ms ago",
             "is 6 entries behind; the leader looks for where the logs agree, and the leader heard it last 50 ms ago"]);
     }
 

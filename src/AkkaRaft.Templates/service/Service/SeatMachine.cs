@@ -2,7 +2,7 @@ using AkkaRaft;
 
 namespace Raft.Service1;
 
-/// <summary>Answers whether the buyer has the seat, so it is safe to send again.</summary>
+/// <summary>Returns whether the buyer has the seat, so it is safe to retry.</summary>
 public sealed record Reserve(string Seat, string Buyer) : IRaftCommand<bool>;
 
 public sealed record BuyerOf(string Seat) : IRaftQuery<string?>;

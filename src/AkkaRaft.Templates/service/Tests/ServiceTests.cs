@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Raft.Service1.Tests;
 
-/// <summary>The whole service, with a group in memory.</summary>
+/// <summary>The entire service, with an in-memory group.</summary>
 public sealed class ServiceTests
 {
     [Fact]

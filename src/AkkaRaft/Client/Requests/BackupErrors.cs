@@ -11,14 +11,14 @@ internal static class BackupErrors
 
     public static RaftBackupException NotSent(int tries, string last, Exception? cause = null) =>
         new(string.Create(CultureInfo.InvariantCulture,
-        $"No backup was made: no node gave a whole snapshot in {tries} {(tries == 1 ? "try" : "tries")}. The last "
-        + $"one: {last.TrimEnd('.')}. {Nothing} See that the nodes run, and try again, or name another node."),
+        $"No backup was made: no node sent a complete snapshot in {tries} {(tries == 1 ? "try" : "tries")}. The last "
+        + $"one: {last.TrimEnd('.')}. {Nothing} Check that the nodes are running and retry, or name another node."),
         RaftBackupFailure.NotSent, cause);
 
     public static RaftBackupException OneWay(string last) => new(
-        $"No backup was made: {last.TrimEnd('.')}, and what was written to the stream by then cannot be taken back to "
-        + "start over. The group is as it was. Throw away what the stream got, and try again, or write to a stream "
-        + "that can seek.", RaftBackupFailure.NotSent);
+        $"No backup was made: {last.TrimEnd('.')}, and the stream cannot be rewound to start over. The group is "
+        + "unchanged. Discard what was written to the stream and retry, or use a seekable "
+        + "stream.", RaftBackupFailure.NotSent);
 
     public static NodeUnreachableException NoWord(NodeId node, NodeAddress address, TimeSpan timeout,
         string? lastRefusal) => new(lastRefusal is not null
@@ -26,7 +26,7 @@ internal static class BackupErrors
         : $"Node \"{node}\" did not answer within {In(timeout)}: it was asked for a snapshot at {address}", node);
 
     public static NodeUnreachableException NoChunk(NodeId node, NodeAddress address, TimeSpan timeout) => new(
-        $"Node \"{node}\" at {address} began to send its snapshot, and was silent for {In(timeout)}", node);
+        $"Node \"{node}\" at {address} began to send its snapshot, then did not respond for {In(timeout)}", node);
 
     static string In(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.###} ms");

@@ -6,8 +6,8 @@ namespace AkkaRaft.Client;
 internal static class ClientErrors
 {
     const string Query = "A query changes nothing: ask again.";
-    const string MayBeApplied = "It may have been applied, or may still be. Read the state before you propose it "
-        + "again, unless twice does no harm.";
+    const string MayBeApplied = "It may have been applied, or may still be. Read the state before you retry, unless "
+        + "the command is idempotent.";
 
     public static ClientClosedException Closed() =>
         new("The client is closed: it was disposed of, or its actor system ends. Nothing was sent. Create another "
@@ -19,8 +19,8 @@ internal static class ClientErrors
 
     public static OverloadedException TooMany(string key, long limit, long now) =>
         new(string.Create(CultureInfo.InvariantCulture,
-        $"The client takes no more: akka.raft.client.{key} = {limit}, and {now} are under way. Nothing was sent. Wait "
-        + $"for some to end, or raise the limit."));
+        $"The client is at its limit: akka.raft.client.{key} = {limit}, and {now} are in flight. Nothing was sent. "
+        + $"Wait for some to complete, or raise the limit."));
 
     public static RaftException TooLarge(bool isCommand, Type type, int size, RaftClientSettings settings)
     {
@@ -46,7 +46,7 @@ internal static class ClientErrors
 
     public static RaftException AnswerNotFetched(StateAnswer answer, bool isCommand, string why) => isCommand
         ? new ResultUnavailableException($"The command was applied (index {answer.Index}), but its large result did "
-            + $"not arrive from node \"{answer.Answerer}\": {why} Do not send it again.", answer.Index)
+            + $"not arrive from node \"{answer.Answerer}\": {why} Do not retry.", answer.Index)
         : new OutcomeUnknownException($"The large answer did not arrive from node \"{answer.Answerer}\": {why} {Query}")
             { IsQuery = true };
 
@@ -57,7 +57,7 @@ internal static class ClientErrors
         return isCommand ? new CommandRejectedException(message, cause) : new QueryFailedException(message, cause);
     }
 
-    const string Again = "Do not send it again if it is a command. ";
+    const string Again = "Do not retry if it is a command. ";
 
     public static ResultUnavailableException Unreadable(StateAnswer answer, Type wanted, Exception cause) => new(
         $"It was done (index {answer.Index}, answered by node \"{answer.Answerer}\"), but its result "
@@ -86,7 +86,7 @@ internal static class ClientErrors
         if (operation.MayBeApplied) return MayBeAppliedStill(operation, view);
 
         return NoLeader(operation.Timeout, view, settings, operation.IsCommand
-            ? "The command was surely not applied: it was never sent, or refused by nodes that do not lead."
+            ? "The command was definitely not applied: it was never sent, or was rejected by non-leaders."
             : "The query was not answered.");
     }
 
@@ -125,7 +125,7 @@ internal static class ClientErrors
         $"The members were not changed: node \"{reply.From}\", which leads, says: {reply.Why}. Nothing was changed. "
             + (failure == MembershipChangeFailure.ConfigurationChanged
                 ? "Read the members again and decide anew."
-                : "Mend that, or force the change if you know what it costs."),
+                : "Fix that, or force the change if you accept the risk."),
         failure);
 
     public static OutcomeUnknownException MembershipUnknown(RaftMembershipChange change, MembershipReply reply) => new(
@@ -151,8 +151,8 @@ internal static class ClientErrors
         + $"{QuotedError.WithoutOutcome(cause.Message)} Ask for the same again: it goes on where it was.", cause);
 
     public static MembershipChangeException AnotherChangeUnderWay(RaftConfiguration now) => new(
-        $"The members were not changed: another change is under way, that of index {now.Index} ({now}). Nothing was "
-        + "changed. Try again when that has ended.", MembershipChangeFailure.Busy);
+        $"The members were not changed: another change is in progress, at index {now.Index} ({now}). Nothing was "
+        + "changed. Retry when it has finished.", MembershipChangeFailure.Busy);
 
     public static MembershipChangeException NotToBeVoter(NodeId node, RaftConfigurationMember? member) => new(
         member is null
@@ -181,7 +181,7 @@ internal static class ClientErrors
         $"Whether node {node} votes by now is not known: {QuotedError.WithoutOutcome(cause.Message)}", cause);
 
     public static OutcomeUnknownException NodeGone(Attempt attempt) => new(
-        $"The connection to node {attempt.Node}={attempt.Address} was lost while the command was under way. "
+        $"The connection to node {attempt.Node}={attempt.Address} was lost while the command was in flight. "
         + $"{MayBeApplied}");
 
     public static OutcomeUnknownException Deposed(Attempt attempt, LeaderView view) => new(
@@ -191,10 +191,10 @@ internal static class ClientErrors
     public static RaftException ClosedMeanwhile(CommandOrQuery operation) => operation switch
     {
         { IsCommand: true, Attempt: not null } or { MayBeApplied: true } =>
-            new OutcomeUnknownException($"The client was closed while the command was under way. {MayBeApplied}"),
+            new OutcomeUnknownException($"The client was closed while the command was in flight. {MayBeApplied}"),
         { IsCommand: true } =>
-            new NotLeaderException("The client was closed before the command was sent. It was surely not applied. Use "
-                + "another client."),
+            new NotLeaderException("The client was closed before the command was sent. It was definitely not applied. "
+                + "Use another client."),
         _ => new OutcomeUnknownException($"The client was closed before the query was answered. {Query}")
             { IsQuery = true },
     };
@@ -236,15 +236,14 @@ internal static class ClientErrors
 
     public static NotLeaderException NoSession(CommandOrQuery operation, Attempt opening, LeaderView view) => new(
         $"Node {opening.Node}={opening.Address}, leader of term {opening.Term}, did not open a session for the "
-        + $"client's commands within {In(operation.Timeout)}: it may be cut off from the others, or gone. The command "
-        + "was surely not applied: it was never sent. Try again.",
+        + $"client's commands within {In(operation.Timeout)}: it may be partitioned from the others, or down. The "
+        + "command was definitely not applied: it was never sent. Try again.",
         view.LastKnown);
 
     /// <summary>The command was sent, no reply came, and there is no leader to send it to again.</summary>
     static OutcomeUnknownException MayBeAppliedStill(CommandOrQuery operation, LeaderView view) => new(
-        $"The command was sent, and its outcome was not heard within {In(operation.Timeout)}; no leader answered when "
-        + "it was to be sent again (last known leader "
-        + $"{view.LastKnown?.ToString() ?? "none"}"
+        $"The command was sent, but its outcome did not arrive within {In(operation.Timeout)}; no leader was available "
+        + $"for a retry (last known leader {view.LastKnown?.ToString() ?? "none"}"
         + $"{(view.LastRefusal is { } said ? $"; the last answer: {said.TrimEnd('.')}" : "")}). {MayBeApplied}");
 
     public static OutcomeUnknownException SessionExpired(LogIndex session, NodeId from, string? error) => new(
@@ -253,7 +252,7 @@ internal static class ClientErrors
             + "never sent go on in another one.", session));
 
     public static OutcomeUnknownException RefusedAfterSent(NodeId from, string? error) => new(
-        $"The command was sent before, and its answer was not heard; sent again, it was refused: "
+        $"The command was sent, but no reply arrived, and the retry was rejected: "
             + $"{Quoted(from, error ?? "It cannot take the command.")} {MayBeApplied}");
 
     static string In(TimeSpan time) =>

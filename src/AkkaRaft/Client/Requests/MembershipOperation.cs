@@ -17,8 +17,8 @@ internal sealed class MembershipOperation(RaftMembershipChange change, TimeSpan 
 
     public override Exception Closed =>
         _mayBeDone || Attempt is not null ? new OutcomeUnknownException(
-            "The client was closed while the change was under way. A change that has begun is finished by whoever "
-            + "leads. Read the members again.")
+            "The client was closed while the change was in progress. Any leader completes a change that has started. "
+            + "Read the members again.")
         : _lastRefusal is not null ? ClientErrors.ClosedUnanswered() : base.Closed;
 
     public override Exception? Late(NodeAddress? at) =>

@@ -313,13 +313,14 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         {
             ClientOutcome.Overloaded =>
                 new OverloadedException(ClientErrors.FromNode(from, reply.Error,
-                    "It takes no more. Surely not applied. Try again later."), reply.RetryAfter),
+                    "It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
             ClientOutcome.Rejected when operation.IsCommand =>
                 new CommandRejectedException(ClientErrors.FromNode(from, reply.Error,
-                    "It cannot take the command as it is. Surely not applied.")) { IsTooLarge = reply.IsTooLarge },
+                    "It cannot accept the command in this form. Definitely not "
+                    + "applied.")) { IsTooLarge = reply.IsTooLarge },
             ClientOutcome.NotAgreed when operation.IsCommand =>
                 new CommandNotAgreedException(ClientErrors.FromNode(from, reply.Error,
-                    "Not all nodes can apply it yet. Surely not applied.")),
+                    "Not all nodes can apply it yet. Definitely not applied.")),
             ClientOutcome.Rejected or ClientOutcome.QueryFailed or ClientOutcome.NotAgreed =>
                 new QueryFailedException(ClientErrors.FromNode(from, reply.Error,
                     "The query failed. Nothing was changed."))

@@ -163,8 +163,8 @@ internal static class LeadershipTransfer
                 + $"heard {silent:0} ms ago";
         return behind > 0
             ? $"node {transfer.Target} lacks {behind} entries of the log, and was last heard {silent:0} ms ago"
-            : $"node {transfer.Target} was told to stand for election and was not elected; it was last heard "
-            + $"{silent:0} ms ago";
+            : $"node {transfer.Target} was told to start an election but was not elected; it was last heard {silent:0} "
+            + "ms ago";
     }
 
     static void End(LeaderState leader, TransferOutcome outcome, string why, Effects effects)

@@ -65,7 +65,7 @@ internal static class Membership
     static (MembershipOutcome? Outcome, string Why) Judge(NodeState node, ChangeMembership request)
     {
         if (node.Leadership is not { } leader) return (MembershipOutcome.NotLeader, $"node {node.Self} does not lead");
-        if (leader.Change is not null) return (MembershipOutcome.Busy, "another change is under way");
+        if (leader.Change is not null) return (MembershipOutcome.Busy, "another change is in progress");
         if (leader.Transfer is { } transfer)
             return (MembershipOutcome.Busy, $"leadership is being handed over to node {transfer.Target}");
         // Before, a leader cannot know whether the configuration before its newest one was ever agreed on (Ongaro 2015;

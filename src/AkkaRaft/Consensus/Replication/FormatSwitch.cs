@@ -63,7 +63,7 @@ internal static class FormatSwitch
                 && !IsThereAndReads(node, node.Leadership!, member.Id, next))
                 .Select(member => node.FormatsRead.TryGetValue(member.Id, out var reads) && reads < next
                     ? $"node {member.Id}, which reads format {reads}"
-                    : $"node {member.Id}, which is away"),
+                    : $"node {member.Id}, which is unreachable"),
         ];
         return waiting.Count == 0 ? null : $"format {next} waits for {string.Join(", ", waiting)}";
     }

@@ -13,7 +13,7 @@ internal static class FileTrouble
 
     /// <summary>What to do, or a guess.</summary>
     public static string WayOut(Exception failure) => KnownWayOut(failure) ??
-        "Look whether the path is right, and whether a file stands where a folder should be.";
+        "Check that the path is correct, and that no part of it is a file instead of a folder.";
 
     /// <summary>What to do; null if the cause is unknown.</summary>
     public static string? KnownWayOut(Exception failure) => failure switch

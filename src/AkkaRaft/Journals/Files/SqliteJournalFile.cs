@@ -54,7 +54,7 @@ internal sealed class SqliteJournalFile
         catch (SqliteException damaged) when (damaged.SqliteErrorCode is Corrupt or NoDatabase)
         {
             throw new RaftStorageException(
-                $"The file {_path} of node \"{node}\" is damaged, or is no SQLite database: {damaged.Message} The "
+                $"The file {_path} of node \"{node}\" is corrupt, or is not a SQLite database: {damaged.Message} The "
                 + $"node does not start. {SnapshotErrors.WaysOut}", damaged);
         }
         catch (SqliteException broken)
@@ -161,9 +161,9 @@ internal sealed class SqliteJournalFile
         Run(connection, transaction, "INSERT INTO raft_owner VALUES (1, $owner, 0) ON CONFLICT DO NOTHING", ours);
         var owner = Scalar(connection, "SELECT owner FROM raft_owner", transaction) as string;
         if (owner == MovedFile.Owner)
-            throw new RaftStorageException($"Node \"{node}\" refuses to start: its data is in the log of the data "
-                + $"folder, and the file {LogMark.FileName} beside {_path}, which says where, is gone. Nothing was "
-                + "changed. Put back the whole data-dir as it was, or remove the node and add it again with an empty "
+            throw new RaftStorageException($"Node \"{node}\" refuses to start: its data is in the write-ahead log of "
+                + $"the data folder, and the file {LogMark.FileName} beside {_path}, which says where, is missing. "
+                + "Nothing was changed. Restore the entire data-dir, or remove the node and add it again with an empty "
                 + "one.");
         if (owner != ours) throw OfAnother(node, _path, owner, ours);
         Run(connection, transaction, "UPDATE raft_owner SET starts = starts + 1");
@@ -174,7 +174,7 @@ internal sealed class SqliteJournalFile
         $"Node \"{node}\" refuses to start: the journal file {file} was made for {owner} (cluster/group/node), the "
         + $"configuration says {ours}. Nothing was changed. Correct akka.raft.cluster-id, group or node-id if one of "
         + "them is mistyped; else point akka.raft.data-dir to this node's own folder, or remove the node and add it "
-        + "again with an empty one. If all of these are right, the file is damaged: put back a copy of the whole "
+        + "again with an empty one. If all of these are right, the file is corrupt: restore a copy of the entire "
         + "data-dir that was made after the node last ran.");
 
     static object? Scalar(SqliteConnection connection, string sql, SqliteTransaction? transaction = null)

@@ -70,7 +70,7 @@ internal sealed class SqliteMove
             // From here on the log counts, and earlier releases refuse the file.
             file.GiveUpTo(MovedFile.Owner);
             storage.Moved();
-            _log.Info("node {0}: its journals are in the log of the data folder now; {1} is not used any more",
+            _log.Info("node {0}: its journals are now in the data folder's write-ahead log; {1} is no longer used",
                 _settings.NodeId, File);
             return storage;
         }
@@ -80,7 +80,7 @@ internal sealed class SqliteMove
             // A commit that failed may be on the disk all the same: only the next start knows.
             if (!isCopied) DiscardCopy();
             _log.Warning("node {0}: its journals stay in {1} until the next start, because they cannot be moved to the "
-                + "log: {2}", _settings.NodeId, File, failure.Message);
+                + "write-ahead log: {2}", _settings.NodeId, File, failure.Message);
             return null;
         }
     }
@@ -99,7 +99,8 @@ internal sealed class SqliteMove
         catch (Exception failure)
             when (IsOfStorage(failure) || failure is RaftInvariantException or JournalRefusedException)
         {
-            _log.Warning("node {0}: what an unfinished move to the log has copied stays on the disk for now: {1}",
+            _log.Warning("node {0}: data copied by an unfinished migration to the write-ahead log stays on disk for "
+                + "now: {1}",
                 _settings.NodeId, failure.Message);
         }
     }

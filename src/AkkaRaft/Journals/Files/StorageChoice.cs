@@ -87,8 +87,9 @@ internal static class StorageChoice
             owner);
 
     static RaftStorageException InTwoPlaces(RaftSettings settings, string file) => new(
-        $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the log "
+        $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the write-ahead log "
         + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
         + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
-        + $"{LogMark.FileName} and {VoteFile.FileName} beside it; if it last ran with the log, delete the file.");
+        + $"{LogMark.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete the "
+        + "file.");
 }

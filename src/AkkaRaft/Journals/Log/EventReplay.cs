@@ -82,7 +82,7 @@ internal sealed class EventReplay
         {
             if (!place.TryRead(buffer, out var record))
             {
-                TellMissing(place.Sequence, $"event {place.Sequence} of {_persistenceId} is damaged: {place}");
+                TellMissing(place.Sequence, $"event {place.Sequence} of {_persistenceId} is corrupt: {place}");
                 return;
             }
 

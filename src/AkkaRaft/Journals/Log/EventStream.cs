@@ -126,7 +126,7 @@ internal sealed class EventStream
             next++;
         }
 
-        if (next <= Highest) Damage = $"event {next} of {Name} is missing or damaged: {damages()}";
+        if (next <= Highest) Damage = $"event {next} of {Name} is missing or corrupt: {damages()}";
         if (!isKnown)
         {
             Damage ??= $"events of {Name} after event {Highest} may be missing: {damages()}";

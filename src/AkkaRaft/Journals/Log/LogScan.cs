@@ -181,9 +181,10 @@ internal sealed class LogScan
         if (batches is not { } mark) return false;
         if (Mark == 0) Mark = mark;
         if (Mark != mark || (head ?? mark) != mark)
-            throw new RaftInvariantException($"{Path.Combine(_folder.Path, name)} is of another log than the files "
-                + "before it. Nothing was changed. Put back the whole folder as it was. If its nodes have repaired "
-                + "themselves while the earlier files were unreadable or gone, move those out of the folder.");
+            throw new RaftInvariantException($"{Path.Combine(_folder.Path, name)} belongs to a different write-ahead "
+                + "log than the files before it. Nothing was changed. Restore the entire folder. If its nodes have "
+                + "repaired themselves while the earlier files were unreadable or missing, move those out of the "
+                + "folder.");
         return true;
     }
 
@@ -355,7 +356,7 @@ internal sealed class LogScan
         $"{Path.Combine(_folder.Path, file)} at byte {at}"));
 
     string Damages() => _damages.Count == 0
-        ? $"a file of {_folder.Path} is gone, or was freed while the group's folder was away"
+        ? $"a file of {_folder.Path} is missing, or was freed while the group's folder was absent"
         : string.Join(", ", _damages.Take(MostPlacesTold))
             + (_damages.Count > MostPlacesTold ? $", and {_damages.Count - MostPlacesTold} more places" : "");
 }

@@ -162,7 +162,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// <summary>Why the log lacks all of a group that had data there; null if it does not.</summary>
     public string? WhyLost(LogGroup group, LogContents contents) =>
         group.HasBegun && !contents.Groups.ContainsKey(group.Number)
-            ? $"the log in {Path} has nothing of {group.Owner}, whose folder says that its data is there"
+            ? $"the write-ahead log in {Path} has no data of {group.Owner}, whose folder says that its data is there"
             : null;
 
     /// <summary>
@@ -195,7 +195,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         // Going on makes the loss permanent for all groups of the log, so offline work never does.
         var repairing = _groups.Values.Where(group => group.ReadVote() is { State.Basis.IsOnlyVoter: false }).ToList();
         return repairing.Exists(group => !group.IsOffline) ? null : new JournalRefusedException(
-            $"The newest part of the log in {Path} is missing or damaged: {lost}", repairing.Count == 0
+            $"The end of the write-ahead log in {Path} is missing or corrupt: {lost}", repairing.Count == 0
                 ? WaysOut.OfLostEnd
                 : "Start the node: it repairs itself from its peers, and recover can read its data afterwards.");
     }

@@ -98,7 +98,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
 
     PersistenceHealthCheckResult Health => _failure is { } failure
         ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
-        : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"The log in {_store!.Path} works.");
+        : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"The WAL in {_store!.Path} works.");
 
     void Take(object request, IActorRef sender)
     {
@@ -129,8 +129,9 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
             _isOpening = false;
             _failure = failure;
             if (_store.Log?.CutAt is { } cut)
-                Context.GetLogger().Warning("The last write to the log is not whole, and is dropped: {0}. After a "
-                    + "crash or a power cut nothing of it was acknowledged; else have the disk looked at.", cut);
+                Context.GetLogger().Warning("The last write to the write-ahead log is incomplete and is discarded: "
+                    + "{0}. After a crash or power failure, none of it was acknowledged; otherwise have the disk "
+                    + "checked.", cut);
             var waiting = _waiting.ToArray();
             _waiting.Clear();
             foreach (var (request, _) in waiting)

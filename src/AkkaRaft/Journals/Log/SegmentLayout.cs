@@ -37,8 +37,8 @@ internal static class SegmentLayout
             || Crc32.HashToUInt32(segment[..24]) != BinaryPrimitives.ReadUInt32LittleEndian(segment[24..])) return null;
         var version = BinaryPrimitives.ReadUInt32LittleEndian(segment[8..]);
         if (version != Version)
-            throw new JournalRefusedException($"{place} has version {version} of the log's format, and this release "
-                + $"reads version {Version}", "Start the newer release.");
+            throw new JournalRefusedException($"{place} has version {version} of the write-ahead log format, and this "
+                + $"release reads version {Version}", "Start the newer release.");
         return BinaryPrimitives.ReadUInt64LittleEndian(segment[16..]);
     }
 

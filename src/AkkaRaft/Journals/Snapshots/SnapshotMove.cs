@@ -63,7 +63,7 @@ internal static class SnapshotMove
             return writer.Length == source.Snapshot.Length && writer.Checksum == source.Snapshot.Checksum
                 ? writer.ToSlot(source.Snapshot.Mark)
                 : throw new InvalidDataException($"The snapshot {persistenceId}/{source.Number} in {snapshotsDb} is "
-                    + $"damaged: its {writer.Length} bytes have the checksum {writer.Checksum:x16}; "
+                    + $"corrupt: its {writer.Length} bytes have the checksum {writer.Checksum:x16}; "
                     + $"{source.Snapshot.Length} bytes with {source.Snapshot.Checksum:x16} were written.");
         }
     }
@@ -108,7 +108,7 @@ internal static class SnapshotMove
         }
         catch (Exception damage) when (damage is SerializationException or InvalidProtocolBufferException)
         {
-            throw new InvalidDataException($"Row {number} of {id} in {file} is damaged: {damage.Message}", damage);
+            throw new InvalidDataException($"Row {number} of {id} in {file} is corrupt: {damage.Message}", damage);
         }
     }
 

@@ -76,14 +76,14 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             : header.To != me.Node ? ("for another node", $"for node \"{header.To}\"")
             : header.From == me.Node ? ("of this node's own id", "of a node with this node's own id")
             : IsOfOtherFounders(header)
-                ? ("of other founders", "of a node whose cluster was founded with another list of members")
+                ? ("of other founders", "of a node whose cluster was bootstrapped with a different list of members")
             : ("", "");
         if (kind.Length > 0)
         {
-            return new(kind, $"A message {other}, sent by node \"{header.From}\" at {header.FromAddress}, was "
-                + $"dropped: this is node \"{me.Node}\" of group \"{me.Group}\" in cluster \"{me.Cluster}\", founded "
-                + $"with {me.FirstConfiguration}. Check addresses, cluster id and the list of members on both sides: "
-                + "the list is the same, letter for letter, on each node.");
+            return new(kind, $"A message {other}, sent by node \"{header.From}\" at {header.FromAddress}, was dropped: "
+                + $"this is node \"{me.Node}\" of group \"{me.Group}\" in cluster \"{me.Cluster}\", bootstrapped with "
+                + $"{me.FirstConfiguration}. Check addresses, cluster id and the list of members on both sides: the "
+                + "list must be identical on every node.");
         }
 
         if (IsOfOtherHistory(header))
@@ -119,9 +119,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         if (StorageInsteadOf(header) is { } known)
         {
             return new("of another storage",
-                $"{MessageOf(header)}, with storage {header.FromStorage}, was dropped: that name stands for storage "
-                + $"{known} since entry {_configurationIndex}. Its disk was wiped, or its name is used twice. Remove "
-                + $"node \"{header.From}\" from the members and add it again with an empty folder.");
+                $"{MessageOf(header)}, with storage {header.FromStorage}, was dropped: that name has belonged to "
+                + $"storage {known} since entry {_configurationIndex}. Its disk was wiped, or its name is used twice. "
+                + $"Remove node \"{header.From}\" from the members and add it again with an empty folder.");
         }
 
         return default;
@@ -181,7 +181,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             $"Node \"{me.Node}\" stops: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered without it, "
             + $"according to node \"{header.From}\" at {header.FromAddress} (recovery {header.RecoveryMark:x16}), and "
             + $"no earlier leader is heard. The data here ({dataPlace}) belongs to the group before the recovery, and "
-            + "must not be mixed with newer data. Nothing was changed. Keep a copy of the whole data-dir if you may "
+            + "must not be mixed with newer data. Nothing was changed. Keep a copy of the entire data-dir if you may "
             + "need something in it; then empty this group's folder, start the node with akka.raft.join = on, and add "
             + $"it again. If the recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
     }
@@ -198,7 +198,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         // In another history the name may stand for another storage.
         if (!isForMe || lags || refused.Storage == me.Storage || IsOfOtherHistory(header)) return null;
         return new RaftNodeException(RaftNodeFailure.StorageReplaced,
-            $"Node \"{me.Node}\" stops: in cluster \"{me.Cluster}\" its name stands for storage {refused.Storage} "
+            $"Node \"{me.Node}\" stops: in cluster \"{me.Cluster}\" its name has belonged to storage {refused.Storage} "
             + $"since entry {refused.Index}, according to node \"{header.From}\" at {header.FromAddress}, but the "
             + $"storage here is {me.Storage} ({dataPlace}). Its disk was wiped, or another node uses the name, or this "
             + "node was removed and its name given to another one. This storage lacks what the other one had "

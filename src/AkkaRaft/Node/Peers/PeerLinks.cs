@@ -270,10 +270,10 @@ internal sealed class PeerLinks
             if (!peer.IsTold && silence > _settings.PeerUnreachableWarningAfter)
             {
                 peer.IsTold = true;
-                _log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is cut, "
-                    + "or its canonical address is another one: Akka.Remote drops messages whose host:port is not "
-                    + "exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a refused "
-                    + "certificate, looks the same: then both logs say so.",
+                _log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
+                    + "partitioned, or its canonical address is different: Akka.Remote drops messages whose host:port "
+                    + "is not exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a "
+                    + "refused certificate, looks the same: then both logs say so.",
                     _me.Node, id, peer.Address, (long)silence.TotalSeconds);
                 if (!peer.IsLost) _publish(new PeerUnreachable(id, peer.Address, silence));
             }

@@ -367,19 +367,19 @@ internal sealed class ClientRequests
     bool MayWait(IActorRef client, long requestId, bool isQuery = false)
     {
         if (_proposals.Count + _reads.Count < _settings.MaxBufferedRequests) return true;
-        Refuse(client, requestId, $"Node {_me} has gathered {_settings.MaxBufferedRequests} requests, as many as "
-            + "max-buffered-requests allows. Nothing was done. Try again later.", ClientOutcome.Overloaded, RetryAfter,
+        Refuse(client, requestId, $"Node {_me} has buffered {_settings.MaxBufferedRequests} requests, the limit of "
+            + "max-buffered-requests. Nothing was done. Retry later.", ClientOutcome.Overloaded, RetryAfter,
             isQuery);
         return false;
     }
 
     static string Retired(Type type) =>
-        $"The application has retired commands of type {type}. This one was surely not applied. Send the command that "
-        + "has taken its place.";
+        $"The application has retired commands of type {type}. This one was definitely not applied. Send the command "
+        + "that replaces it.";
 
     string NotTaken => $"The command was applied. Its result is not sent: {SettingKeys.MaxInflightAnswerBytes} = "
-        + $"{_settings.MaxInflightAnswerBytes} bounds the answers under way, and this client's process has not taken "
-        + "earlier ones. Do not send the command again. Ask for less at a time.";
+        + $"{_settings.MaxInflightAnswerBytes} limits the answers in flight, and this client's process has not "
+        + "received earlier ones. Do not retry the command. Request less at a time.";
 
     long Wait(IActorRef client, ClientRequest request, DecodedPayload decoded, QueryTerms? terms = null,
         int reads = Formats.Newest)

@@ -101,15 +101,15 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         List<string> lacking = [.. members.Members.Select(member => member.Id)
             .Where(id => SaysItLacks(id, type) || (mustSay && ToldBy(id) is null)).Select(id => Lack(id, type))];
         return lacking.Count == 0 ? null
-            : $"The group does not take commands of type {type} yet: {string.Join(", ", lacking)}. This one was surely "
-              + "not applied, because such a node would stop at it. Update these nodes, or remove them; then the group "
-              + "takes such commands by itself.";
+            : $"The group does not take commands of type {type} yet: {string.Join(", ", lacking)}. This one was "
+              + "definitely not applied, because such a node would stop at it. Update these nodes, or remove them; "
+              + "then the group takes such commands by itself.";
     }
 
     /// <summary>The same before the log's format has agreements.</summary>
     public string? WhyNotYet(Type type, Configuration members) => mine.VersionOf(type) is > 1 and var version
         ? $"The group does not take commands of type {type} yet: they need version {version} of the state machine, and "
-          + $"the group agrees on versions from format {Formats.Upgrades} on. This one was surely not applied. The "
+          + $"the group agrees on versions from format {Formats.Upgrades} on. This one was definitely not applied. The "
           + "status of the leader says what the next format waits for; then the group takes such commands by itself."
         : WhyNot(type, members);
 
@@ -131,8 +131,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     public string WhyNot(UnknownMember member, Configuration members)
     {
         var lacking = Lacking(members, told => told.MembersOf(member.Type).Contains(member.Name));
-        return $"{WhyNot(member, string.Join(", ", lacking.Select(node => $"node {node}")))} This command was surely "
-            + "not applied.";
+        return $"{WhyNot(member, string.Join(", ", lacking.Select(node => $"node {node}")))} This command was "
+            + "definitely not applied.";
     }
 
     public static string WhyNot(UnknownMember member, string nodes) =>
@@ -145,8 +145,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     static string NotYet(string what, string because, List<NodeId> lacking) =>
         $"The group does not take {what} yet: {string.Join(", ", lacking.Select(node => $"node {node} {because}"))}. "
-        + "This command was surely not applied. Update these nodes, or remove them; then the group takes such commands "
-        + "by itself.";
+        + "This command was definitely not applied. Update these nodes, or remove them; then the group takes such "
+        + "commands by itself.";
 
     /// <summary>What the newest state machines can do and the group does not use yet.</summary>
     public IEnumerable<string> HeldUp(Configuration members)
@@ -176,7 +176,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         var others = Lacking(members,
             told => Mine.Members.All(inside => told.MembersOf(inside.Key).SetEquals(inside.Value)));
         return $"{unreadable.InnerException!.Message}: {string.Join(", ", others.Select(id => $"node {id}"))}. This "
-            + $"{type} was surely not applied. When all nodes have one version, the group takes such commands by "
+            + $"{type} was definitely not applied. When all nodes have one version, the group takes such commands by "
             + "itself.";
     }
 

@@ -39,13 +39,13 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
             var whyNot = Agrees ? node.Agreement.WhyNot(type, members) : node.Agreement.WhyNotYet(type, members);
             if (whyNot is null && Agrees && AwaitsFormat)
                 whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
-                    ?? "it is switching to a newer format"}. This one was surely not applied. Try again.";
+                    ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
             if (whyNot is not null) return (null, whyNot);
         }
 
         if (command.Bytes.Length > context.Settings.MaxCommandSize && node.State.LastMoment.Format < Formats.Tables)
             return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
-                + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was surely not applied.");
+                + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was definitely not applied.");
         if (Agrees && decoded.Unknown is [var unknown, ..]) return (null, node.Agreement.WhyNot(unknown, members));
         var (codec, format) = (context.Options.Codec, node.State.LastMoment.Format);
         var readers = node.Agreement.ReadersIn(members);
@@ -57,13 +57,13 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node)
                 : codec.Encode(decoded.Value, readers, format);
             return written.Bytes.Length <= Largest ? (written, null) : (null,
                 $"The command has {written.Bytes.Length} bytes in the form that all nodes read; the limit is "
-                + $"{Largest}. This one was surely not applied. Send less at a time, or "
-                + "try again when all nodes have one version.");
+                + $"{Largest}. This one was definitely not applied. Send less at a time, or try again when all nodes "
+                + "have one version.");
         }
         catch (PayloadUnwritableException unreadable)
         {
             return (null, areAlike
-                ? $"{unreadable.InnerException!.Message}. This {type} was surely not applied."
+                ? $"{unreadable.InnerException!.Message}. This {type} was definitely not applied."
                 : node.Agreement.WhyNotThisOne(type, members, unreadable));
         }
     }

@@ -94,7 +94,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         }
         catch (PayloadUnreadableException unreadable)
         {
-            return $"{unreadable.Message} Start the release of the application that wrote it, or mend the type";
+            return $"{unreadable.Message} Start the release of the application that wrote it, or fix the type";
         }
     }
 

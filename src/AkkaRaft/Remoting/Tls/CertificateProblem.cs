@@ -16,7 +16,8 @@ internal static class CertificateProblem
     public static string? Of(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, string? host,
         DateTimeOffset now, string authority) => certificate switch
     {
-        null => "it has shown no certificate. With mutual TLS each side needs one of the cluster's authority.",
+        null => "it presented no certificate. With mutual TLS, each side needs one from the cluster's certificate "
+            + "authority (CA).",
         _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) =>
             OfChain(certificate, chain, now, authority),
         _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
@@ -39,7 +40,8 @@ internal static class CertificateProblem
             || statuses.Any(s => s.Status is X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain))
         {
             return $"the certificate {Title(certificate)} was issued by {SettingText.Of(certificate.Issuer)}, which is "
-                + $"no authority of {SettingText.Of(authority)}, and the certificates sent with it lead to none.";
+                + $"not a certificate authority (CA) in {SettingText.Of(authority)}, and its chain does not lead to "
+                + "one.";
         }
 
         var why = string.Join(", ", statuses.Select(s => s.Status).Distinct());

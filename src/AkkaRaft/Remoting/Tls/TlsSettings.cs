@@ -48,7 +48,7 @@ internal sealed record TlsSettings(
             .. FileErrors(reader, CertificateKey, read.Certificate, "the file of this system's certificate (PEM)"),
             .. FileErrors(reader, PrivateKeyKey, read.PrivateKey, "the file of the certificate's private key (PEM)"),
             .. FileErrors(reader, AuthorityKey, read.Authority,
-                "the file with the certificate of the authority that issued those of all nodes and clients (PEM)"),
+                "the PEM file of the certificate authority (CA) that issued all node and client certificates"),
         ];
         errors.AddRange(UnknownKeys(config));
         if (read.HandshakeTimeout <= TimeSpan.Zero)

@@ -227,9 +227,9 @@ internal sealed class TypeContract
         if (Members.FirstOrDefault(member => _removed.Contains(member.Name)) is { } back)
         {
             throw new ArgumentException(
-                $"\"{Type}\" has the member \"{back.Name}\", and says that a member of this name was removed: its "
-                + "data does not show which of them it means. Give the new one a name that the type never had, or "
-                + $"take [Removed(\"{back.Name}\")] away if it is the old one.");
+                $"\"{Type}\" has the member \"{back.Name}\", and says that a member of this name was removed: its data "
+                + "does not show which of them it means. Give the new one a name that the type never had, or delete "
+                + $"[Removed(\"{back.Name}\")] if it is the old one.");
         }
 
         var claimed = new Dictionary<string, ContractMember>();

@@ -231,8 +231,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         {
             // First: a serializer may take four damaged bytes for a length.
             if (!payload.IsIntact)
-                throw new SerializationException("the bytes are damaged: their checksum is not the one that was made "
-                    + "of them");
+                throw new SerializationException("the bytes are corrupt: their checksum does not match");
             return Read(payload);
         }
         catch (Exception e)

@@ -38,7 +38,7 @@ internal static class HyperionMark
     public const byte None = 255;
 
     public static SerializationException Unknown(byte mark) =>
-        new($"the bytes are not what Hyperion writes: {mark} stands for no type of value");
+        new($"the bytes are not what Hyperion writes: {mark} is not a known value type");
 
     public static Type TypeOf(byte mark) => mark switch
     {

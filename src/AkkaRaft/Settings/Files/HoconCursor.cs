@@ -128,11 +128,11 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
             _hint ??= $" (The text that begins in line {begins} ends in line {Line}; is a quote missing?)";
         }
         else if (WindowsPath().IsMatch(raw) && taken.ToString().Any(char.IsControl))
-            warn($"line {begins}: \"{raw}\" has a control character where a backslash and a letter stand; "
-                + $"write {InPath(raw)}");
+            warn($"line {begins}: \"{raw}\" has a control character in place of a backslash and a letter; write "
+                + $"{InPath(raw)}");
         if (Variable().Match(raw) is { Success: true } variable)
-            warn($"line {begins}: {variable.Value} stands within quotes, where it is text; "
-                + $"write \"...\"{variable.Value}\"...\"");
+            warn($"line {begins}: {variable.Value} is inside quotes, where it is literal text; write "
+                + $"\"...\"{variable.Value}\"...\"");
         return taken.ToString();
     }
 

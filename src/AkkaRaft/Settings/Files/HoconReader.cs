@@ -169,9 +169,9 @@ internal sealed class HoconReader
                     break;
                 case '=' or ':' or '{':
                     throw _in.Wrong(_in.Line == line
-                        ? $"{_in.Shown(_in.Next)} stands within the value of {Joined(names)}; "
-                            + "a text with it needs quotes, and another setting a line of its own"
-                        : $"{_in.Shown(_in.Next)} stands where the value of {Joined(names)}, line {line}, would end; "
+                        ? $"{_in.Shown(_in.Next)} appears inside the value of {Joined(names)}; a text with it needs "
+                            + "quotes, and another setting a line of its own"
+                        : $"{_in.Shown(_in.Next)} appears where the value of {Joined(names)}, line {line}, would end; "
                             + "that has no value, or a bracket is missing");
                 default:
                     var text = char.IsWhiteSpace(_in.Next) ? _in.SkipSpace() : _in.TakeUnquoted();
@@ -212,7 +212,7 @@ internal sealed class HoconReader
 
     void RefuseTooDeep(int depth)
     {
-        if (depth > Deepest) throw _in.Wrong($"more than {Deepest} blocks or lists stand there within one another");
+        if (depth > Deepest) throw _in.Wrong($"more than {Deepest} blocks or lists are nested there");
     }
 
     HoconObject BlockOf(HoconValue target, int line, IReadOnlyList<string> names)

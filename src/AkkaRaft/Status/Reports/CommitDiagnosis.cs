@@ -96,7 +96,7 @@ internal static class CommitDiagnosis
         return (RaftCause.VoterLags, $"is {peer.Lag} entries behind; the leader "
             + (peer.State == RaftPeerState.Probe
                 ? "looks for where the logs agree"
-                : $"has {peer.InflightAppends} appends under way to it") + $", and {heard}");
+                : $"has {peer.InflightAppends} appends in flight to it") + $", and {heard}");
     }
 
     static string Snapshot(RaftPeerStatus peer) => peer.Transfer is { } sent
@@ -106,17 +106,17 @@ internal static class CommitDiagnosis
     static string Disk(RaftStatus status) =>
         $"its own disk has confirmed up to index {status.DurableIndex} of {status.LastEntry.Index}"
         + (status.Journal.WritingFor is { } time
-            ? $"; the oldest write has been under way for {Diagnosis.In(time)}"
+            ? $"; the oldest write has been in flight for {Diagnosis.In(time)}"
             : "");
 
     static (string What, string? ToDo) WordsOf(RaftCause cause) => cause switch
     {
         RaftCause.DiskPending => ("A voter counts only with what its disk has confirmed.",
             "See whether the disk is slow, full or hangs."),
-        RaftCause.NodeStopped => ("A voter has stopped.", "Mend the cause and start it again."),
+        RaftCause.NodeStopped => ("A voter has stopped.", "Fix the cause and restart the node."),
         RaftCause.NodeRecovering => ("A voter reads its journals, or waits until they can be opened again.", null),
         RaftCause.VoterUnreachable =>
-            ("A voter does not answer the leader: it is down, or the network between them is cut.", null),
+            ("A voter does not answer the leader: it is down, or the network between them is partitioned.", null),
         RaftCause.NodeRepairing => ("A voter is repairing its log, and counts again when it has caught up.", null),
         RaftCause.VoterNeedsSnapshot =>
             ("A voter needs entries that are compacted, and counts again when it has the snapshot.", null),

@@ -56,7 +56,7 @@ internal static class HappeningText
         return outcome switch
         {
             ClientOutcome.Unknown =>
-                $"{many} waited when the node lost its leadership: it does not know what became of them.",
+                $"{many} {were} pending when the node lost leadership: outcome unknown.",
             ClientOutcome.Overloaded => $"{many} {were} refused: too many waited.",
             ClientOutcome.NotAgreed => $"{many} {were} refused: some members must be updated first.",
             _ => $"{many} {were} refused: too large, unreadable, or without a handler.",

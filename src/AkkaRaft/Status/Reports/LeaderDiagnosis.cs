@@ -65,8 +65,8 @@ internal static class LeaderDiagnosis
         if (!group.Quorum.Holds(voter => voter == named || followers.Exists(follower => follower.Status.Node == voter)))
             return null;
         return (named, new RaftFinding(RaftCause.LeaderNotReachedFromHere,
-            $"Node {named} leads a majority; the network between here and it is cut, or it calls itself by another "
-            + "address.",
+            $"Node {named} leads a majority; the network between here and it is partitioned, or it advertises a "
+            + "different address.",
             [.. group.SilenceOf(named), .. followers.Select(follower => new RaftEvidence(follower.Status.Node,
                 $"follows node {named} of term {follower.Status.Term}"
                 + (follower.Status.LeaderHeardAgo is { } ago ? $", heard {Diagnosis.In(ago)} ago" : "")))]));
@@ -94,9 +94,9 @@ internal static class LeaderDiagnosis
         return string.Join(" ", ((string[])[
             waiting.Count == 0
                 ? ""
-                : $"Mend the storage of {Diagnosis.Nodes(waiting)}: then "
+                : $"Fix the storage of {Diagnosis.Nodes(waiting)}: then "
                 + $"{(waiting.Count == 1 ? "it serves" : "they serve")} again without a restart.",
-            away.Count == 0 ? "" : $"Start {Diagnosis.Nodes(away)} again, or mend the way there."])
+            away.Count == 0 ? "" : $"Restart {Diagnosis.Nodes(away)}, or check the network connection."])
                 .Where(text => text.Length > 0));
     }
 
@@ -116,7 +116,7 @@ internal static class LeaderDiagnosis
         var stopped = group.Answers.Where(a => a.WhyStopped is not null || a.Status.Role == RaftRole.Stopping).ToList();
         if (stopped.Count > 0)
             yield return Finding(RaftCause.NodeStopped, $"{Subject(stopped)} stopped.", stopped, Inactive,
-                "Mend the cause and start again.");
+                "Fix the cause and restart.");
 
         var recovering = group.Answers.Where(a => a.WhyStopped is null && a.Status.Role == RaftRole.Recovering)
             .ToList();
@@ -127,12 +127,12 @@ internal static class LeaderDiagnosis
         var installing = With(group, RaftElectionObstacle.InstallingSnapshot);
         if (installing.Count > 0)
             yield return Finding(RaftCause.NodeInstallsSnapshot,
-                "A node that receives a snapshot does not stand for election until it has installed it.",
+                "A node that is receiving a snapshot does not start an election until it has installed it.",
                 installing, Installing);
 
         var strangers = With(group, RaftElectionObstacle.NotAVoter);
         if (strangers.Count > 0)
-            yield return Finding(RaftCause.NodeIsNoVoter, "A node that is not a voter does not stand for election.",
+            yield return Finding(RaftCause.NodeIsNoVoter, "A node that is not a voter does not start elections.",
                 strangers,
                 a => $"is none of its voters {Diagnosis.Names(a.Voters)}");
 
@@ -146,7 +146,7 @@ internal static class LeaderDiagnosis
             .. With(group, RaftElectionObstacle.VoteBeingWritten)];
         if (writing.Count > 0)
             yield return Finding(RaftCause.DiskPending,
-                "A node stands for election, and votes, only when its disk has confirmed its log and its vote.",
+                "A node starts an election or votes only once its log and its vote are durable.",
                 writing, Writing, "See whether the disk is slow, full or hangs.");
     }
 
@@ -162,7 +162,7 @@ internal static class LeaderDiagnosis
         : $"waits for its log journal: {answer.Status.LastEntry.Index - answer.Status.DurableIndex} entries above "
         + $"index {answer.Status.DurableIndex} are not durable"
             + (answer.Status.Journal.WritingFor is { } time
-                ? $", the oldest write under way for {Diagnosis.In(time)}"
+                ? $", the oldest write in flight for {Diagnosis.In(time)}"
                 : "");
 
     /// <summary>Refused candidates, by rule.</summary>
@@ -179,8 +179,8 @@ internal static class LeaderDiagnosis
         if (unheard.Count > 0)
         {
             yield return new RaftFinding(RaftCause.VotersDoNotHearEachOther,
-                "Nodes that answer here do not answer each other: the network between them is cut, or an address in "
-                + "their list of members is not the one by which a node calls itself.",
+                "Nodes that answer here do not answer each other: the network between them is partitioned, or an "
+                + "address in their list of members is not the one that the node advertises.",
                 [.. unheard.Select(x => new RaftEvidence(x.Candidate.Status.Node,
                     $"asked node {x.Answer.Voter} for its vote {Asked(x.Candidate)} and got no "
                     + $"answer{HeardBy(x.Candidate, x.Answer.Voter)}"))]);
@@ -204,8 +204,8 @@ internal static class LeaderDiagnosis
         (RaftVoteAnswer.LeaderAlive, RaftCause.VotersHearALeader,
             "Voters still hear a leader that the candidate does not hear, and do not replace it (thesis 4.2.3).", null),
         (RaftVoteAnswer.LogBehind, RaftCause.LogBehind,
-            "A candidate whose log is behind its voters' cannot win; a voter whose log is ahead must stand (Raft "
-            + "5.4.1).", null),
+            "A candidate whose log is behind its voters' cannot win; a voter whose log is ahead must start an election "
+            + "(Raft 5.4.1).", null),
         (RaftVoteAnswer.AlreadyVoted, RaftCause.VotesSplit,
             "The votes of a term went to several candidates; the next term decides (Raft 5.2).", null),
         (RaftVoteAnswer.NotAdmitted, RaftCause.VoterHasLostItsLog,
@@ -213,7 +213,8 @@ internal static class LeaderDiagnosis
             + "candidate has another storage than before.",
             "Start the other voters; if a disk was wiped, remove that node and add it again."),
         (RaftVoteAnswer.StaleTerm, RaftCause.TermOver,
-            "A candidate stood in an old term. It knows the current term now, and stands again (Raft 5.1).", null),
+            "A candidate started an election in a stale term. It now knows the current term, and will start another "
+            + "(Raft 5.1).", null),
     ];
 
     static string Why(GroupEvidence group, RaftExplanation candidate, RaftVoterAnswer answer)
@@ -252,7 +253,7 @@ internal static class LeaderDiagnosis
     };
 
     static RaftFinding UnderWay(GroupEvidence group) => new(RaftCause.ElectionUnderWay,
-        "Nothing is wrong: an election is under way, or an election timer runs.",
+        "Nothing is wrong: an election is in progress, or an election timer is running.",
         "Ask again after an election timeout.",
         [.. group.Active.Select(a => new RaftEvidence(a.Status.Node, a.Obstacle switch
         {

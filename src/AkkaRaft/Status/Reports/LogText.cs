@@ -68,7 +68,7 @@ internal static class LogText
         if (explanation.WhyStopped is { } why) return text.Append($"; {why}").ToString();
         text.Append($"; voters {Names(explanation.Voters)}");
         if (explanation.Outgoing.Count > 0) text.Append($" and, before, {Names(explanation.Outgoing)}");
-        text.Append($"; what keeps it from standing for election: {Words(explanation.Obstacle)}");
+        text.Append($"; what keeps it from starting an election: {Words(explanation.Obstacle)}");
         if (explanation.LastCampaign is { } campaign) text.Append($"; last {Of(campaign)}");
         if (explanation.Commit is { } commit) text.Append($"; {Of(commit)}");
         return text.ToString();

@@ -25,9 +25,9 @@ internal static class NodesDiagnosis
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch
         {
-            0 => told.Count > 0 ? "No other node is odd." : "No node is odd.",
-            1 => "One node is odd.",
-            _ => $"{count} nodes are odd.",
+            0 => told.Count > 0 ? "No other node is unhealthy." : "No node is unhealthy.",
+            1 => "One node is unhealthy.",
+            _ => $"{count} nodes are unhealthy.",
         }, findings);
     }
 
@@ -45,7 +45,8 @@ internal static class NodesDiagnosis
             : [];
 
     static RaftFinding Silent(GroupEvidence group, NodeId node) => new(RaftCause.NodeSilent,
-        $"Node {node} does not answer.", "Start it again, or mend the way there; if it is lost, replace it."
+        $"Node {node} does not answer.",
+        "Restart the node, or check the network connection to it. If it is lost, replace it."
             + (group.Answers.Any(answer => answer.Status.Peers.Any(
                 peer => peer.Node == node && peer.HeardAgo < answer.ElectionTimeoutMin))
                 ? " It was just heard: if it runs at another address, correct that, or use members move."
@@ -58,7 +59,7 @@ internal static class NodesDiagnosis
         if (answer.WhyStopped is { } why)
         {
             if (!isTold)
-                yield return Finding(RaftCause.NodeStopped, "has stopped.", "Mend the cause and start it again.", why);
+                yield return Finding(RaftCause.NodeStopped, "has stopped.", "Fix the cause and restart the node.", why);
             yield break;
         }
 
@@ -66,7 +67,7 @@ internal static class NodesDiagnosis
         {
             if (!isTold)
                 yield return Finding(RaftCause.StorageFails, "cannot use its storage.",
-                    "Mend that: then the node serves again without a restart.", LogText.Trouble(status.Journal));
+                    "Fix the storage; the node then resumes without a restart.", LogText.Trouble(status.Journal));
         }
         else if (status.Role == RaftRole.Recovering && !isTold)
         {
@@ -77,10 +78,10 @@ internal static class NodesDiagnosis
         if (status.Journal.WritingFor is { } writing && writing > answer.ElectionTimeoutMin)
             yield return Finding(RaftCause.DiskPending, "waits for its disk.",
                 "See whether the disk is slow, full or hangs.",
-                $"its oldest write has been under way for {Diagnosis.In(writing)}");
+                $"its oldest write has been in flight for {Diagnosis.In(writing)}");
         if (status.Snapshot.Trouble is { } trouble)
             yield return Finding(RaftCause.SnapshotFails, "could not take its last snapshot, so that its log grows.",
-                "Mend the cause; the node tries again by itself.", trouble);
+                "Fix the cause; the node retries automatically.", trouble);
         if (status.Repair is { IsRepairingLog: true } or { IsReplacingSnapshot: true })
             yield return Finding(RaftCause.NodeRepairing, "is repairing corrupt data.",
                 "Leave it running, and have its disk checked.", $"{status.Repair}");

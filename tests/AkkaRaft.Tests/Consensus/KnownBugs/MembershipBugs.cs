@@ -23,7 +23,7 @@ public sealed class MembershipBugs
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
         leader.Receives(Change(1, [1, 2, 3], learners: [4]));
 
-        leader.Receives(Change(2, [1, 2])).Did("change 2 ended: Busy, another change is under way");
+        leader.Receives(Change(2, [1, 2])).Did("change 2 ended: Busy, another change is in progress");
 
         leader.LogDurable(3).Receives(Accepted(from: 2, term: 3, upTo: 3)).Effects.Select(Trace.Of).ShouldContain("change 1 ended: Changed, index 3");
         leader.Receives(Change(3, [1, 2])).Effects.OfType<AppendToLog>().ShouldHaveSingleItem();

@@ -74,7 +74,7 @@ public sealed class LeadershipTransferRules
 
         var ended = leader.Effects.OfType<TransferEnded>().Single();
         ended.Outcome.ShouldBe(TransferOutcome.TimedOut);
-        ended.Why.ShouldBe("node 2 was told to stand for election and was not elected; it was last heard 1200 ms ago");
+        ended.Why.ShouldBe("node 2 was told to start an election but was not elected; it was last heard 1200 ms ago");
         leader.Role.ShouldBe(RaftRole.Leader);
         leader.Receives(Propose("again")).Effects.ShouldContain(e => e is ProposalAppended);
     }
