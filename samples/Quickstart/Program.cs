@@ -13,14 +13,14 @@ app.Run();
 
 public sealed record Reserve(string Seat, string Buyer) : IRaftCommand<bool>;
 
-public sealed record BuyerOf(string Seat) : IRaftQuery<string?>;
+public sealed record BuyerOf(string Seat) : IRaftQuery<string>;
 
 public sealed class Seats : TableStateMachine
 {
     public Seats()
     {
-        var buyers = Table<string, string>("buyers");                // replicated and durable
-        Command((Reserve c) => buyers.TryAdd(c.Seat, c.Buyer));      // a transaction, on every node, in log order
-        Query((BuyerOf q) => buyers.GetValueOrDefault(q.Seat));      // linearizable
+        var buyers = Table<string, string>("buyers");                  // replicated and durable
+        Command((Reserve c) => buyers.TryAdd(c.Seat, c.Buyer));        // a transaction, on every node, in log order
+        Query((BuyerOf q) => buyers.GetValueOrDefault(q.Seat) ?? "");  // linearizable
     }
 }

@@ -55,7 +55,7 @@ tests:
         exp_alerts: &NodeIsGone
           - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "2" }
             exp_annotations:
-              summary: A member does not report. Start it again, or remove it from the group.
+              summary: A member does not report. Restart it, or remove it from the group.
       - { alertname: RaftNodeIsGone, eval_time: 190m, exp_alerts: *NodeIsGone }
       - { alertname: RaftNodeIsGone, eval_time: 193m, exp_alerts: [] }
 

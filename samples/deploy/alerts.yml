@@ -34,7 +34,7 @@ groups:
         expr: akkaraft:member:info unless on (akkaraft_cluster, akkaraft_group, akkaraft_node) akkaraft_node_role
         for: 5m
         annotations:
-          summary: A member does not report. Start it again, or remove it from the group.
+          summary: A member does not report. Restart it, or remove it from the group.
 
       # Not increase(): it extrapolates, and counts the leader that a restarted node finds as a change.
       - alert: RaftChangesLeadersOften

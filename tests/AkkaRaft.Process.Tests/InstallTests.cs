@@ -1,28 +1,33 @@
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>By README.md alone.</summary>
+/// <summary>From an empty folder, by the manual alone.</summary>
 [Collection(ReadmeUser.Packages)]
 public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [FactWith(Needs.Shell | Needs.Git)]
+    const string Mistakes = """
+        sealed class Ids : AkkaRaft.RaftStateMachine
+        {
+            public Ids() => Command<string>(text => text.ToUpper() + Guid.NewGuid());
+        }
+        """;
+
+    static readonly ManualPage Page = new("docs/without-a-host.md");
+    static readonly ManualPage Analyzer = new("docs/analyzer.md");
+
+    [FactWith(Needs.Shell | Needs.Git | Needs.Curl)]
     public Task From_packages() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.In(folder);
-        await user.Run("install");
-        await TheTemplateRuns(user);
-        await user.Run("packages");
+        await user.Shell(new ManualPage("README.md")["install"]);
+        await new Manual.Tutorial(user, Report).Follow();
+        await user.Shell(Page["packages"]);
         // The analyzer's finding must not break a build with warnings as errors, until the project asks for it.
-        File.WriteAllText(Path.Combine(user.Folder, "seats", "Ids.cs"), """
-            sealed class Ids : AkkaRaft.RaftStateMachine
-            {
-                public Ids() => Command<string>(_ => Guid.NewGuid());
-            }
-            """);
+        user.Save("seats/Ids.cs", Mistakes);
         await TheSeatsSurviveTheirLeader(user);
-        await user.Shell("""
-            dotnet build seats --no-restore -p:AkkaRaftStrict=true > strict.log || true
-            grep 'Ids.cs.*error AKR002' strict.log || { cat strict.log; exit 1; }
-            """);
+        user.Save("seats/.editorconfig", Analyzer["severity"]);
+        var findings = await FindingsWith(user, Analyzer["strict"]);
+        findings.ShouldContain("error AKR002");
+        findings.ShouldContain("error AKR007");
     });
 
     /// <summary>As a submodule.</summary>
@@ -36,74 +41,29 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
               <ItemGroup><PackageVersion Include="Newtonsoft.Json" Version="13.0.3" /></ItemGroup>
             </Project>
             """);
-        await user.Run("source");
+        await user.Shell(Page["source"]);
         await user.Shell("""
             dotnet new sln -n mine
             dotnet sln add seats
             dotnet add seats package Newtonsoft.Json
             """);
         await TheSeatsSurviveTheirLeader(user);
+        user.Save("seats/Ids.cs", Mistakes);
+        (await FindingsWith(user, Analyzer["strict"] + Analyzer["import"])).ShouldContain("error AKR002");
     });
 
-    async Task TheTemplateRuns(ReadmeUser user)
+    static Task<string> FindingsWith(ReadmeUser user, string addedToProject)
     {
-        await user.Run("template");
-        var (port, project) = (FreePorts.InARow(8), Path.Combine(user.Folder, "Orders"));
-        using var http = new HttpClient();
-
-        await Serve(["run", "--project", "Service", "--no-build", "--", $"--urls=http://localhost:{port}",
-            $"--Raft:Port={port + 1}", "--Raft:ClusterId=orders.v2"], async service =>
-        {
-            await Answers(port, "ready", "Healthy");
-            (await http.PutAsync($"http://localhost:{port}/seats/A1?buyer=ann", null)).EnsureSuccessStatusCode();
-            await Answers(port, "metrics", "akkaraft_node_role");
-            await Answers(port, "raft", "<html");
-            service.Output.Lines.ShouldContain(line => line.Contains("runs it as a single node"));
-        });
-        await Serve(["run", "cluster.cs", "--", $"{port + 2}", $"{port + 5}"], async _ =>
-        {
-            for (var node = 0; node < 3; node++) await Answers(port + 5 + node, "ready", "Healthy");
-            (await http.PutAsync($"http://localhost:{port + 5}/seats/A1?buyer=bob", null)).EnsureSuccessStatusCode();
-            await Answers(port + 7, "seats/A1", "bob");
-        });
-
-        async Task Serve(string[] arguments, Func<ChildProcess, Task> use)
-        {
-            var start = user.Start("dotnet", arguments);
-            start.WorkingDirectory = project;
-            await using var program = ChildProcess.Start(start);
-            try
-            {
-                await use(program);
-            }
-            finally
-            {
-                // dotnet run passes it on.
-                program.Terminate();
-                await program.Exited.WaitAsync(Patience);
-                Report.WriteLine(string.Join('\n', program.Output.Lines.Concat(program.Errors.Lines)));
-            }
-        }
-
-        Task Answers(int at, string path, string part) => Eventually.Holds($"{part} at {at}/{path}", async () =>
-        {
-            try
-            {
-                return await http.GetStringAsync($"http://localhost:{at}/{path}");
-            }
-            catch (HttpRequestException failure)
-            {
-                return failure.Message;
-            }
-        }, text => text.Contains(part, StringComparison.Ordinal), 3 * Patience);
+        var project = File.ReadAllText(Path.Combine(user.Folder, "seats", "seats.csproj"));
+        user.Save("seats/seats.csproj", project.Replace("</Project>", $"{addedToProject}</Project>"));
+        return user.Shell("dotnet build seats || true");
     }
 
     async Task TheSeatsSurviveTheirLeader(ReadmeUser user)
     {
         var port = FreePorts.InARow(20) / 10 + 1;   // "405${NODE}" is how the file makes a node's port
-        user.Save("samples/Seats/Program.cs", "seats");
-        user.Save("samples/Seats/seats.conf", "seats", conf =>
-            conf.Replace("405", $"{port}", StringComparison.Ordinal));
+        user.Save("seats/Program.cs", Page["samples/Seats/Program.cs"]);
+        user.Save("seats.conf", Page["samples/Seats/seats.conf"].Replace("405", $"{port}"));
         // The framework and a package that comes with ours both have these operators.
         File.WriteAllText(Path.Combine(user.Folder, "seats", "Numbers.cs"), """
             static class Numbers
@@ -112,8 +72,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
                     (await numbers.Where(n => n > 1).Select(n => n * 2).OrderBy(n => n).ToListAsync()).Sum() + await numbers.CountAsync();
             }
             """);
-        await user.Shell("dotnet build seats -warnaserror");
-        CompiledAhead.Into(Path.Combine(user.Folder, "seats", "bin", "Debug", "net10.0"));
+        await user.Shell($"{Page["build"].TrimEnd()} -warnaserror");
+        CompiledAhead.Into(Path.Combine(user.Folder, "app"));
 
         var nodes = new SortedDictionary<int, ChildProcess>();
         try
@@ -139,14 +99,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         }
     }
 
-    // Not `dotnet run`: the kill would reach only that parent.
-    static ChildProcess Run(ReadmeUser user, int node)
-    {
-        var start = user.Start("dotnet", Path.Combine("bin", "Debug", "net10.0", "seats.dll"));
-        start.WorkingDirectory = Path.Combine(user.Folder, "seats");
-        start.Environment["NODE"] = $"{node}";
-        return ChildProcess.Start(start, input: true);
-    }
+    static ChildProcess Run(ReadmeUser user, int node) =>
+        ChildProcess.Start(user.Typed(Page["node"].Replace("NODE=1", $"NODE={node}")), input: true);
 
     static async Task<string> Says(ChildProcess node, string beginning) =>
         (await Eventually.Holds(beginning, () => Task.FromResult(node.Output.Lines.FirstOrDefault(line => line.StartsWith(beginning, StringComparison.Ordinal))),

@@ -12,7 +12,7 @@ public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
         await using var cluster = new HashmapCluster(3, folder);
         var start = cluster.Start(Patience);
         var user = await ReadmeUser.WithTool(folder);
-        await user.Run("install");
+        await user.Shell(new ManualPage("docs/tool.md")["install"]);
         await start;
         var runtime = Directory.GetFiles(
             Path.Combine(user.Folder, "tools"), "AkkaRaft.Tool.runtimeconfig.json", SearchOption.AllDirectories)[0];

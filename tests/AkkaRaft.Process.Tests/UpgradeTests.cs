@@ -4,13 +4,15 @@ namespace AkkaRaft.Process.Tests;
 [Collection(ReadmeUser.Packages)]
 public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    static readonly ManualPage Page = new("docs/upgrades.md");
+
     [FactWith(Needs.Shell)]
     public Task A_new_version_takes_over_node_by_node_and_loses_nothing() => WithFolder(async folder =>
     {
-        var user = await ReadmeUser.WithPackages(folder, "docs/upgrades.md");
+        var user = await ReadmeUser.WithPackages(folder);
         await Install(user);
         await Build(user, 1);
-        StockNode[] nodes = [new(user, 1), new(user, 2), new(user, 3)];
+        StockNode[] nodes = [.. Enumerable.Range(1, 3).Select(node => new StockNode(user, Page["node"], node))];
         try
         {
             foreach (var node in nodes) node.Start("version1");
@@ -53,16 +55,16 @@ public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 
     static async Task Install(ReadmeUser user)
     {
-        await user.Run("project");
+        await user.Shell(Page["project"]);
         var port = FreePorts.InARow(20) / 10 + 1;   // "406${NODE}" is how the file makes a node's port
-        user.Save("samples/Upgrade/stock.conf", "", conf => conf.Replace("406", $"{port}", StringComparison.Ordinal));
-        user.Save("samples/Upgrade/Program.cs", "stock");
+        user.Save("stock.conf", Page["samples/Upgrade/stock.conf"].Replace("406", $"{port}"));
+        user.Save("stock/Program.cs", Page["samples/Upgrade/Program.cs"]);
     }
 
     static async Task Build(ReadmeUser user, int version)
     {
-        user.Save($"samples/Upgrade/Version{version}/Stock.cs", "stock");
-        await user.Run($"version {version}");
+        user.Save("stock/Stock.cs", Page[$"samples/Upgrade/Version{version}/Stock.cs"]);
+        await user.Shell(Page[version == 1 ? "version 1" : "version 2"]);
         CompiledAhead.Into(Path.Combine(user.Folder, $"version{version}"));
     }
 

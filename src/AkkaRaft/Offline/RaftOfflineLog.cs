@@ -157,5 +157,5 @@ public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId
     /// <summary>One line for a log.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, {Name}: events {First} to {Last}, {Bytes} bytes")
-        + (Damage is { } damage ? $"; CORRUPT: {damage}" : "");
+        + (Damage is { } damage ? $"; DAMAGED: {damage}" : "");
 }

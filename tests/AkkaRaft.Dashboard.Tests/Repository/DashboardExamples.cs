@@ -1,42 +1,63 @@
+using System.Net;
+using AkkaRaft.Dashboard.Tests.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Dashboard.Tests.Repository;
 
-// What docs/dashboard.md shows. It only has to compile; ReadmeTests finds each example here.
-#pragma warning disable IDE0051
-
-internal static class DashboardExamples
+/// <summary>Runs the examples of docs/dashboard.md.</summary>
+public sealed class DashboardExamples(OneNode one) : IClassFixture<OneNode>
 {
-    static void Plain(WebApplication app)
+    [Fact]
+    public async Task Policies_admit_only_their_roles()
     {
-        app.MapRaftDashboard("/raft");
+        await using var page = await ServedPage.Mapped(builder =>
+        {
+            NamedUsers.Add(builder);
+            builder.Services.AddAuthorizationBuilder()
+                .AddPolicy("operators", policy => policy.RequireRole("operator"))
+                .AddPolicy("on-call", policy => policy.RequireRole("on-call"));
+        }, Map);
+
+        (await page.Get("/raft/data", ("User", "operator"))).StatusCode.ShouldBe(HttpStatusCode.OK);
+        (await page.Get("/raft/data", ("User", "guest"))).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+
+        static void Map(WebApplication app)
+        {
+            app.MapRaftDashboard("/raft", options =>
+            {
+                options.ReadPolicy = "operators";
+                options.ActPolicy = "on-call";
+            });
+        }
     }
 
-    static void WithPolicies(WebApplicationBuilder builder)
+    [Fact]
+    public async Task A_custom_button_runs_its_command()
     {
-        builder.Services.AddAuthorizationBuilder()
-            .AddPolicy("operators", policy => policy.RequireRole("operator"))
-            .AddPolicy("on-call", policy => policy.RequireRole("on-call"));
-        var app = builder.Build();
-        app.MapRaftDashboard("/raft", options =>
+        var balancer = new Balancer();
+        await using var page = await ServedPage.Start(options =>
         {
-            options.ReadPolicy = "operators";
-            options.ActPolicy = "on-call";
+            options.LocalBrowsersMayAct = true;
+            options.Clients.Add(one.Client);
+            options.Commands.Add(new RaftDashboardCommand("drain", "Drain", async (target, cancellation) =>
+            {
+                await balancer.Drain($"{target.Group}-{target.Node}", cancellation);
+                return $"Node {target.Node} gets no more requests.";
+            }));
         });
+
+        using var answer = await page.Post(
+            "/raft/command", new { command = "drain", group = OneNode.Group, node = "1" }, await page.Token());
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
+        balancer.Drained.ShouldBe("default-1");
     }
 
-    static void WithButtons(RaftDashboardOptions options, IBalancer balancer)
+    sealed class Balancer
     {
-        options.Commands.Add(new RaftDashboardCommand("drain", "Drain", async (target, ended) =>
-        {
-            await balancer.Drain($"{target.Group}-{target.Node}", ended);
-            return $"Node {target.Node} gets no more requests.";
-        }));
-    }
+        public string? Drained { get; private set; }
 
-    interface IBalancer
-    {
-        Task Drain(string node, CancellationToken cancellationToken);
+        public Task Drain(string node, CancellationToken cancellation) => Task.Run(() => Drained = node, cancellation);
     }
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 
 namespace AkkaRaft.Dashboard.Tests.Serving;
 
-/// <summary>The header User names the user. Policy "ops" wants any, policy "lead" wants ada.</summary>
+/// <summary>The header User names the user and the role. Policy "ops" wants any, policy "lead" wants ada.</summary>
 internal sealed class NamedUsers(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory log, UrlEncoder encoder)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, log, encoder)
 {
@@ -22,6 +22,7 @@ internal sealed class NamedUsers(IOptionsMonitor<AuthenticationSchemeOptions> op
 
     protected override Task<AuthenticateResult> HandleAuthenticateAsync() => Task.FromResult(
         Request.Headers["User"].ToString() is { Length: > 0 } name
-            ? AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, name)], "named")), "named"))
+            ? AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(
+                new ClaimsIdentity([new(ClaimTypes.Name, name), new(ClaimTypes.Role, name)], "named")), "named"))
             : AuthenticateResult.NoResult());
 }

@@ -17,8 +17,15 @@ internal sealed class ServedPage : IAsyncDisposable
 
     public HttpClient Browser { get; }
 
-    public static async Task<ServedPage> Start(Action<RaftDashboardOptions>? configure = null,
-        Action<WebApplicationBuilder>? build = null, Action<IEndpointConventionBuilder>? more = null, string pattern = "/raft")
+    public static Task<ServedPage> Start(Action<RaftDashboardOptions>? configure = null,
+        Action<WebApplicationBuilder>? build = null, Action<IEndpointConventionBuilder>? more = null, string pattern = "/raft") =>
+        Mapped(build, app =>
+        {
+            var endpoints = app.MapRaftDashboard(pattern, configure);
+            more?.Invoke(endpoints);
+        });
+
+    public static async Task<ServedPage> Mapped(Action<WebApplicationBuilder>? build, Action<WebApplication> map)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
@@ -26,8 +33,7 @@ internal sealed class ServedPage : IAsyncDisposable
         builder.Logging.ClearProviders();
         build?.Invoke(builder);
         var app = builder.Build();
-        var endpoints = app.MapRaftDashboard(pattern, configure);
-        more?.Invoke(endpoints);
+        map(app);
         await app.StartAsync();
         return new ServedPage(app);
     }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaRaft.Hosting.Tests.Example;
 
-/// <summary>The program of docs/hosting.md, in a process as its reader starts it.</summary>
+/// <summary>Example/Program.cs, in a process.</summary>
 internal sealed class ExampleNode(int id, string[] members, string folder) : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);

@@ -12,13 +12,13 @@ builder.Services.AddAkka("counter", akka => akka.WithRaft<Counter>(builder.Confi
 var app = builder.Build();
 app.UseRaft();
 app.MapHealthChecks("/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
-app.MapGet("/", (IRaft<Counter> counter) => counter.Query<long>(new Get()));
-app.MapPost("/{amount}", (long amount, IRaft<Counter> counter) => counter.Propose<long>(new Add(amount)));
+app.MapGet("/", (IRaft<Counter> counter) => counter.Query(new Get()));
+app.MapPost("/{amount}", (long amount, IRaft<Counter> counter) => counter.Propose(new Add(amount)));
 app.Run();
 
-public sealed record Add(long Amount);
+public sealed record Add(long Amount) : IRaftCommand<long>;
 
-public sealed record Get;
+public sealed record Get : IRaftQuery<long>;
 
 public sealed class Counter : RaftStateMachine
 {

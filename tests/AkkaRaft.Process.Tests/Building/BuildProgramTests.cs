@@ -105,8 +105,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [FactWith(Needs.Shell)]
     public Task Every_build_command_of_the_manual_is_accepted() => WithCheckout(async checkout =>
     {
-        var lines = RepositoryRoot.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md"])
-            .SelectMany(page => Command().Matches(RepositoryRoot.Read(page)))
+        var lines = ManualPage.All.SelectMany(page => Command().Matches(page.Text))
             .Select(command => command.Groups["line"].Value.Trim()).Distinct().ToList();
         checkout.Stub("dotnet", "exit 7");
 

@@ -10,7 +10,9 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
     public Task The_Windows_build_loses_nothing_in_kills_and_restarts() => WithFolder(async folder =>
     {
         await Run(folder, "dotnet", "publish", RepositoryRoot.PathOf("samples", "Hashmap"), "--runtime", "win-x64",
-            "--self-contained", "--artifacts-path", "build", "--output", "app", "-p:RunAnalyzers=false");
+            "--self-contained", "--artifacts-path", "build", "--output", "app", "-p:RunAnalyzers=false",
+            // The sample references the tool, which is a program too.
+            "-p:ErrorOnDuplicatePublishOutputFiles=false");
         var settings = Path.Combine(folder, "slow.conf");
         File.WriteAllText(settings, """
             akka { remote.startup-timeout = 60s, logger-startup-timeout = 60s }

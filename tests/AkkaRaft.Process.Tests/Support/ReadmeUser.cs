@@ -1,22 +1,18 @@
-using System.Text.RegularExpressions;
-
 namespace AkkaRaft.Process.Tests.Support;
 
 /// <summary>Follows a page from an empty folder, with a home folder of its own.</summary>
-internal sealed partial class ReadmeUser
+internal sealed class ReadmeUser
 {
     /// <summary>These tests must not overlap: NuGet keeps one copy of a version, and each test replaces it.</summary>
     public const string Packages = "packages";
 
     static readonly TimeSpan s_patience = TimeSpan.FromMinutes(8);
 
-    readonly string _page;
     readonly string _home;
     readonly string _url;
 
-    ReadmeUser(string folder, string page)
+    ReadmeUser(string folder)
     {
-        _page = page;
         Folder = Directory.CreateDirectory(Path.Combine(folder, "work")).FullName;
         _home = Directory.CreateDirectory(Path.Combine(folder, "home")).FullName;
         _url = Path.Combine(folder, "origin");
@@ -34,7 +30,7 @@ internal sealed partial class ReadmeUser
     /// <summary>Installs from this checkout's files, committed or not.</summary>
     public static async Task<ReadmeUser> In(string folder)
     {
-        var user = new ReadmeUser(folder, "README.md");
+        var user = new ReadmeUser(folder);
         await user.Shell($"""
             git -C '{RepositoryRoot.Folder}' ls-files -z --cached --others --exclude-standard | (cd '{RepositoryRoot.Folder}' && tar -c --null --ignore-failed-read -T - 2>/dev/null) > ../files.tar
             git init -q '{user._url}'
@@ -47,9 +43,9 @@ internal sealed partial class ReadmeUser
     }
 
     /// <summary>Has the tested build's packages already.</summary>
-    public static async Task<ReadmeUser> WithPackages(string folder, string page)
+    public static async Task<ReadmeUser> WithPackages(string folder)
     {
-        var user = new ReadmeUser(folder, page);
+        var user = new ReadmeUser(folder);
         // NuGet never looks again at an installed version.
         await user.Shell($"""
             dotnet pack '{RepositoryRoot.Folder}/src/AkkaRaft/AkkaRaft.csproj' -c {Configuration} --no-build -o ../packages
@@ -62,7 +58,7 @@ internal sealed partial class ReadmeUser
     /// <summary>The tested build's package must hold all that the tool needs: there is no other source.</summary>
     public static async Task<ReadmeUser> WithTool(string folder)
     {
-        var user = new ReadmeUser(folder, "docs/tool.md");
+        var user = new ReadmeUser(folder);
         await user.Shell($"""
             dotnet pack '{RepositoryRoot.Folder}/src/AkkaRaft.Tool' -c {Configuration} --no-build -o AkkaRaft/artifacts/packages
             echo '<configuration><packageSources><clear /></packageSources></configuration>' > nuget.config
@@ -70,21 +66,21 @@ internal sealed partial class ReadmeUser
         return user;
     }
 
-    /// <summary>The commands that the page marks with this name.</summary>
-    public Task Run(string name) => Shell(BlockAfter($"<!-- run: {name} -->").Replace("URL", _url, StringComparison.Ordinal));
+    public void Save(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), text);
 
-    public void Save(string example, string project, Func<string, string>? edit = null)
+    /// <summary>Returns the output.</summary>
+    public async Task<string> Shell(string commands)
     {
-        var text = BlockAfter($"<!-- example: {example} -->");
-        File.WriteAllText(Path.Combine(Folder, project, Path.GetFileName(example)), edit is null ? text : edit(text));
+        await using var shell = ChildProcess.Start(Typed(commands));
+        var exitCode = await shell.Exited.WaitAsync(s_patience);
+        var output = string.Join('\n', shell.Output.Lines);
+        return exitCode == 0 ? output
+            : throw new InvalidOperationException($"{commands}\nfailed:\n{output}\n{string.Join('\n', shell.Errors.Lines)}");
     }
 
-    public async Task Shell(string commands)
-    {
-        await using var shell = ChildProcess.Start(Start("bash", "-e", "-o", "pipefail", "-c", commands));
-        if (await shell.Exited.WaitAsync(s_patience) == 0) return;
-        throw new InvalidOperationException($"{commands}\nfailed:\n{string.Join('\n', shell.Output.Lines)}\n{string.Join('\n', shell.Errors.Lines)}");
-    }
+    /// <summary>bash replaces itself by a single command, so signals reach that program.</summary>
+    public ProcessStartInfo Typed(string commands) =>
+        Start("bash", "-e", "-o", "pipefail", "-c", commands.Replace("URL", _url, StringComparison.Ordinal).TrimEnd());
 
     public ProcessStartInfo Start(string program, params string[] arguments) => new(program, arguments)
     {
@@ -92,6 +88,7 @@ internal sealed partial class ReadmeUser
         Environment =
         {
             ["HOME"] = _home,
+            ["PATH"] = $"{_home}/.dotnet/tools:{Environment.GetEnvironmentVariable("PATH")}",
             // Reuses this machine's packages.
             ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages"),
             // git takes submodules from a folder only when told to.
@@ -104,15 +101,4 @@ internal sealed partial class ReadmeUser
             ["CI"] = null,
         },
     };
-
-    string BlockAfter(string mark)
-    {
-        var text = RepositoryRoot.Read(_page);
-        var block = Block().Match(text, text.IndexOf(mark, StringComparison.Ordinal) is var at and >= 0 ? at
-            : throw new InvalidOperationException($"{_page} has no {mark}"));
-        return block.Groups["text"].Value + "\n";
-    }
-
-    [GeneratedRegex(@"\n```\w+\n(?<text>.*?)\n```", RegexOptions.Singleline)]
-    private static partial Regex Block();
 }

@@ -3,7 +3,7 @@ using System.Threading.Channels;
 namespace AkkaRaft.Process.Tests.Support;
 
 /// <summary>The service in docs/upgrades.md, used through its console.</summary>
-internal sealed class StockNode(ReadmeUser user, int number) : IAsyncDisposable
+internal sealed class StockNode(ReadmeUser user, string command, int number) : IAsyncDisposable
 {
     readonly SemaphoreSlim _console = new(1);
     readonly List<ChildProcess> _runs = [];
@@ -18,8 +18,7 @@ internal sealed class StockNode(ReadmeUser user, int number) : IAsyncDisposable
     /// <summary>The version must be built into the folder of that name.</summary>
     public void Start(string version)
     {
-        var start = user.Start("dotnet", Path.Combine(version, "stock.dll"));
-        start.Environment["NODE"] = $"{number}";
+        var start = user.Typed(command.Replace("NODE=1", $"NODE={number}").Replace("version1", version));
         var lines = _lines = Channel.CreateUnbounded<string>();
         var run = ChildProcess.Start(start, input: true, onOutput: line => lines.Writer.TryWrite(line));
         _runs.Add(run);

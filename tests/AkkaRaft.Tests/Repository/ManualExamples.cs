@@ -1,102 +1,160 @@
 using System.Collections.Immutable;
 using System.Text;
-using Akka.Actor;
 using AkkaRaft.Events;
+using AkkaRaft.Tests.Groups;
 
 namespace AkkaRaft.Tests.Repository.Manual;
 
-// What pages of the manual show. It only has to compile; ReadmeTests finds each example of a page here.
-#pragma warning disable CA1822, IDE0051
+public sealed record Add(long Amount) : IRaftCommand<long>;
 
-public sealed record Add(long Amount);
+public sealed record Get : IRaftQuery<long>;
 
-public sealed record Get;
-
-/// <summary>docs/state-machines.md, snapshots.</summary>
+/// <summary>Sums up numbers, which it keeps as lines.</summary>
 public sealed class LargeMap : RaftStateMachine
 {
-    readonly ImmutableList<string> _map = [];
+    ImmutableList<string> _map = [];
 
     public LargeMap()
     {
+        Command((Add add) =>
+        {
+            _map = _map.Add($"{add.Amount}");
+            return _map.Sum(long.Parse);
+        });
+        Query((Get _) => _map.Sum(long.Parse));
         Snapshot(
-            take: () => Lines(_map),
-            restore: async pieces => { await foreach (var piece in pieces) Read(piece); });
+            take: () => WriteLines(_map),
+            restore: async pieces => _map = await ReadLines(pieces));
     }
 
-    static async IAsyncEnumerable<ReadOnlyMemory<byte>> Lines(ImmutableList<string> map)
+    static IAsyncEnumerable<ReadOnlyMemory<byte>> WriteLines(ImmutableList<string> map) =>
+        map.Select(line => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes($"{line}\n")).ToAsyncEnumerable();
+
+    static async Task<ImmutableList<string>> ReadLines(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        foreach (var line in map) yield return Encoding.UTF8.GetBytes(line);
-        await Task.CompletedTask;
-    }
+        var (lines, rest) = (ImmutableList<string>.Empty, "");
+        await foreach (var piece in pieces)
+        {
+            var parts = (rest + Encoding.ASCII.GetString(piece.Span)).Split('\n');
+            (lines, rest) = (lines.AddRange(parts[..^1]), parts[^1]);
+        }
 
-    static void Read(ReadOnlyMemory<byte> piece) => _ = piece.Length;
+        return lines;
+    }
 }
 
-/// <summary>docs/state-machines.md, several groups.</summary>
+/// <summary>Answers whether both ways find the same group.</summary>
 public sealed class Shop : ReceiveActor
 {
     public Shop() => ReceiveAsync<Get>(async _ =>
     {
         var orders = Raft.Get(Context.System).Group("orders");
-        var later = await Raft.Get(Context.System).WhenStarted("orders");   // also when it has not been started yet
+        var later = await Raft.Get(Context.System).WhenStarted("orders");   // waits until it has been started
         Sender.Tell(orders == later);
     });
 }
 
-/// <summary>docs/client.md</summary>
-public static class Client
+/// <summary>Runs the examples of docs/client.md, state-machines.md, membership.md and monitoring.md.</summary>
+public sealed class ManualExamples
 {
-    public static async Task<bool> Use(ActorSystem system)
+    const string Patient = "akka.raft.client.request-timeout = 60s\n";
+
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    [Fact]
+    public async Task Clients_and_streaming_snapshots()
     {
-        await using var client = RaftClient.Create(system, RaftClientSettings.Create(system));
-        var total = await client.Propose<long>(new Add(3));
-        var same = await client.Query<long>(new Get());
-        return total == same;
+        await using var cluster = new LocalCluster(1, more: Patient + "akka.raft.snapshot.entries = 2");
+        cluster.Configure($$"""
+            akka.raft.client { cluster-id = test, system-name = tally, contact-points = ["1={{cluster.AddressOf(1)}}"] }
+            """);
+        var group = cluster.Start<LargeMap>(1);
+
+        (await FromAnyProcess(group.System)).ShouldBe((3, 3));
+        (await Answer(group, 4)).ShouldBe("200 7");
+        (await Read(group)).ShouldBe(10);
+        await Eventually.Holds("a snapshot", async () => (await group.GetStatus()).Snapshot.Bytes > 0);
+        await cluster.Stop(1);
+
+        (await cluster.Start<LargeMap>(1).Query(new Get())).ShouldBe(10);
     }
 
-    public static async Task<string> Answer(RaftGroup group, long amount)
+    [Fact]
+    public async Task A_command_without_a_majority_is_safe_to_retry()
+    {
+        await using var cluster = new LocalCluster(3, more: "akka.raft.client.request-timeout = 200ms");
+
+        (await Answer(cluster.Start<LargeMap>(1), 1)).ShouldStartWith("503");
+    }
+
+    [Fact]
+    public async Task Several_groups()
+    {
+        await using var cluster = new LocalCluster(1, more: "akka.raft.group = orders");
+        var system = cluster.Start(1).System;
+
+        (await system.ActorOf(Props.Create<Shop>()).Ask<bool>(new Get(), Patience)).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Membership_and_monitoring()
+    {
+        await using var cluster = new LocalCluster(5, more: Patient);
+        cluster.Configure($"akka.raft.members = [\"1={cluster.AddressOf(1)}\", \"2={cluster.AddressOf(2)}\"]");
+        var (group, _) = (cluster.Start(1), cluster.Start(2));
+        cluster.Configure("akka.raft { join = on, members = [] }");
+        foreach (var node in (int[])[4, 5]) cluster.Start(node);
+        await group.Propose<long>(new Increase(1));
+        using var inbox = Inbox.Create(group.System);
+        var (client, system, actor) = (group.Client, group.System, inbox.Receiver);
+        var (fourth, fifth) = (cluster.AddressOf(4), cluster.AddressOf(5));
+
+        var status = await group.GetStatus();      // this node; client.GetStatus(node) asks another
+        var diagnosis = await group.Diagnose();    // why there is no leader, or no commit
+        system.EventStream.Subscribe(actor, typeof(RaftEvent));
+
+        await client.AddMember(RaftMember.Parse($"4={fourth}"));   // as a learner, promoted when it has caught up
+        await client.WaitUntilVoter(NodeId.Parse("4"));
+        await client.ReplaceMember(NodeId.Parse("2"), RaftMember.Parse($"5={fifth}"));
+
+        status.Node.Value.ShouldBe("1");
+        $"{diagnosis}".ShouldContain("lead");
+        (await inbox.ReceiveAsync(Patience)).ShouldBeAssignableTo<RaftEvent>();
+        (await client.GetConfiguration()).Voters.Select(voter => voter.Id.Value).ShouldBe(["1", "4", "5"]);
+    }
+
+    static async Task<(long, long)> FromAnyProcess(ActorSystem system)
+    {
+        await using var client = RaftClient.Create(system, RaftClientSettings.Create(system));
+        var total = await client.Propose(new Add(3));
+        var same = await client.Query(new Get());
+        return (total, same);
+    }
+
+    static async Task<string> Answer(RaftGroup group, long amount)
     {
         try
         {
-            return $"{await group.Propose<long>(new Add(amount))}";
+            return $"200 {await group.Propose(new Add(amount))}";
         }
-        catch (Exception error) when (error is IRaftFailure { IsSurelyNotApplied: true })
+        catch (RaftException error) when (error is NotLeaderException or OverloadedException)
         {
-            return "503 Try again";
+            return "503 Not applied: safe to retry";
         }
         catch (OutcomeUnknownException)
         {
-            return "500 Look whether it was applied";
+            return "504 May have been applied: do not retry blindly";
         }
     }
 
-    public static async Task Read(RaftGroup group)
+    static async Task<long> Read(RaftGroup group)
     {
-        await group.Query<long>(new Get());                                                     // linearizable, at the leader
-        await group.Query<long>(new Get(), new ReadOptions { From = ReadFrom.LocalNode });      // linearizable, at this node
-        await group.Query<long>(new Get(), ReadConsistency.Lease);                              // by the leader's lease
+        await group.Query(new Get());                                                  // linearizable, at the leader
+        await group.Query(new Get(), new ReadOptions { From = ReadFrom.LocalNode });   // linearizable, at this node
+        await group.Query(new Get(), ReadConsistency.Lease);                           // under the leader's lease
 
-        var written = await group.Client.ProposeDetailed<long>(new Add(3));
+        var written = await group.Client.ProposeDetailed(new Add(3));
         var ownWrites = new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = written.Index };
-        await group.Query<long>(new Get(), ownWrites);                                          // this node's own state
-    }
-}
-
-/// <summary>docs/membership.md and docs/monitoring.md</summary>
-public static class Operator
-{
-    public static async Task Change(RaftGroup group)
-    {
-        await group.Client.AddMember(RaftMember.Parse("4=10.0.0.4:4051"));   // a learner first; it votes when it has caught up
-        await group.Client.WaitUntilVoter(NodeId.Parse("4"));
-        await group.Client.ReplaceMember(NodeId.Parse("2"), RaftMember.Parse("5=10.0.0.5:4051"));
-    }
-
-    public static async Task Watch(ActorSystem system, RaftGroup group, IActorRef actor)
-    {
-        Console.WriteLine(await group.GetStatus());     // this node; client.GetStatus(node) asks any other
-        Console.WriteLine(await group.Diagnose());      // why is there no leader, why is nothing committed
-        system.EventStream.Subscribe(actor, typeof(RaftEvent));
+        return await group.Query(new Get(), ownWrites);                                // read your writes, locally
     }
 }

@@ -9,7 +9,7 @@ public sealed partial class PagesTests
 
     static readonly IReadOnlyList<string> Pages =
     [
-        "README.md",
+        "README.md", "CONTRIBUTING.md", "SECURITY.md",
         .. new[] { "docs", "src", "samples", "tests" }.SelectMany(folder => RepositoryRoot.Files(folder, "*.md")),
     ];
 
@@ -47,7 +47,7 @@ public sealed partial class PagesTests
         string[] kinds = ["*.cs", "*.conf", "*.proto", "*.sql", "*.csproj"];
         var files = kinds.SelectMany(kind => new[] { "src", "samples", "hocon", "tests" }
             .Where(folder => Directory.EnumerateFiles(RepositoryRoot.PathOf(folder), kind, SearchOption.AllDirectories).Any())
-            .SelectMany(folder => RepositoryRoot.Files(folder, kind))).Concat(["build.sh", "build.ps1", "RELEASE_NOTES.md"]);
+            .SelectMany(folder => RepositoryRoot.Files(folder, kind))).Append("RELEASE_NOTES.md");
         var named = files.SelectMany(file => PageName().Matches(RepositoryRoot.Read(file)).Select(page => (file, Page: page.Value))).ToList();
 
         named.Count.ShouldBeGreaterThan(20);
@@ -57,7 +57,7 @@ public sealed partial class PagesTests
     [Fact]
     public void Lines_of_the_manual_have_at_most_120_columns()
     {
-        var lines = Pages.Where(page => page == "README.md" || (page.StartsWith("docs/", StringComparison.Ordinal) && !page.StartsWith("docs/benchmarks/", StringComparison.Ordinal)))
+        var lines = Pages.Where(page => !page.Contains('/') || (page.StartsWith("docs/", StringComparison.Ordinal) && !page.StartsWith("docs/benchmarks/", StringComparison.Ordinal)))
             .SelectMany(page => WithoutCode(page).Split('\n').Select(line => (page, line)));
 
         // Table rows and program output cannot be broken.

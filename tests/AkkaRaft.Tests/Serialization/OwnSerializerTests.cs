@@ -1,18 +1,17 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Groups;
 
 namespace AkkaRaft.Tests.Serialization;
 
 /// <summary>The example in docs/serializers.md.</summary>
-public sealed partial class OwnSerializerTests
+public sealed class OwnSerializerTests
 {
     const string OftenSnapshots = "akka.raft.snapshot { entries = 10, trailing-entries = 0 }\n";
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    static readonly string Bindings = Hocon().Match(RepositoryRoot.Read("docs", "serializers.md")).Groups["text"].Value
+    static readonly string Bindings = new ManualPage("docs/serializers.md")["bindings"]
         .Replace("Shop", "AkkaRaft.Tests", StringComparison.Ordinal);
 
     [Fact]
@@ -76,7 +75,4 @@ public sealed partial class OwnSerializerTests
 
         refused.Message.ShouldContain("\"Put, AkkaRaft.Tests\" has a serializer of its own now, and this data was written without it");
     }
-
-    [GeneratedRegex(@"```hocon\n(?<text>.*?)\n```", RegexOptions.Singleline)]
-    private static partial Regex Hocon();
 }

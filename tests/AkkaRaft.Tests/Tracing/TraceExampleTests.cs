@@ -27,7 +27,7 @@ public sealed class TraceExampleTests
         cluster.Tick(cluster[1], CoreCluster.TickInterval * 2);
         cluster.Stabilize(cluster.Nodes);
 
-        RepositoryRoot.Read("docs", "trace.md").ShouldContain($"```json\n{string.Join('\n', trace.Lines)}\n```", Case.Sensitive);
+        new ManualPage("docs/trace.md")["three nodes"].ShouldBe($"{string.Join('\n', trace.Lines)}\n");
     }
 
     /// <summary>The virtual clock of node 1, which the others follow.</summary>

@@ -37,6 +37,8 @@ namespace Shop
     }
 
     public sealed record Painted(Colour Colour);
+
+    public sealed record Order(string Article, int Pieces, string? Note);
 }
 
 namespace Shop.Items

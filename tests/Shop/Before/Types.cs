@@ -42,6 +42,8 @@ public sealed record Basket(IItem First, IReadOnlyList<OldItem> Others, Dictiona
 
 public sealed record Moved(string Name);
 
+public sealed record Order(string Article, int Amount, decimal Fee);
+
 /// <summary>Objects of all the types, by a name for each.</summary>
 public static class Samples
 {
@@ -68,5 +70,6 @@ public static class Samples
         ["type renamed"] = new OldItem("i"),
         ["renamed inside"] = new Basket(new OldItem("a"), [new OldItem("b")], new() { [new("c")] = 3 }),
         ["moved"] = new Moved("m"),
+        ["order"] = new Order("pen", 2, 1.5m),
     };
 }

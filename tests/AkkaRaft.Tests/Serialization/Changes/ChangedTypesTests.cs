@@ -34,6 +34,23 @@ public sealed class ChangedTypesTests : IDisposable
     }
 
     [Fact]
+    public void The_attributes_of_the_manual_read_an_old_order()
+    {
+        PayloadTypes.Get(_after).Register<PlaceOrder>();
+
+        Read("order").ShouldBe(new PlaceOrder("pen", 2, null, 3));
+    }
+
+    [Fact]
+    public void The_declarations_of_the_manual_read_an_old_order()
+    {
+        ChangedTypeExamples.Declare(_after);
+        PayloadTypes.Get(_after).Register<Shop.Order>();
+
+        Read("order").ShouldBe(new Shop.Order("pen", 2, null));
+    }
+
+    [Fact]
     public void Order_of_properties_has_no_effect() => Read("reordered").ShouldBe(new Reordered(Fee: 1, Amount: 100));
 
     [Fact]

@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+
+namespace AkkaRaft.Process.Tests.Manual;
+
+/// <summary>Follows the tutorial, on other ports. The user has the packages as a source.</summary>
+internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report)
+{
+    static readonly ManualPage Page = new("docs/tutorial.md");
+
+    // The Raft ports of three nodes, their HTTP ports, and both ports of a single node.
+    readonly int _port = FreePorts.InARow(8);
+
+    string Project => Path.Combine(user.Folder, "Orders");
+
+    public async Task Follow()
+    {
+        await user.Shell(Page["create"]);
+        user.Save("Orders/Service/SeatMachine.cs", Page["machine"]);
+        user.Save("Orders/Service/Program.cs", File.ReadAllText(Path.Combine(Project, "Service", "Program.cs"))
+            .Replace("app.Run();", $"{Page["endpoint"]}app.Run();"));
+        user.Save("Orders/Tests/ReleaseTests.cs", Page["test"]);
+        (await Type(Page["run tests"])).ShouldMatch(@"Passed: +4,");
+
+        await OneNode();
+        await ThreeNodes();
+    }
+
+    async Task OneNode()
+    {
+        var port = _port + 6;
+        await using var service = Serve($"dotnet run --project Service --no-build -- --urls=http://localhost:{port} "
+            + $"--Raft:Port={port + 1} --Raft:ClusterId=orders.v2");
+        await WebService.Answers(port, "ready", "Healthy");
+        await WebService.Answers(port, "metrics", "akkaraft_node_role");
+        await WebService.Answers(port, "raft", "<html");
+        service.Output.ShouldContain(line => line.Contains("single node"));
+    }
+
+    async Task ThreeNodes()
+    {
+        await using var cluster = Serve($"{Page["cluster"].TrimEnd()} -- {_port} {_port + 3}");
+        for (var node = 0; node < 3; node++) await WebService.Answers(_port + 3 + node, "ready", "Healthy");
+        await Repeated(Page["requests"], "true");
+        await Repeated(Page["status"], "Leader");
+
+        var third = cluster.Output.Single(line => line.StartsWith("Node 3 is process ", StringComparison.Ordinal));
+        await Type($"kill -9 {third.Split(' ')[^1].TrimEnd('.')}");
+        await Repeated(Page["failover"], "ann");
+
+        var buyers = await Type($"{Page.Commands("status")[0]}\n{Page["backup"]}");
+        buyers.ShouldContain("ann");
+        buyers.ShouldNotContain("bob");
+    }
+
+    // On a busy machine a request can time out.
+    Task<string> Repeated(string commands, string part) => Eventually.Holds($"{part} from {commands}",
+        () => Type($"bash -e <<'END' 2>&1 || echo FAILED\n{commands.Replace("curl ", "curl --silent --fail ")}END"),
+        output => output.Contains(part) && !output.Contains("FAILED"), 3 * ClusterTest.Patience);
+
+    Task<string> Type(string commands) => user.Shell("cd Orders\n" + Port().Replace(commands, port =>
+        $":{_port + (port.Value[1] == '5' ? 3 : 0) + (port.Value[^1] - '1')}"));
+
+    WebService Serve(string command)
+    {
+        var start = user.Typed(command);
+        start.WorkingDirectory = Project;
+        return new WebService(start, report);
+    }
+
+    [GeneratedRegex(":(405|500)[1-3]")]
+    private static partial Regex Port();
+}
