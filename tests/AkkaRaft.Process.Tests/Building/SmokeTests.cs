@@ -4,7 +4,7 @@ namespace AkkaRaft.Process.Tests.Building;
 [Trait("Category", "Smoke")]
 public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     [FactWith(Needs.Wine)]
     public Task The_Windows_build_loses_nothing_in_kills_and_restarts() => WithFolder(async folder =>
@@ -23,6 +23,9 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
             }
             """);
         await Run(folder, "wine", "winecfg", "-v", "win10");
+        // Wine's services inherit the pipes of its first program, which therefore must not be a node that is killed.
+        await using var first = ChildProcess.Start(In(folder, "wine", "cmd"), input: true);
+        await first.Output.WaitFor("wine to run", _ => true, Long);
         await using var cluster = new HashmapCluster(3, folder, null, "--log", "info") { ConfigFile = new(settings) };
         foreach (var node in cluster.Nodes)
         {
@@ -36,13 +39,13 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
         // One of them leads. A node that returns needs a snapshot.
         foreach (var node in cluster.Nodes)
         {
-            await node.Kill();
+            await node.Kill().WaitAsync(Patience);
             await load.GoesOn();
             node.Start();
             await node.WhenReady(Long);
         }
 
-        await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Kill())).WaitAsync(Patience);
         await cluster.Start(Long);
         await load.GoesOn();
         await load.Judge(Report.WriteLine);
