@@ -1,5 +1,5 @@
 #!/usr/bin/env pwsh
-# ./build.ps1 VERB, or ./build.ps1 help. The logic is in tests/AkkaRaft.Build; this compiles it if necessary and runs it.
+# ./build.ps1 VERB, or ./build.ps1 help. The logic is in tests/AkkaRaft.Build; this compiles and runs it.
 
 # PowerShell has made an array of a,b. JSON keeps it from expanding * as well.
 $words = @($args | ForEach-Object { $_ -join ',' })

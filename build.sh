@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# ./build.sh VERB, or ./build.sh help. The logic is in tests/AkkaRaft.Build; this compiles it if necessary and runs it.
+# ./build.sh VERB, or ./build.sh help. The logic is in tests/AkkaRaft.Build; this compiles and runs it.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")"

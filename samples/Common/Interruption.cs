@@ -12,7 +12,7 @@ public static class Interruption
         if (await Task.WhenAny(operation, signal.Came) == operation) return false;
 
         StderrLogger.Say("Interrupted while the operation was in flight. Its outcome is unknown: it may have been "
-            + "applied. Read the state before you retry.");
+            + "applied. Retry only if the command is idempotent.");
         return true;
     }
 }

@@ -29,7 +29,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         IRaftFailure { Outcome: RaftOutcome.Applied } => new(StatusCodes.Status500InternalServerError,
             "The request was applied, but its result is lost. Do not retry."),
         _ => new(StatusCodes.Status504GatewayTimeout,
-            "The outcome of the request is unknown. Check the state before you retry."),
+            "The outcome of the request is unknown. Retry only if it is idempotent."),
     };
 
     static FailureAnswer NotNow(TimeSpan wait) => new(StatusCodes.Status503ServiceUnavailable,

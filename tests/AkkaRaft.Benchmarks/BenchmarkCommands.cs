@@ -23,8 +23,11 @@ internal static class BenchmarkCommands
         var command = new Command("micro", "Runs the micro-benchmarks of the rules; what follows -- goes to BenchmarkDotNet.") { options };
         command.SetAction(parsed =>
         {
-            BenchmarkSwitcher.FromAssembly(typeof(BenchmarkCommands).Assembly).Run(parsed.GetValue(options)!);
-            return ExitCodes.Done;
+            // A process of its own would need a build, which fails if artifacts/mutants has copies of this project.
+            var words = parsed.GetValue(options)!;
+            var summaries = BenchmarkSwitcher.FromAssembly(typeof(BenchmarkCommands).Assembly)
+                .Run(words.Any(word => word is "-i" or "--inProcess") ? words : [.. words, "--inProcess"]);
+            return summaries.Any(summary => summary.Reports.Any(report => !report.Success)) ? 1 : ExitCodes.Done;
         });
         return command;
     }

@@ -4,6 +4,8 @@ namespace AkkaRaft.Build;
 /// <param name="root">The repository's root folder.</param>
 public sealed class Prerequisites(string root)
 {
+    const string FirstRelease = "4e755a83c4b0a1d68a71956e593e23fb42489d07";
+
     // Bits of CapEff. In a container root has only some capabilities.
     const int NetAdmin = 12, SysPtrace = 19, SysAdmin = 21;
 
@@ -39,7 +41,7 @@ public sealed class Prerequisites(string root)
         Needs.Linux => (OperatingSystem.IsLinux(), "Linux"),
         Needs.Shell => (!OperatingSystem.IsWindows() && Has("bash", "tar"), "a Unix system with bash and tar"),
         Needs.Git => (Has("git") && Path.Exists(Path.Combine(root, ".git")), "git, and a clone of the repository"),
-        Needs.History => (Check(Needs.Git).IsMet && !File.Exists(Path.Combine(root, ".git", "shallow")),
+        Needs.History => (Check(Needs.Git).IsMet && HasFirstRelease(),
             "git, and a clone with the full history"),
         Needs.Mounts => (May(SysAdmin), "root on Linux, with CAP_SYS_ADMIN"),
         Needs.Networks => (May(SysAdmin) && May(NetAdmin), "root on Linux, with CAP_SYS_ADMIN and CAP_NET_ADMIN"),
@@ -64,6 +66,13 @@ public sealed class Prerequisites(string root)
         Needs.Nats => Program("nats-server"),
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };
+
+    bool HasFirstRelease()
+    {
+        using var git = System.Diagnostics.Process.Start("git", ["-C", root, "cat-file", "-e", FirstRelease]);
+        git.WaitForExit();
+        return git.ExitCode == 0;
+    }
 
     (bool, string) Program(string name) => (Has(name), name);
 

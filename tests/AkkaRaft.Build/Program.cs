@@ -62,3 +62,8 @@ catch (Exception failure) when (failure.GetBaseException() is BuildException sto
     if (stop.Message.Length > 0) Log.Note(stop.Message);
     return stop.ExitCode;
 }
+catch (Exception failure) when (failure.GetBaseException() is IOException or UnauthorizedAccessException)
+{
+    Log.Note(failure.GetBaseException().Message);
+    return 1;
+}

@@ -26,6 +26,7 @@ internal sealed class Soak(Shell shell, Installer installer)
         {
             if (!known.Contains(option[0]))
                 throw BuildException.Usage($"this soak takes {string.Join(", ", known)}, not '{option[0]}'");
+            if (option[0] == "--hours") numbers.Remove("--rounds");
             var style = option[0] == "--hours" ? NumberStyles.AllowDecimalPoint : NumberStyles.None;
             numbers[option[0]] = decimal.TryParse(option[^1], style, CultureInfo.InvariantCulture, out var number)
                 ? number
@@ -80,10 +81,13 @@ internal sealed class Soak(Shell shell, Installer installer)
         while (rounds > 0 ? round < rounds : clock.Elapsed.TotalHours < (double)hours)
         {
             var folder = Directory.CreateDirectory(Path.Combine(Folder, $"round-{++round}")).FullName;
-            var exitCode = await Logged(Path.Combine(folder, "output.log"),
-                [.. ProcessTests, "--filter", TestRun.WithoutSmoke, "--logger", $"trx;LogFileName={folder}/report.trx"]);
-            Console.WriteLine(exitCode == 0 ? $"round {round}: passed" : $"round {round}: FAILED, see {folder}");
-            if (exitCode == 0) Directory.Delete(folder, recursive: true);
+            var (report, results) = (Path.Combine(folder, "report.trx"), new TestResults());
+            results.Add(report, await Logged(Path.Combine(folder, "output.log"),
+                [.. ProcessTests, "--filter", TestRun.WithoutSmoke, "--logger", $"trx;LogFileName={report}"]));
+            results.PrintSkipped();
+            var hasPassed = results.Failed == 0;
+            Console.WriteLine(hasPassed ? $"round {round}: passed" : $"round {round}: FAILED, see {folder}");
+            if (hasPassed) Directory.Delete(folder, recursive: true);
             else failed++;
         }
 

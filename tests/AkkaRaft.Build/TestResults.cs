@@ -9,16 +9,19 @@ internal sealed partial class TestResults
     static readonly XNamespace Trx = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
 
     readonly List<(string Test, string Reason)> _skipped = [];
+    readonly bool _isCi = "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
     int _passed;
+    int _failed;
 
-    public int Failed { get; private set; }
+    /// <summary>In CI this includes the skipped tests.</summary>
+    public int Failed => _failed + (_isCi ? _skipped.Count : 0);
 
     public void Pass() => _passed++;
 
     public void Fail(string what)
     {
         Log.Note($"{what}: counted as a failure");
-        Failed++;
+        _failed++;
     }
 
     public void Skip(string test, string reason) => _skipped.Add((test, reason));
@@ -27,7 +30,7 @@ internal sealed partial class TestResults
     public void Add(string report, int exitCode)
     {
         var results = Read(report);
-        var failedBefore = Failed;
+        var failedBefore = _failed;
         foreach (var result in results)
         {
             switch ((string?)result.Attribute("outcome"))
@@ -40,7 +43,7 @@ internal sealed partial class TestResults
                         result.Descendants(Trx + "Message").FirstOrDefault()?.Value ?? "no reason was given");
                     break;
                 default:
-                    Failed++;
+                    _failed++;
                     break;
             }
 
@@ -48,12 +51,19 @@ internal sealed partial class TestResults
             foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
         }
 
-        if (results.Count == 0 || (exitCode != 0 && Failed == failedBefore))
+        if (results.Count == 0 || (exitCode != 0 && _failed == failedBefore))
             Fail($"{Path.GetFileNameWithoutExtension(report)} exited with {exitCode} after {results.Count} tests");
     }
 
     /// <summary>Ends the build with exit code 1 if a test has failed.</summary>
     public void Print()
+    {
+        PrintSkipped();
+        Console.WriteLine($"{_passed} passed, {Failed} failed");
+        if (Failed > 0) throw new BuildException(1);
+    }
+
+    public void PrintSkipped()
     {
         foreach (var tests in _skipped.Order().GroupBy(skip => skip.Reason).OrderBy(tests => tests.Key))
         {
@@ -61,12 +71,8 @@ internal sealed partial class TestResults
             foreach (var (test, _) in tests) Console.WriteLine($"  {test}");
         }
 
-        var isCi = "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
-        var failed = Failed + (isCi ? _skipped.Count : 0);
         if (_skipped.Count > 0)
-            Console.WriteLine($"{_skipped.Count} skipped{(isCi ? ", and counted as failed because CI=true" : "")}");
-        Console.WriteLine($"{_passed} passed, {failed} failed");
-        if (failed > 0) throw new BuildException(1);
+            Console.WriteLine($"{_skipped.Count} skipped{(_isCi ? ", and counted as failed because CI=true" : "")}");
     }
 
     static List<XElement> Read(string report)

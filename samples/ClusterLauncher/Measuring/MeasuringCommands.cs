@@ -18,7 +18,9 @@ internal static class MeasuringCommands
         var megabytes = AtLeast("--megabytes", "The state size, in 10^6 bytes.", "N", 500, 10);
         var seconds = AtLeast("--seconds", "How long to measure writes before the snapshots.", "N", 30, 5);
         var rate = AtLeast("--rate", "Small writes per second.", "N", 200, 1);
-        var command = new Command("snapshots", "Measures write latency before and while a follower, then the leader, takes a snapshot of a large state.") { megabytes, seconds, rate };
+        var command = new Command("snapshots",
+            "Measures write latency before and while a follower, then the leader, takes a snapshot of a large state.")
+            { megabytes, seconds, rate };
         command.SetAction((parsed, cancellationToken) =>
         {
             var measure = new SnapshotLatency(parsed.GetValue(megabytes), parsed.GetValue(seconds), parsed.GetValue(rate));
@@ -31,7 +33,8 @@ internal static class MeasuringCommands
     {
         var entries = AtLeast("--entries", "The minimum total number of entries to write.", "N", 10_000_000, 1000);
         var away = AtLeast("--away", "How many of them to write while a node is down.", "N", 5_000_000, 1);
-        var command = new Command("long-run", "Measures disk and memory use over many entries, and how a node catches up under full load, at its first start and after downtime.") { entries, away };
+        var command = new Command("long-run", "Measures disk and memory use over many entries, and how a node catches "
+            + "up under full load, at its first start and after downtime.") { entries, away };
         command.SetAction((parsed, cancellationToken) => Launcher.Measure(
             Nodes, Measuring.LongRun.Cluster, new LongRun(parsed.GetValue(entries), parsed.GetValue(away)).Run, cancellationToken));
         return command;
@@ -40,7 +43,8 @@ internal static class MeasuringCommands
     static Command BigState()
     {
         var megabytes = AtLeast("--megabytes", "The state size, in 2^20 bytes.", "N", 1024, 16);
-        var command = new Command("big-state", "Measures the memory use of nodes that take, restore and send snapshots of a large state, with the heap limited to the state plus 400 MB.") { megabytes };
+        var command = new Command("big-state", "Measures the memory use of nodes that take, restore and send "
+            + "snapshots of a large state, with the heap limited to the state plus 400 MB.") { megabytes };
         command.SetAction((parsed, cancellationToken) =>
         {
             var measure = new BigState(parsed.GetValue(megabytes));

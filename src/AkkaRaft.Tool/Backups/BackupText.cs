@@ -27,7 +27,7 @@ public static class BackupText
             ("members", backup.Configuration.ToString()),
             ("made at", $"{Time(backup.MadeAt)}, by AkkaRaft {backup.LibraryVersion}"),
             ("state", string.Create(CultureInfo.InvariantCulture, $"{backup.StateBytes} bytes")),
-            ("file size", string.Create(CultureInfo.InvariantCulture, $"{backup.FileBytes} bytes")),
+            ("whole file", string.Create(CultureInfo.InvariantCulture, $"{backup.FileBytes} bytes")),
             ("sha256", backup.Sha256),
         ];
         return string.Join(Environment.NewLine, lines.Select(line => $"{line.Name,-16}{line.Value}"));

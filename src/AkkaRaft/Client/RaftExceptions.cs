@@ -6,7 +6,7 @@ public enum RaftOutcome
     /// <summary>It changed nothing and never will. It is safe to retry.</summary>
     NotApplied,
 
-    /// <summary>It may have been applied, or may still be. Query the state before you retry.</summary>
+    /// <summary>It may have been applied, or may still be. Retry only if the command is idempotent.</summary>
     Unknown,
 
     /// <summary>It was applied (a query: answered), but its result did not reach the caller.</summary>

@@ -58,7 +58,7 @@ public sealed record ReadOptions
             throw new ArgumentOutOfRangeException(nameof(MinIndex), MinIndex, $"An index is 0 or higher. {Nothing}");
         if (MaxStaleness is { } most && (most <= TimeSpan.Zero || most > QueryTerms.LongestTime))
             throw new ArgumentOutOfRangeException(nameof(MaxStaleness), most,
-                $"It lies above 0, up to 1 day. {Nothing}");
+                $"It must be above 0 and at most 1 day. {Nothing}");
         if (MaxWait is { } wait && (wait < TimeSpan.Zero || wait > QueryTerms.LongestTime))
             throw new ArgumentOutOfRangeException(nameof(MaxWait), wait, $"It is 0 up to 1 day. {Nothing}");
         if (FromOrDefault == ReadFrom.LocalNode)

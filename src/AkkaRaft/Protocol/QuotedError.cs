@@ -32,8 +32,8 @@ internal static partial class QuotedError
         | The\ request\ was\ carried\ out;\ only\ its\ result\ is\ not\ sent
         | It\ may\ or\ may\ not\ be\ committed\.\ Read\ the\ state\ before\ you\ try\ again
         | It\ may\ have\ been\ applied,\ or\ may\ still\ be\.
-          \ Read\ the\ state\ before\ you
-          \ (?:retry,\ unless\ the\ command\ is\ idempotent|propose\ it\ again,\ unless\ twice\ does\ no\ harm)
+          \ (?:Retry\ only\ if\ the\ command\ is\ idempotent
+            | Read\ the\ state\ before\ you\ propose\ it\ again,\ unless\ twice\ does\ no\ harm)
         )\.
         """, RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Outcomes();

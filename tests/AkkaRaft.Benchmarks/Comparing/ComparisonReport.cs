@@ -119,7 +119,8 @@ internal sealed class ComparisonReport
     {
         if (_result.Costs.Count == 0) return;
         Title($"Cost of 1,000 writes per {_result.Ours.Title} node (medians)");
-        NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed", "journal events", "journal payload, kB", "WAL growth, kB"]);
+        NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed",
+            "journal events", "journal payload, kB", "WAL growth, kB"]);
         foreach (var costs in _result.Costs.GroupBy(cost => (cost.Work, cost.IsLeader)).OrderBy(group => Work.All.ToList().FindIndex(work => work.Name == group.Key.Work)).ThenByDescending(group => group.Key.IsLeader))
         {
             var sent = Spread.MedianOf(costs.Select(cost => cost.SentPerByte).Where(figure => !double.IsNaN(figure)));

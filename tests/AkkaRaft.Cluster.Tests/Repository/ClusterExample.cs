@@ -6,7 +6,7 @@ using AkkaRaft.Cluster;
 public static class ClusteredCounter
 {
     public static async Task<RaftClusterGroup> Start(
-        Props counter, string node, string address, string seed, bool founds, string dataFolder)
+        Props counter, string node, string address, string seed, bool isFirst, string dataFolder)
     {
         var system = ActorSystem.Create("counter", ConfigurationFactory.ParseString($$"""
             akka.actor.provider = cluster
@@ -27,7 +27,7 @@ public static class ClusteredCounter
             }
             """).WithFallback(Raft.RemotingConfig()));
         var settings = RaftSettings.Create(system);
-        settings = founds ? settings.WithMembers(RaftMember.Parse($"{node}={address}")) : settings.WithJoin(true);
+        settings = isFirst ? settings.WithMembers(RaftMember.Parse($"{node}={address}")) : settings.WithJoin(true);
         var group = Raft.Get(system).Start(counter, settings);
         var attached = RaftCluster.Get(system).Attach(group, RaftClusterSettings.Create(system));
         await group.WhenReady;

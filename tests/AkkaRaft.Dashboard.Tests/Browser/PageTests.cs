@@ -154,7 +154,8 @@ public sealed class PageTests(Chromium chromium)
 
         var report = await window.Page.Locator("#ask-report").InputValueAsync();
         report.ShouldContain("orders/main, 2026-01-02 03:04:05 UTC: Unavailable for writes");
-        report.ShouldContain("rejected or outcome unknown: 0/s; last 5 minutes: up to 0\n  commands that reached no leader are not counted");
+        report.ShouldContain("rejected or outcome unknown: 0/s; last 5 minutes: up to 0\n  commands that reached no "
+            + "leader are not counted");
     }
 
     [FactWith(Needs.Chromium)]

@@ -83,7 +83,8 @@ public sealed class AccessTests
         using var answer = await page.Get("/raft", ("Host", "orders.example"), ("Accept", "text/html"));
 
         (await answer.Content.ReadAsStringAsync()).ShouldBe(
-            "Access is limited to browsers on the server's own machine, at http://localhost, and this request is for another host name. To allow other users, set "
+            "Access is limited to browsers on the server's own machine, at http://localhost, and this request is for "
+                + "another host name. To allow other users, set "
             + "the authorization policy that they must meet: app.MapRaftDashboard(\"/raft\", options => options.ReadPolicy = \"...\").\n");
     }
 

@@ -28,7 +28,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         // The page was held still, or the click came late.
         using var late = await Transfer(null, old);
         late.StatusCode.ShouldBe(HttpStatusCode.Conflict);
-        (await TextOf(late, "detail")).ShouldStartWith($"The leader has changed: it is node {next}, in term {now.Term}. Nothing was done");
+        (await TextOf(late, "detail"))
+            .ShouldStartWith($"The leader has changed: it is node {next}, in term {now.Term}. Nothing was done");
 
         using var nobody = await Transfer("9", now);
         nobody.StatusCode.ShouldBe(HttpStatusCode.Conflict);
@@ -53,9 +54,11 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         data["commands"]!.ToJsonString().ShouldBe("""[{"name":"kill","label":"Kill","needsNode":true}]""");
         (await Run("kill", "2")).ShouldBe((HttpStatusCode.OK, "Node 2 of default in dashboard-acts is dead."));
         (await Run("kill", "3")).ShouldBe((HttpStatusCode.Conflict, "Node 3 is half dead."));
-        (await Run("kill", null)).ShouldBe((HttpStatusCode.BadRequest, "The command \"kill\" requires a node. Nothing was done."));
+        (await Run("kill", null))
+            .ShouldBe((HttpStatusCode.BadRequest, "The command \"kill\" requires a node. Nothing was done."));
         (await Run("fly", "2")).ShouldBe((HttpStatusCode.BadRequest, "Unknown command \"fly\". Nothing was done."));
-        (await Run("kill", "2", "orders/main")).ShouldBe((HttpStatusCode.BadRequest, "Unknown group \"orders/main\". Nothing was done."));
+        (await Run("kill", "2", "orders/main"))
+            .ShouldBe((HttpStatusCode.BadRequest, "Unknown group \"orders/main\". Nothing was done."));
         (await Run("kill", "<b>")).Status.ShouldBe(HttpStatusCode.BadRequest);
 
         async Task<(HttpStatusCode Status, string Text)> Run(string command, string? node, string group = OneNode.Group)

@@ -18,7 +18,8 @@ internal sealed class ServedPage : IAsyncDisposable
     public HttpClient Browser { get; }
 
     public static Task<ServedPage> Start(Action<RaftDashboardOptions>? configure = null,
-        Action<WebApplicationBuilder>? build = null, Action<IEndpointConventionBuilder>? more = null, string pattern = "/raft") =>
+        Action<WebApplicationBuilder>? build = null, Action<IEndpointConventionBuilder>? more = null,
+            string pattern = "/raft") =>
         Mapped(build, app =>
         {
             var endpoints = app.MapRaftDashboard(pattern, configure);

@@ -17,7 +17,7 @@ public sealed class Bookings : TableStateMachine
     }
 }
 
-/// <summary>The cluster that the operators' pages assume, in this process. Host 10.0.0.N is a port on loopback.</summary>
+/// <summary>The cluster that the operators' pages assume, in this process. 10.0.0.N is a loopback port.</summary>
 internal sealed partial class OrdersCluster : IAsyncDisposable
 {
     readonly Dictionary<int, (ActorSystem System, RaftGroup Group)> _nodes = [];

@@ -161,7 +161,8 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         await Patiently.Put(client, "k", "1");
         stranger.Errors.Lines.ShouldNotContain(line => line.Contains(" leads term ", StringComparison.Ordinal));
 
-        static bool IsRefusal(string line) => line.Contains("was bootstrapped with a different list of members", StringComparison.Ordinal) && line.Contains("must be identical on every node", StringComparison.Ordinal);
+        static bool IsRefusal(string line) => line.Contains("was bootstrapped with a different list of members",
+            StringComparison.Ordinal) && line.Contains("must be identical on every node", StringComparison.Ordinal);
     });
 
     static async Task<string> Leader(ClusterClient client) => (await client.FindLeader(Patience, default)).Node.Value;

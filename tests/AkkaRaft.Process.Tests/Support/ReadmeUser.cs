@@ -75,7 +75,8 @@ internal sealed class ReadmeUser
         var exitCode = await shell.Exited.WaitAsync(s_patience);
         var output = string.Join('\n', shell.Output.Lines);
         return exitCode == 0 ? output
-            : throw new InvalidOperationException($"{commands}\nfailed:\n{output}\n{string.Join('\n', shell.Errors.Lines)}");
+            : throw new InvalidOperationException(
+                $"{commands}\nfailed:\n{output}\n{string.Join('\n', shell.Errors.Lines)}");
     }
 
     /// <summary>bash replaces itself by a single command, so signals reach that program.</summary>

@@ -53,5 +53,6 @@ public sealed class CommittedNeverChangesTests
 
     [Fact]
     public void A_log_that_begins_anew_below_what_is_committed_is_reported() =>
-        _world.Wants(1, new RestartLog(1, World.Entry(1, 1))).ShouldBreak("node 1", "to truncate its log after 1/1", "committed up to 2");
+        _world.Wants(1, new RestartLog(1, World.Entry(1, 1)))
+            .ShouldBreak("node 1", "to truncate its log after 1/1", "committed up to 2");
 }

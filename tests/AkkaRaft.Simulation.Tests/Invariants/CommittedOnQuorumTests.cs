@@ -58,7 +58,8 @@ public sealed class CommittedOnQuorumTests
 
     [Fact, Trait("RaftBug", "B61")]
     public void A_disk_that_forgets_what_no_snapshot_stands_for_is_reported() =>
-        _world.Commits(1, 2).StoresSnapshot(2, _world.Snapshot(1, 1)).CompactsDisk(2, World.Entry(2, 2)).ShouldBreak("journal of node 2", "truncated entry 2/2");
+        _world.Commits(1, 2).StoresSnapshot(2, _world.Snapshot(1, 1)).CompactsDisk(2, World.Entry(2, 2))
+            .ShouldBreak("journal of node 2", "truncated entry 2/2");
 
     [Fact, Trait("RaftBug", "B53")]
     public void A_log_that_begins_anew_though_it_was_that_of_the_snapshot_is_reported() =>

@@ -46,7 +46,7 @@ public sealed class FailureTests(ITestOutputHelper output) : ClientTestKit(outpu
     [InlineData("Node 1 appended the command, and then lost its leadership: it was asked to stop. It may or may not be "
         + "committed. Read the state before you try again.")]
     [InlineData("It may have been applied, or may still be. Read the state before you propose it again, unless twice does no harm.")]
-    [InlineData("It may have been applied, or may still be. Read the state before you retry, unless the command is idempotent.")]
+    [InlineData("It may have been applied, or may still be. Retry only if the command is idempotent.")]
     public void A_command_that_was_never_sent_does_not_quote_that_another_may_be_committed(string said)
     {
         var client = NewClientOf(leader: 1, term: 7);

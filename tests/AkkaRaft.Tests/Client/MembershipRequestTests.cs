@@ -49,13 +49,15 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
         for (var passed = TimeSpan.Zero; passed < Timeout; passed += Poll)
         {
-            Answer(1, Node(1).ExpectMsg<MembershipRequest>(), MembershipOutcome.Busy, index: 5, "another change is in progress");
+            Answer(1, Node(1).ExpectMsg<MembershipRequest>(), MembershipOutcome.Busy, index: 5,
+                "another change is in progress");
             Pass(Poll);
         }
 
         var busy = FailureOf<MembershipChangeException>(Serve(change));
         busy.Failure.ShouldBe(MembershipChangeFailure.Busy);
-        busy.Message.ShouldContain("another change is in progress. Nothing was changed. Try again when that has ended.");
+        busy.Message.ShouldContain("another change is in progress. Nothing was changed. Try again when that has "
+            + "ended.");
         busy.IsSurelyNotApplied.ShouldBeTrue();
     }
 
@@ -90,7 +92,8 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
     [Theory]
     [InlineData(MembershipOutcome.Conflict, MembershipChangeFailure.ConfigurationChanged, "Read the members again and decide anew")]
-    [InlineData(MembershipOutcome.Refused, MembershipChangeFailure.Refused, "or force the change if you accept the risk")]
+    [InlineData(MembershipOutcome.Refused, MembershipChangeFailure.Refused,
+        "or force the change if you accept the risk")]
     internal void A_leader_that_will_not_says_why(MembershipOutcome outcome, MembershipChangeFailure failure, string advice)
     {
         var client = NewClientOf(leader: 1, term: 7);
@@ -187,7 +190,8 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
         WaitFor(client.DisposeAsync().AsTask());
         TakeTurns();
 
-        if (sent) FailureOf<OutcomeUnknownException>(change).Message.ShouldContain("The client was closed while the change was in progress");
+        if (sent) FailureOf<OutcomeUnknownException>(change)
+            .Message.ShouldContain("The client was closed while the change was in progress");
         else FailureOf<ObjectDisposedException>(change).Message.ShouldContain("Nothing was sent");
     }
 

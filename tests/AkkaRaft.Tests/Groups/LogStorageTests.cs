@@ -55,7 +55,8 @@ public sealed class LogStorageTests
         away.ForEach(file => File.Move(file, $"{file}.away"));
         var left = Directory.GetFiles(log);
 
-        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience))).Message.ShouldContain("end of the write-ahead log");
+        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience)))
+            .Message.ShouldContain("end of the write-ahead log");
 
         await cluster.Stop(1);
         Directory.GetFiles(log).ShouldBe(left, ignoreOrder: true);

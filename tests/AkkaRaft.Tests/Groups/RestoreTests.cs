@@ -81,7 +81,8 @@ public sealed class RestoreTests : IAsyncLifetime
         var backup = await Backup(1);
 
         (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup, settings => settings.WithClusterId(new ClusterId("test"))))).Message.ShouldContain("an id of its own");
-        (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup, settings => settings.WithMembers().WithJoin(true)))).Message.ShouldContain("a restored node bootstraps a cluster");
+        (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup, settings =>
+            settings.WithMembers().WithJoin(true)))).Message.ShouldContain("a restored node bootstraps a cluster");
         (await Should.ThrowAsync<RaftBackupException>(Restore(1, backup + ".not"))).Failure.ShouldBe(RaftBackupFailure.Unreadable);
         var bytes = await File.ReadAllBytesAsync(backup);
         bytes[^50] ^= 1;

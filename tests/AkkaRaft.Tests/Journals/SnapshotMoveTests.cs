@@ -87,7 +87,8 @@ public sealed class SnapshotMoveTests : IDisposable
 
     [Theory]
     [InlineData("delete from snapshot where persistence_id like '%/snapshots/%'", "is missing")]
-    [InlineData("update snapshot set snapshot = x'08011002220105' where persistence_id like '%/snapshots/%'", "is corrupt")]
+    [InlineData("update snapshot set snapshot = x'08011002220105' where persistence_id like '%/snapshots/%'",
+        "is corrupt")]
     public void A_damaged_row_is_named(string damage, string why)
     {
         var file = Released("format-3");

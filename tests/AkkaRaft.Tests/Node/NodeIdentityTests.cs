@@ -143,7 +143,8 @@ public sealed class NodeIdentityTests : NodeTestKit
         node.Tell(Refusal());
 
         var cause = Group.ExpectMsg<NodeFailed>().Cause.Message;
-        cause.ShouldContain("in cluster \"test\" its name has belonged to storage ee since entry 3, according to node \"2\" "
+        cause.ShouldContain("in cluster \"test\" its name has belonged to storage ee since entry 3, according to node "
+            + "\"2\" "
             + "at 127.0.0.1:4002");
         cause.ShouldContain($"the storage here is {Own} (the test's probes)");
         cause.ShouldContain("Nothing was changed. Remove the node from the members and add it again with an empty folder, or give it a name of its own.");

@@ -256,7 +256,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         Settings(1).ToFirstConfiguration().Mark.ShouldNotBe(ours);
         var append = new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero);
 
-        EventFilter.Warning(contains: "bootstrapped with a different list of members").ExpectOne(() => node.Tell(FromPeer(2, append, founders: ours + 1)));
+        EventFilter.Warning(contains: "bootstrapped with a different list of members")
+            .ExpectOne(() => node.Tell(FromPeer(2, append, founders: ours + 1)));
         Client.Send(node, new StatusRequest(Cluster, GroupName));
         Client.ExpectMsg<StatusReply>().Status.Term.ShouldBe(new Term(4));
 

@@ -31,7 +31,8 @@ public sealed class TlsStartTests : IAsyncLifetime
         expired.ShouldContain("Make a new one, as docs/security.md says.");
 
         _systems.Refusal(_systems.Hocon(_systems.Foreign.Issue("stranger"))).Errors.ShouldHaveSingleItem()
-            .ShouldContain("the certificate \"CN=stranger\" was issued by \"CN=foreign\", which is not a certificate authority (CA) in");
+            .ShouldContain("the certificate \"CN=stranger\" was issued by \"CN=foreign\", which is not a certificate "
+            + "authority (CA) in");
 
         _systems.Refusal(_systems.Hocon(_systems.Authority.Issue("elsewhere", host: "10.0.0.7"))).Errors.ShouldHaveSingleItem()
             .ShouldContain("the certificate \"CN=elsewhere\" names 10.0.0.7, and not 127.0.0.1. That is this system's own address. Make one whose subjectAltName has IP:127.0.0.1");

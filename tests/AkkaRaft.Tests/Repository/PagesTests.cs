@@ -57,7 +57,8 @@ public sealed partial class PagesTests
     [Fact]
     public void Lines_of_the_manual_have_at_most_120_columns()
     {
-        var lines = Pages.Where(page => !page.Contains('/') || (page.StartsWith("docs/", StringComparison.Ordinal) && !page.StartsWith("docs/benchmarks/", StringComparison.Ordinal)))
+        var lines = Pages.Where(page => !page.Contains('/') || (page.StartsWith("docs/", StringComparison.Ordinal)
+            && !page.StartsWith("docs/benchmarks/", StringComparison.Ordinal)))
             .SelectMany(page => WithoutCode(page).Split('\n').Select(line => (page, line)));
 
         // Table rows and program output cannot be broken.

@@ -19,11 +19,13 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("a.b = 1\na { b = 2 }", "line 2: a.b is set there again, and line 1 has no effect")]
     [InlineData("a = ${?AKKARAFT_TEST_UNSET}\na = 2", "line 2: a is set there again, and line 1 has no effect")]
     [InlineData("a { b = 1 }\na = 2", "line 2: a is set there again, and line 1 has no effect")]
-    [InlineData("a = \"C:\\new\"", "line 1: \"C:\\new\" has a control character in place of a backslash and a letter; write \"C:/new\" or double each backslash")]
+    [InlineData("a = \"C:\\new\"", "line 1: \"C:\\new\" has a control character in place of a backslash and a letter; "
+        + "write \"C:/new\" or double each backslash")]
     [InlineData("a = \"x\ny\"", "line 1: the text that begins there ends in line 2; is a quote missing?")]
     [InlineData("a = 5;", "line 1: the semicolon belongs to the value 5;; HOCON needs none")]
     [InlineData("a = 'x'", "line 1: the quotes belong to the value 'x'; HOCON knows \" only")]
-    [InlineData("a = \"${HOST}:1\"", "line 1: ${HOST} is inside quotes, where it is literal text; write \"...\"${HOST}\"...\"")]
+    [InlineData("a = \"${HOST}:1\"",
+        "line 1: ${HOST} is inside quotes, where it is literal text; write \"...\"${HOST}\"...\"")]
     public void Is_read_and_warned_of(string text, string warning)
     {
         Read(text);

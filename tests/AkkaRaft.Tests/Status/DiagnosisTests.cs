@@ -46,7 +46,8 @@ public sealed class DiagnosisTests
     {
         var finding = NoLeader(RaftCause.NoMajority, [By(1, peersHeardMsAgo: 12_300)], Silent(2), Silent(3));
 
-        finding.Verdict.ShouldBe("Of 3 voters 2 are needed, and 1 takes part. Restart nodes 2, 3, or check the network connection.");
+        finding.Verdict.ShouldBe("Of 3 voters 2 are needed, and 1 takes part. Restart nodes 2, 3, or check the "
+            + "network connection.");
         finding.Evidence[0].ShouldBe(new RaftEvidence(Id(2), "does not answer at h:2; node 1 heard it last, 12.3 s ago"));
     }
 
@@ -142,7 +143,8 @@ public sealed class DiagnosisTests
 
         var finding = NoLeader(RaftCause.DiskPending, [log, vote, By(3)]);
 
-        finding.Evidence[0].Fact.ShouldBe("waits for its log journal: 5 entries above index 4 are not durable, the oldest write in flight for 7.0 s");
+        finding.Evidence[0].Fact.ShouldBe("waits for its log journal: 5 entries above index 4 are not durable, the "
+            + "oldest write in flight for 7.0 s");
         finding.Evidence[1].Fact.ShouldContain("term journal");
     }
 
@@ -185,7 +187,8 @@ public sealed class DiagnosisTests
 
         var missing = Diagnosis.Of([By(1), failing], [new RaftSilentNode(Id(2), "b:1")]).NoLeader.Findings[0];
 
-        missing.Verdict.ShouldEndWith("Fix the storage of node 3: then it serves again without a restart. Restart node 2, or check the network connection.");
+        missing.Verdict.ShouldEndWith("Fix the storage of node 3: then it serves again without a restart. Restart "
+            + "node 2, or check the network connection.");
         missing.Evidence.Single(e => e.Node == Id(3)).Fact.ShouldBe(
             "its journals have failed for 90.0 s, 3 times in a row; it tries again in 400 ms; last failure: a write: disk full");
     }
@@ -228,8 +231,10 @@ public sealed class DiagnosisTests
         var finding = Stuck(RaftCause.DiskPending, [leader, slow, By(3).Follows(1)]);
 
         finding.Evidence.ShouldBe([
-            new RaftEvidence(Id(1), "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 5.0 s"),
-            new RaftEvidence(Id(2), "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 2.0 s")]);
+            new RaftEvidence(Id(1),
+                "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 5.0 s"),
+            new RaftEvidence(Id(2),
+                "its own disk has confirmed up to index 8 of 9; the oldest write has been in flight for 2.0 s")]);
     }
 
     [Fact]

@@ -24,7 +24,8 @@ public sealed class OddNodesTests
         told.OddNodes.Verdict.ShouldBe("One node is unhealthy.");
         var finding = told.OddNodes.Findings.ShouldHaveSingleItem();
         (finding.Cause, finding.What, finding.ToDo).ShouldBe(
-            (RaftCause.NodeSilent, "Node 3 does not answer.", "Restart the node, or check the network connection to it. If it is lost, "
+            (RaftCause.NodeSilent, "Node 3 does not answer.",
+                "Restart the node, or check the network connection to it. If it is lost, "
                 + "replace it. It was just heard: if it runs at another address, correct that, or use members move."));
         finding.Verdict.ShouldBe($"{finding.What} {finding.ToDo}");
         finding.Evidence.ShouldHaveSingleItem().Fact.ShouldStartWith("does not answer at h:3; node 1 heard it last, ");
@@ -41,10 +42,13 @@ public sealed class OddNodesTests
     public static TheoryData<RaftCause, string> Odd => new()
     {
         { RaftCause.NodeStopped, "Node 3 has stopped. Fix the cause and restart the node. (node 3: its disk is gone)" },
-        { RaftCause.StorageFails, "Node 3 cannot use its storage. Fix the storage; the node then resumes without a restart. (node 3: its journals have failed for 9.0 s, 4 times in a row; last failure: disk full)" },
+        { RaftCause.StorageFails, "Node 3 cannot use its storage. Fix the storage; the node then resumes without a "
+            + "restart. (node 3: its journals have failed for 9.0 s, 4 times in a row; last failure: disk full)" },
         { RaftCause.NodeRecovering, "Node 3 takes no part yet. Wait until it has read its journals. (node 3: reads its journals, up for 2.0 s)" },
-        { RaftCause.DiskPending, "Node 3 waits for its disk. See whether the disk is slow, full or hangs. (node 3: its oldest write has been in flight for 7.0 s)" },
-        { RaftCause.SnapshotFails, "Node 3 could not take its last snapshot, so that its log grows. Fix the cause; the node retries automatically. (node 3: no room)" },
+        { RaftCause.DiskPending, "Node 3 waits for its disk. See whether the disk is slow, full or hangs. (node 3: "
+            + "its oldest write has been in flight for 7.0 s)" },
+        { RaftCause.SnapshotFails, "Node 3 could not take its last snapshot, so that its log grows. Fix the cause; "
+            + "the node retries automatically. (node 3: no room)" },
         { RaftCause.NodeWasRemoved, "Node 3 is no member any more, and still runs. Stop it; its data folder is no longer needed. (node 3: was removed from the group)" },
     };
 

@@ -95,7 +95,7 @@ function drawRing(t) {
   pen.textAlign = "left";
   const cuts = faultsAt(run, t).filter(i => run.faults.node[i] < 0).map(faultText);
   byId("cuts").className = cuts.length > 0 ? "bad" : "";
-  byId("cuts").textContent = cuts.length > 0 ? cuts.join("\n") : n > 1 ? "the network is whole" : "";
+  byId("cuts").textContent = cuts.length > 0 ? cuts.join("\n") : n > 1 ? "no partition" : "";
 }
 
 function drawTie(pen, [ax, ay], [bx, by], there, back) {
@@ -116,7 +116,7 @@ function drawSelected() {
 }
 
 const fateTexts = {
-  Delivered: "delivered", InFlight: "still under way at the end of the run", Lost: "lost by the network", Cut: "lost: a cut was in its way",
+  Delivered: "delivered", InFlight: "still in flight at the end of the run", Lost: "lost by the network", Cut: "lost in a partition",
   ReceiverDown: "lost: the receiver was down, or had restarted",
 };
 
@@ -137,7 +137,7 @@ function details({ type, i }) {
       return `journal of ${run.laneNames[part.node[i]]}: ${run.texts[part.text[i]]}\n${words(run.writeOutcomes[part.outcome[i]])}\n${lasted()}`;
     case "operation": {
       const outcome = run.operationOutcomes[part.outcome[i]], output = run.texts[part.output[i]];
-      const what = { Done: "result " + output, NotDone: "surely not done: " + output, Unknown: "may have been done: " + (output || "no answer") }[outcome];
+      const what = { Done: "result " + output, NotDone: "definitely not applied: " + output, Unknown: "may have been applied: " + (output || "no answer") }[outcome];
       return `${run.laneNames[part.lane[i]]}, ${part.query[i] ? "query" : "command"} ${part.number[i]}: ${run.texts[part.input[i]]}\n${what}`
         + `${part.index[i] > 0 ? ", index " + part.index[i] : ""}\n${lasted()}`;
     }

@@ -6,8 +6,7 @@ namespace AkkaRaft.Client;
 internal static class ClientErrors
 {
     const string Query = "A query changes nothing: ask again.";
-    const string MayBeApplied = "It may have been applied, or may still be. Read the state before you retry, unless "
-        + "the command is idempotent.";
+    const string MayBeApplied = "It may have been applied, or may still be. Retry only if the command is idempotent.";
 
     public static ClientClosedException Closed() =>
         new("The client is closed: it was disposed of, or its actor system ends. Nothing was sent. Create another "
