@@ -41,6 +41,7 @@ Process Start(int id)
     ]) { WorkingDirectory = service, RedirectStandardOutput = true })!;
     node.OutputDataReceived += (_, line) => Console.WriteLine($"{id}| {line.Data}");
     node.BeginOutputReadLine();
+    File.WriteAllText(Path.Combine(Directory.CreateDirectory(data).FullName, $"{id}.pid"), $"{node.Id}");
     Console.WriteLine($"Node {id} is process {node.Id}.");
     return node;
 }

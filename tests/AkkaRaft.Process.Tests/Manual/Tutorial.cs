@@ -43,11 +43,10 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         await Repeated(Page["requests"], "true");
         await Repeated(Page["status"], "Leader");
 
-        var third = cluster.Output.Single(line => line.StartsWith("Node 3 is process ", StringComparison.Ordinal));
-        await Type($"kill -9 {third.Split(' ')[^1].TrimEnd('.')}");
-        await Repeated(Page["failover"], "ann");
+        await Type(Page.Commands("failover")[0]);
+        await Repeated($"{Page.Commands("failover")[1]}\n", "ann");
 
-        var buyers = await Type($"{Page.Commands("status")[0]}\n{Page["backup"]}");
+        var buyers = await Type($"{Page.Commands("status")[1]}\n{Page["backup"]}");
         buyers.ShouldContain("ann");
         buyers.ShouldNotContain("bob");
     }
