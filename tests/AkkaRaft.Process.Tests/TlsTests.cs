@@ -57,7 +57,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
         cluster["1"].Start();
         (await cluster["1"].Process!.Exited.WaitAsync(Patience)).ShouldNotBe(0);
-        var said = cluster["1"].LastLines(10).ShouldHaveSingleItem();
+        var said = OwnLine(cluster["1"].LastLines(10));
         said.ShouldContain("The remoting of this ActorSystem refuses to start: its TLS is not in order. Nothing was started.");
         said.ShouldContain($"akka.raft.tls.certificate = \"{wrong.Certificate}\": ");
         said.ShouldContain(reason);
@@ -65,7 +65,11 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         var client = await RunWith(wrong, "get", "k", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName);
         client.ExitCode.ShouldNotBe(0);
         client.Output.ShouldBeEmpty();
-        client.Errors[^1].ShouldContain(reason);
+        OwnLine(client.Errors).ShouldContain(reason);
+
+        // Akka.Remote may log its own end before the process exits.
+        static string OwnLine(IEnumerable<string> lines) =>
+            lines.Last(line => !line.Contains("Remoting system has been terminated"));
     });
 
     /// <summary>It has a foreign certificate, or speaks no TLS.</summary>
