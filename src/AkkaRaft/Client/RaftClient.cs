@@ -399,7 +399,8 @@ public sealed partial class RaftClient : IAsyncDisposable
         if (limit != Timeout.InfiniteTimeSpan && (limit <= TimeSpan.Zero || limit > MaxTimeout))
             throw new ArgumentOutOfRangeException(nameof(timeout), limit,
                 string.Create(CultureInfo.InvariantCulture,
-                    $"A timeout must be above 0 and at most {MaxTimeout.TotalDays:0} day, or infinite. Nothing was sent."));
+                    $"A timeout must be above 0 and at most {MaxTimeout.TotalDays:0} day, or infinite. "
+                    + "Nothing was sent."));
         return (limit, limit == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : _intake.Now + limit);
     }
 

@@ -98,7 +98,6 @@ internal sealed class ReadmeUser
             ["GIT_CONFIG_VALUE_0"] = "always",
             // Settings of this test run's own build must not reach the user's.
             ["MSBUILDNODEHANDSHAKESALT"] = null,
-            ["MSBUILDDISABLENODEREUSE"] = "1",
             ["CI"] = null,
         },
     };
