@@ -400,7 +400,7 @@ public sealed partial class RaftClient : IAsyncDisposable
             throw new ArgumentOutOfRangeException(nameof(timeout), limit,
                 string.Create(CultureInfo.InvariantCulture,
                     $"A timeout must be above 0 and at most {MaxTimeout.TotalDays:0} day, or infinite. "
-                    + "Nothing was sent."));
+                    + $"Nothing was sent."));
         return (limit, limit == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : _intake.Now + limit);
     }
 
