@@ -71,4 +71,12 @@ public interface IRaft<T>
     /// <returns>Fails with <see cref="GroupNotRunningException"/> if the group does not start in time, or runs in other
     /// processes only.</returns>
     Task<RaftGroup> GetGroup(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RaftClient.Changes" />
+    async IAsyncEnumerable<Change<TChange>> Changes<TChange>(string feed, ChangePosition after = default,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var client = await GetClient(Timeout.InfiniteTimeSpan, cancellationToken);
+        await foreach (var change in client.Changes<TChange>(feed, after, cancellationToken)) yield return change;
+    }
 }

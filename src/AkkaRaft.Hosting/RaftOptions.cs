@@ -70,6 +70,36 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.StateCheckInterval" />
     public TimeSpan? StateCheckInterval { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.OutboxMaxMessages" />
+    public int? OutboxMaxMessages { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxMaxBytes" />
+    public long? OutboxMaxBytes { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxMaxConcurrent" />
+    public int? OutboxMaxConcurrent { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxTimeout" />
+    public TimeSpan? OutboxTimeout { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxMaxAttempts" />
+    public int? OutboxMaxAttempts { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxBackoffMin" />
+    public TimeSpan? OutboxBackoffMin { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.OutboxBackoffMax" />
+    public TimeSpan? OutboxBackoffMax { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.FeedMaxChanges" />
+    public int? FeedMaxChanges { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.FeedMaxBytes" />
+    public long? FeedMaxBytes { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.FeedMaxAge" />
+    public TimeSpan? FeedMaxAge { get; set; }
+
     /// <inheritdoc cref="RaftSettings.MaxPayloadSize" />
     public int? MaxPayloadSize { get; set; }
 

@@ -14,6 +14,7 @@ public static class OperatorCommands
         CheckCommand.Create(),
         .. InspectCommands.Create(),
         .. ReplicaCommands.Create(app),
+        .. ActionCommands.Create(app),
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),
         BackupCommands.Create(app),

@@ -57,8 +57,19 @@ public sealed class Raft : IExtension
     /// <exception cref="ConfigurationException">The journal plug-in is missing or would lose data.</exception>
     /// <exception cref="InvalidOperationException">The group was started in this system before. A stopped node needs a
     /// new system.</exception>
-    public RaftGroup Start(Props stateMachine, RaftSettings settings)
+    public RaftGroup Start(Props stateMachine, RaftSettings settings) =>
+        Start(stateMachine, settings, new OutboxHandlers());
+
+    /// <inheritdoc cref="Start(Props, RaftSettings)" />
+    /// <param name="stateMachine">Makes the state machine.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="outbox">A handler for each outbox that the state machine declares.</param>
+    public RaftGroup Start(Props stateMachine, RaftSettings settings, OutboxHandlers outbox) =>
+        StartWith(stateMachine, settings, outbox);
+
+    internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, Actions.IOutboxSender outbox)
     {
+        ArgumentNullException.ThrowIfNull(outbox);
         ArgumentNullException.ThrowIfNull(stateMachine);
         ArgumentNullException.ThrowIfNull(settings);
         RequireStateMachine(stateMachine);
@@ -76,7 +87,7 @@ public sealed class Raft : IExtension
             }
 
             PayloadTypes.Get(_system).Register([.. settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
-            var group = Start(stateMachine, settings, NodeStores.Open(_system, settings, _setup.TimeProvider));
+            var group = Start(stateMachine, settings, outbox, NodeStores.Open(_system, settings, _setup.TimeProvider));
             _groups.Add(settings.GroupId, group);
             if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced
                 && Notices.Of(_system).IsNew(unsynced)) _log.Warning("{0}", unsynced);
@@ -157,7 +168,7 @@ public sealed class Raft : IExtension
 
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
-    RaftGroup Start(Props stateMachine, RaftSettings settings, NodeStores stores)
+    RaftGroup Start(Props stateMachine, RaftSettings settings, Actions.IOutboxSender outbox, NodeStores stores)
     {
         TraceFile? trace = null;
         try
@@ -174,6 +185,7 @@ public sealed class Raft : IExtension
                 SnapshotStore = stores.SnapshotStore is { } snapshots ? RaftDispatcher.Run(snapshots) : null,
                 SnapshotPlace = stores.SnapshotPlace,
                 Codec = PayloadCodec.Get(_system),
+                Outbox = outbox,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),

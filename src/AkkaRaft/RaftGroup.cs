@@ -130,6 +130,14 @@ public sealed class RaftGroup
     public Task<RaftConfiguration> GetConfiguration(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Client.GetConfiguration(timeout, cancellationToken);
 
+    /// <inheritdoc cref="RaftClient.Changes" />
+    public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
+        CancellationToken cancellationToken = default) => Client.Changes<T>(feed, after, cancellationToken);
+
+    /// <inheritdoc cref="RaftClient.ChangeSource" />
+    public Akka.Streams.Dsl.Source<Change<T>, Akka.NotUsed> ChangeSource<T>(string feed,
+        ChangePosition after = default) => Client.ChangeSource<T>(feed, after);
+
     /// <summary>A leader transfers its leadership; completes after two election timeouts at most.</summary>
     internal Task TransferBeforeStop()
     {

@@ -14,7 +14,7 @@ public static class Hunts
 
     static readonly Faults LongJoins = Joins.Plus(Everywhere);
 
-    public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables"];
+    public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables", "actions"];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
@@ -46,7 +46,7 @@ public static class Hunts
     public static Action<Scenario> Of(string machine, Faults faults) =>
         Define(machine, faults) + (cluster =>
         {
-            cluster.HasOldFormats = machine != "tables";
+            cluster.HasOldFormats = machine is not ("tables" or "actions");
             if (faults == Joins || faults == LongJoins) cluster.AutoJoin();
         });
 
@@ -72,6 +72,14 @@ public static class Hunts
             .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
                 .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024))
             .Clients(5, LedgerInput).LocalReads().Check(history => Linearizability.Of(history, new LedgerModel())),
+        "actions" => cluster => cluster
+            .StateMachine(() => new Reminders()).NextStateMachine(() => new Reminders()).Faults(faults)
+            .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
+                .WithOutboxMaxConcurrent(3).WithOutboxMaxAttempts(3).WithOutboxTimeout(TimeSpan.FromSeconds(1))
+                .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(40)
+                .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
+            .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
+            .Clients(3, Reminders.Input),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine, $"There is no such machine. There are: {string.Join(", ", Machines)}."),
     };
 

@@ -43,6 +43,9 @@ function facts(data, group) {
     { name: 'Writes', value: clients ? `${figure(clients.writes)}/s` : 'unknown' },
     ...clients?.p99 ? [{ name: 'Write latency, p99', value: time(clients.p99) }] : [],
     ...clients?.refused ? [{ name: 'Rejected or outcome unknown', value: `${figure(clients.refused)}/s` }] : [],
+    ...[['Timers', 'timers'], ['Outbox messages', 'outboxMessages'], ['Retained changes', 'changes']]
+      .filter(([, key]) => group.actions?.[key])
+      .map(([name, key]) => ({ name, value: group.actions[key].toLocaleString('en-US') })),
   ];
 }
 

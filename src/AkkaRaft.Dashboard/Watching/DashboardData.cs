@@ -19,6 +19,8 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
     /// <summary>What an upgrade waits for, as the leader says it.</summary>
     public IReadOnlyList<string> HeldUp { get; init; } = [];
 
+    public RaftActionStatus? Actions { get; init; }
+
     public string Verdict { get; init; } = "";
 
     public IReadOnlyList<FindingData> Findings { get; init; } = [];

@@ -19,6 +19,7 @@ internal static class GroupReport
             Leader = (leader?.Status.Node ?? unreached)?.Value,
             Term = told.Explanations.Max(answer => answer.Status.Term.Value),
             MachineVersion = told.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
+            Actions = told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
             Verdict = told.CommitStuck.Findings.Count == 0 || leader is null
                 ? told.NoLeader.Verdict

@@ -23,10 +23,16 @@ internal static class NodeChecks
         });
         // Neither a restart nor less traffic would help.
         Add("state", new NodeCheck(declared, WhyDiverged), HealthStatus.Degraded);
+        Add("actions", new NodeCheck(declared, WhyOperatorIsNeeded), HealthStatus.Degraded);
 
         void Add(string kind, NodeCheck check, HealthStatus onFailure = HealthStatus.Unhealthy) =>
             akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Patience);
     }
+
+    static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>
+        node is not null && (await node.GetProgress(cancellationToken)).Status.Actions.Findings().ToList() is [_, ..] all
+            ? $"Group {node.Settings.GroupId}: {string.Join(' ', all.Select(found => $"{found.Verdict} {found.Advice}"))}"
+            : null;
 
     static async Task<string?> WhyDiverged(RaftGroup? node, CancellationToken cancellationToken) =>
         node is not null && (await node.GetProgress(cancellationToken)).Status.StateCheck.Divergence is { } found

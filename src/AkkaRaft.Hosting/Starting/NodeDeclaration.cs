@@ -58,7 +58,8 @@ internal sealed class NodeDeclaration
                     + "the host's start, and listens at all addresses."]);
         var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}",
             resolver.GetService);
-        var group = Raft.Get(system).Start(machine, settings);
+        var group = Raft.Get(system)
+            .Start(machine, settings, InjectedOutboxHandlers.In(resolver.GetService<IServiceProvider>()));
         var log = Logging.GetLogger(system, typeof(Raft));
         if (_developmentFolder is not null)
             log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "

@@ -52,6 +52,12 @@ public sealed record ClusterOptions
     public bool CompareSnapshots { get; init; }
 
     /// <summary>
+    /// The receiver of outbox messages, which returns a command or null; by default null. The simulation delays, loses
+    /// and repeats its calls.
+    /// </summary>
+    public Func<object, OutboxContext, object?>? Outbox { get; init; }
+
+    /// <summary>
     /// A state machine's state as text or with a suitable <c>ToString</c>, to compare in place of its checksum. The
     /// results of all commands are compared anyway. Default none.
     /// </summary>

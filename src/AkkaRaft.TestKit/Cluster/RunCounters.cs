@@ -153,6 +153,15 @@ public sealed record RunCounters
     /// <summary>Comparisons of the replicas by the group itself.</summary>
     public long StateChecks { get; set; }
 
+    /// <summary>Committed entries that fire a timer.</summary>
+    public long TimersFired { get; set; }
+
+    /// <summary>Outbox messages that have reached their receiver, repeats included.</summary>
+    public long Deliveries { get; set; }
+
+    /// <summary>Changes that readers of feeds have received.</summary>
+    public long ChangesRead { get; set; }
+
     internal void Add(RunCounters run)
     {
         Runs += run.Runs;
@@ -182,6 +191,9 @@ public sealed record RunCounters
         FailedCommands += run.FailedCommands;
         LargeCommands += run.LargeCommands;
         StateChecks += run.StateChecks;
+        TimersFired += run.TimersFired;
+        Deliveries += run.Deliveries;
+        ChangesRead += run.ChangesRead;
         Cuts += run.Cuts;
         ClockChanges += run.ClockChanges;
         Truncations += run.Truncations;
@@ -211,6 +223,7 @@ public sealed record RunCounters
     {
         if (committed is NoteEntry { Note: FailureRecord record }) FailedCommands += record.Commands.Count;
         if (committed is NoteEntry { Note: CheckEnded }) StateChecks++;
+        if (committed is NoteEntry { Note: TimerFired }) TimersFired++;
         if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
     }
 
@@ -241,7 +254,8 @@ public sealed record RunCounters
         + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
-        + $"{LargeCommands} large commands, {StateChecks} state checks, {Cuts} cuts, {ClockChanges} clock changes, "
+        + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
+        + $"{Deliveries} deliveries, {ChangesRead} changes read, {Cuts} cuts, {ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "
         + $"{MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} held up {MessagesDuplicated} doubled, disk "

@@ -68,6 +68,25 @@ public sealed partial class SimulatedCluster
         foreach (var invariant in node.History.Invariants) invariant.OnHandlerRuns(node.View, entry, node.History.View);
     }
 
+    internal void OnAttempt(SimulatedNode node, string id, object message)
+    {
+        _history.View.Now = Now;
+        foreach (var invariant in node.History.Invariants) invariant.OnAttempt(node.View, id, message, node.History.View);
+    }
+
+    internal void OnReceived(string id)
+    {
+        _counters.Deliveries++;
+        _history.View.Received.Add(id);
+    }
+
+    internal void OnRead(string feed, ChangePosition after, ChangePosition? change, ChangesUnavailableException? error)
+    {
+        _history.View.Now = Now;
+        if (change is not null) _counters.ChangesRead++;
+        foreach (var invariant in _history.Invariants) invariant.OnRead(feed, after, change, error, _history.View);
+    }
+
     /// <summary>Duplicates make a refusal unsure.</summary>
     internal int DoubledOf(Payload? command) => command is null ? 0 : _history.View.Clients.SentOf(command).Doubled;
 

@@ -126,6 +126,8 @@ public sealed partial class SimulatedCluster : IDisposable
 
     internal SimulationRandom Random { get; }
 
+    internal SimulatedActions Actions => field ??= new SimulatedActions(this, _options.Outbox);
+
     /// <summary>Some seeds have a Hyperion per host, as in production.</summary>
     internal bool SharesCode => Seed % 16 != 0;
 
@@ -235,6 +237,7 @@ public sealed partial class SimulatedCluster : IDisposable
     public void RunFor(TimeSpan duration)
     {
         RequireDuration(duration);
+        Actions.KeepReading();
         _ranUntil += duration;
         ThrowIfFailed();
         while (Kernel.Step(_ranUntil)) ThrowIfFailed();
@@ -247,6 +250,7 @@ public sealed partial class SimulatedCluster : IDisposable
     public void RunUntil(Condition condition, TimeSpan? patience = null)
     {
         ArgumentNullException.ThrowIfNull(condition);
+        Actions.KeepReading();
         // Negative if a longer wait is over.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(patience ?? DefaultPatience, LongestWait, nameof(patience));
         var until = Now + (patience ?? DefaultPatience);

@@ -28,7 +28,11 @@ internal sealed class SimulatedNode : INodeObserver
         Address = new Address("akka.tcp", HostConfig.SystemName, $"n{number}", 2551);
         Clock = clock;
         Disk = disk;
-        View = new NodeView { Id = Id, Monotonic = () => clock.Monotonic };
+        View = new NodeView
+        {
+            Id = Id, Monotonic = () => clock.Monotonic,
+            LatestWall = () => clock.LatestUtc, Actions = () => Machine?.Replicated.View,
+        };
         _entropy = cluster.Random.For($"entropy of node {number}");
     }
 
@@ -137,7 +141,8 @@ internal sealed class SimulatedNode : INodeObserver
         PayloadTypes.Get(system).Register([.. _cluster.KnownTypes]);
         _codec = PayloadCodec.Get(system);
         _cluster.Kernel.RunAs(Host,
-            () => Group = Raft.Get(system).Start(Props.CreateBy(new MachineProducer(this, machine)), settings));
+            () => Group = Raft.Get(system).StartWith(
+                Props.CreateBy(new MachineProducer(this, machine)), settings, _cluster.Actions.SenderOf(this)));
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();
     }
@@ -190,7 +195,11 @@ internal sealed class SimulatedNode : INodeObserver
         Corruption.Forget();
         Neighbor?.Forget();
         (IsWiped, HasFirstDisk, Attempts) = (true, false, []);
-        View = new NodeView { Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic };
+        View = new NodeView
+        {
+            Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic,
+            LatestWall = View.LatestWall, Actions = View.Actions,
+        };
     }
 
     public void Crash()

@@ -64,6 +64,17 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>The node calls an outbox handler.</summary>
+    public virtual void OnAttempt(NodeView node, string id, object message, ClusterView cluster)
+    {
+    }
+
+    /// <summary>A reader at a position has got its next change, or an error.</summary>
+    public virtual void OnRead(string feed, ChangePosition after, ChangePosition? change,
+        ChangesUnavailableException? error, ClusterView cluster)
+    {
+    }
+
     /// <summary>The text costs nothing while the condition holds.</summary>
     protected void Holds(bool condition, ClusterView cluster,
         [InterpolatedStringHandlerArgument(nameof(condition))] ref Complaint what)

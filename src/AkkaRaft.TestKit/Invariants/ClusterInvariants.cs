@@ -29,5 +29,9 @@ internal static class ClusterInvariants
             new FailuresAreFinal(committed),
             new NoDivergenceAlarm(),
             new OneCluster(),
+            new TimersFireOnce(committed),
+            new OutboxDelivers(committed),
+            new HeldAfterRecovery(committed),
+            new FeedHasNoGap(),
         ];
 }

@@ -1,3 +1,4 @@
+using AkkaRaft.Actions;
 using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Invariants;
@@ -45,6 +46,9 @@ internal sealed class ClusterView
 
     public ClientBook Clients => _run.Clients;
 
+    /// <summary>The outbox messages that have reached their receiver, in any history.</summary>
+    public HashSet<string> Received => _run.Received;
+
     public LateArrivals Arrivals => _run.Arrivals;
 
     /// <summary>Of any node at any time so far; 1 at most.</summary>
@@ -73,6 +77,8 @@ internal sealed class ClusterView
     {
         public ClientBook Clients { get; } = new();
 
+        public HashSet<string> Received { get; } = [];
+
         public LateArrivals Arrivals { get; } = new();
 
         public double SlowestClockRate { get; set; } = 1;
@@ -93,6 +99,12 @@ internal sealed class NodeView
 
     /// <summary>Reads the clock of the node's machine.</summary>
     public required Func<TimeSpan> Monotonic { get; init; }
+
+    /// <inheritdoc cref="Kernel.HostClock.LatestUtc" />
+    public Func<DateTimeOffset> LatestWall { get; init; } = () => DateTimeOffset.MaxValue;
+
+    /// <summary>Of its state machine, which may be ahead of what the node knows; null if it has none.</summary>
+    public Func<ActionView?> Actions { get; init; } = () => null;
 
     /// <summary>From 0; -1 before it has one.</summary>
     public int Place { get; set; } = -1;

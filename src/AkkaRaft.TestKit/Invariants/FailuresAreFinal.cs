@@ -22,7 +22,8 @@ internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvarian
             if (committed[_seen = _seen.Next].Entry is not NoteEntry { Note: FailureRecord record } entry) continue;
             foreach (var index in record.Commands.Select(command => command.Index))
             {
-                Holds(committed[index].Entry is CommandEntry command && command.Term == entry.Term, cluster,
+                Holds(committed[index].Entry is CommandEntry or NoteEntry { Note: TimerFired or DeliveryEnded }
+                    && committed[index].Entry.Term == entry.Term, cluster,
                     $"entry {entry.Id} records a failure of entry {committed[index].Entry.Id}, which is no command of "
                     + $"its term");
                 Holds(_recorded.Add(index) && !_acknowledged.Contains(index), cluster,

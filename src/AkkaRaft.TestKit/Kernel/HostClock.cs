@@ -14,7 +14,18 @@ internal sealed class HostClock(Func<TimeSpan> trueTime, TimeSpan origin)
     public double Rate { get; private set; } = 1;
 
     /// <summary>Positive if the wall clock is ahead.</summary>
-    public TimeSpan Skew { get; set; }
+    public TimeSpan Skew
+    {
+        get;
+        set => (LatestUtc, field) = (LatestUtc, value);
+    }
+
+    /// <summary>The latest time that the wall clock has ever shown.</summary>
+    public DateTimeOffset LatestUtc
+    {
+        get => field > Utc ? field : Utc;
+        private set;
+    }
 
     public TimeSpan Monotonic
     {

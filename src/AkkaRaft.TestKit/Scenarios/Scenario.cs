@@ -28,6 +28,8 @@ public sealed class Scenario
 
     internal Func<RaftStateMachine, object?>? FingerprintOf { get; private set; }
 
+    internal Func<object, OutboxContext, object?>? Receiver { get; private set; }
+
     internal bool ComparesSnapshots { get; private set; }
 
     /// <summary>
@@ -171,6 +173,18 @@ public sealed class Scenario
         return this;
     }
 
+    /// <inheritdoc cref="ClusterOptions.Outbox" />
+    /// <param name="receiver">Gets each message that arrives.</param>
+    /// <param name="code">Filled in by the compiler, for scripts.</param>
+    public Scenario Outbox(Func<object, OutboxContext, object?> receiver,
+        [CallerArgumentExpression(nameof(receiver))] string code = "")
+    {
+        ArgumentNullException.ThrowIfNull(receiver);
+        Receiver = receiver;
+        Code = Code with { Outbox = code };
+        return this;
+    }
+
     /// <summary>See <see cref="ClusterOptions.CompareSnapshots"/>.</summary>
     public Scenario CompareSnapshots()
     {
@@ -236,6 +250,8 @@ internal sealed record ScenarioCode
     public string? Settings { get; init; }
 
     public string? Fingerprint { get; init; }
+
+    public string? Outbox { get; init; }
 }
 
 internal sealed record ScenarioCheck(Func<History, Verdict> Of, string Code);

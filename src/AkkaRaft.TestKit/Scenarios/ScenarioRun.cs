@@ -61,6 +61,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         Settings = settings =>
             scenario.ChangeSettings(plan.Settings.Aggregate(settings, (all, next) => next.Apply(all))),
         Fingerprint = scenario.FingerprintOf,
+        Outbox = scenario.Receiver,
         CompareSnapshots = scenario.ComparesSnapshots,
         UpgradesLibrary = plan.UpgradesLibrary,
         RestartStoppedNodes = plan.RestartStoppedNodes,
@@ -122,6 +123,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         // Each client must be served again, if need be after several tries.
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);
+        cluster.Actions.Settle(healed);
         cluster.RunUntil(Conditions.Converged, healed - cluster.Now);
         return true;
     }

@@ -79,6 +79,7 @@ internal static class ScriptText
             : null);
         Option("Settings", settings);
         Option("Fingerprint", scenario.Code.Fingerprint);
+        Option("Outbox", scenario.Code.Outbox);
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
         Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.ExceptionServices;
+using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using AkkaRaft.TestKit.Testing;
@@ -33,7 +34,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         types?.Invoke(registry);
         _codec = registry.Codec;
         _hosted = new HostedMachine(_make, _codec);
-        Append(id => new NoOpEntry(id, Time) { Seed = 1 });
+        Append(id => new NoOpEntry(id, Time) { Seed = 1, Origin = 1 });
         Upgrade(version);
     }
 
@@ -62,10 +63,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         if (Machine.Definition.Commands.Find(command, Machine.Replicated.Version) is null)
             throw new CommandRejectedException($"{typeof(T)} has no handler for the command {command.GetType()} in "
                 + $"version {Machine.Replicated.Version}. Nothing was changed. Register one in its constructor.");
-        var output = Append(id => new CommandEntry(id, Time, _codec.Encode(command, Formats.Newest)));
-        if (output.Thrown is [var (entry, _, cause, failure)])
-            throw CommandFailedException.Of(failure with { Effect = FailureEffect.RolledBack }, entry.Index, cause);
-        var result = output.Results[0];
+        var result = Append(id => new CommandEntry(id, Time, _codec.Encode(command, Formats.Newest))).Results[0];
         return result.Error is { } error
             ? throw new ResultUnavailableException(error, result.Entry.Index)
             : Decoded(result.Value);
@@ -89,13 +87,63 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         return answer.Error is { } error ? throw new QueryFailedException(error) : Decoded(answer.Value);
     }
 
-    /// <summary>Moves <see cref="Time"/> and <see cref="GroupClock"/> forward.</summary>
-    /// <param name="time">How far; not negative.</param>
+    /// <summary>Moves both clocks forward, and fires each timer at its time. Zero fires those that are due.</summary>
+    /// <param name="time">Not negative.</param>
+    /// <exception cref="CommandFailedException">A timer's handler has thrown; the time stops there.</exception>
     public void AdvanceTime(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        GroupClock += time;
+        var until = GroupClock + time;
+        while (NextTimer() is var (firing, due) && due <= until)
+        {
+            if (due > GroupClock) GroupClock = due;
+            Append(id => new NoteEntry(id, Time, firing));
+        }
+
+        GroupClock = until;
     }
+
+    /// <summary>The names of the timers that are set, in order.</summary>
+    public IReadOnlyList<string> Timers() => [.. View.Timers.All.Scan().Select(row => Encoding.UTF8.GetString(row.Key))];
+
+    /// <summary>The outbox messages of this type that wait for delivery, oldest first.</summary>
+    public IReadOnlyList<TMessage> Outbox<TMessage>() => [.. Pending<TMessage>().Select(found => found.Message)];
+
+    /// <summary>Delivers the messages of this type that wait now, in order, and applies the results.</summary>
+    /// <param name="handler">Returns a command or null. If it throws, the message has used up its attempts.</param>
+    /// <returns>How many messages it was given.</returns>
+    /// <exception cref="CommandFailedException">The handler of a result has thrown.</exception>
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a failed delivery.")]
+    public int Deliver<TMessage>(Func<TMessage, object?> handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        var waiting = Pending<TMessage>().ToList();
+        foreach (var (place, message) in waiting)
+        {
+            object? result = null;
+            string? error = null;
+            try
+            {
+                result = handler(message);
+            }
+            catch (Exception cause)
+            {
+                error = $"{cause.GetType()}: {cause.Message}";
+            }
+
+            var ended = new DeliveryEnded(place, result is null ? null : _codec.Encode(result, Formats.Newest), error);
+            Append(id => new NoteEntry(id, Time, ended));
+        }
+
+        return waiting.Count;
+    }
+
+    /// <summary>All that was published to a feed, in order.</summary>
+    /// <exception cref="ArgumentException">The machine declares no such feed.</exception>
+    public IReadOnlyList<TChange> Changes<TChange>(string feed) => Machine.Definition.Actions.Feeds.ContainsKey(feed)
+        ? [.. (View.Feeds.GetValueOrDefault(feed)?.Rows.Scan() ?? [])
+            .Select(row => (TChange)_codec.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))]
+        : throw new ArgumentException($"{typeof(T)} declares no feed \"{feed}\".", nameof(feed));
 
     /// <summary>Runs the <c>Version</c> steps, as a group does once all its nodes have them.</summary>
     /// <param name="version">Up to this one; null for the machine's newest.</param>
@@ -145,7 +193,27 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             with { Moment = new LogMoment(Formats.Newest, GroupClock) };
         var output = _hosted.Run(replica => replica.Entries.Apply([new CommittedEntry(entry, WantsResult: true)]));
         if (output.Fault is { } fault) ExceptionDispatchInfo.Throw(fault);
-        return output;
+        return output.Thrown is [var (failed, _, cause, failure)]
+            ? throw CommandFailedException.Of(failure with { Effect = FailureEffect.RolledBack }, failed.Index, cause)
+            : output;
+    }
+
+    ActionView View => Machine.Replicated.View;
+
+    (TimerFired Firing, TimeSpan Due)? NextTimer() =>
+        View.Timers.ByClock.Scan().Take(1).Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row)))
+            .Concat(View.Timers.ByWall.Scan().Take(1)
+                .Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row) - Start.UtcTicks)))
+            .OrderBy(next => next.Item2).ToList() is [var (firing, due), ..] ? (firing, new TimeSpan(due)) : null;
+
+    IEnumerable<(ActionPlace Place, TMessage Message)> Pending<TMessage>()
+    {
+        foreach (var row in View.Outbox.Rows.Scan())
+        {
+            if (ActionRows.MessageIn(row) is { State: Serialization.Proto.ActionState.Pending } stored
+                && _codec.Decode(ActionRows.PayloadOf(stored.Message)) is TMessage message)
+                yield return (ActionPlace.Of(row.Key), message);
+        }
     }
 
     object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);

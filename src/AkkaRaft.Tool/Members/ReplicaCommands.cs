@@ -8,7 +8,8 @@ namespace AkkaRaft.Tool;
 /// <summary><c>verify</c> compares the replicas' states, and <c>resync</c> replaces one.</summary>
 internal static class ReplicaCommands
 {
-    static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    public static readonly JsonSerializerOptions Readable =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>For one reply, and for finding the leader.</summary>
     static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
@@ -80,7 +81,9 @@ internal static class ReplicaCommands
         return command;
     }
 
-    static async Task<int> Run(OperatorProgram app, ClientOptions said, Func<RaftClient, TimeSpan, Task<int>> run)
+    /// <summary>Runs a command against the leader, and turns its errors into exit codes.</summary>
+    public static async Task<int> Run(OperatorProgram app, ClientOptions said,
+        Func<RaftClient, TimeSpan, Task<int>> run)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
         {

@@ -90,6 +90,16 @@ public static class StatusJson
                 ["retry_ms"] = Ms(status.Journal.RetryIn),
             },
             ["repair"] = Of(status.Repair),
+            ["actions"] = new JsonObject
+            {
+                ["timers"] = status.Actions.Timers,
+                ["held_timers"] = status.Actions.HeldTimers,
+                ["outbox_messages"] = status.Actions.OutboxMessages,
+                ["held_messages"] = status.Actions.HeldMessages,
+                ["failed_messages"] = status.Actions.FailedMessages,
+                ["outbox_full"] = status.Actions.IsOutboxFull,
+                ["changes"] = status.Actions.Changes,
+            },
             ["state_check"] = new JsonObject
             {
                 ["checked_at"] = status.StateCheck.CheckedAt.Value,

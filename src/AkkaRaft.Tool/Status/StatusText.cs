@@ -48,6 +48,8 @@ public static class StatusText
 
         if (told.Explanations.Select(answer => answer.Status.StateCheck).MaxBy(check => check.CheckedAt)
             is { Divergence: { } found }) text += $"\n{found}\n";
+        if (told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions is { } actions
+            && actions != RaftActionStatus.None) text += $"\n{actions}\n";
         return (text + Releases(told)).TrimEnd('\n');
     }
 

@@ -6,6 +6,9 @@ internal sealed record CoreOptions
     /// <summary>The newest format for <see cref="FormatSwitch"/>.</summary>
     public int MaxFormat { get; init; } = Formats.First;
 
+    /// <summary>Of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
+    public ulong ClusterHash { get; init; }
+
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The shortest wait for a leader, and how long voters protect a leader after they heard it.</summary>

@@ -31,7 +31,13 @@ internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id,
     /// </summary>
     public UInt128 Seed { get; init; }
 
-    protected override int OwnSize => Seed == 0 ? 0 : 20;
+    /// <summary>
+    /// With a seed: the same for all leaders since the bootstrap, the last restore or the last recovery. Where it
+    /// changes along a log, a new history begins.
+    /// </summary>
+    public ulong Origin { get; init; }
+
+    protected override int OwnSize => (Seed == 0 ? 0 : 20) + (Origin == 0 ? 0 : 9);
 }
 
 internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Command) : LogEntry(Id, Time)

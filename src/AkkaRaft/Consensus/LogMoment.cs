@@ -28,6 +28,9 @@ internal static class Formats
     /// <summary>The same format, for auto-join: configurations remember the storages that were removed.</summary>
     public const int AutoJoin = SelfRepair;
 
+    /// <summary>The same format, for timers, the outbox and change feeds.</summary>
+    public const int Actions = SelfRepair;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = SelfRepair;
 }

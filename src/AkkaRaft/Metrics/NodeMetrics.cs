@@ -39,6 +39,21 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public IEnumerable<Measurement<long>> Corruptions => [new(CorruptionsFound(), _node)];
 
+    public Func<RaftActionStatus> Actions { get; init; } = () => RaftActionStatus.None;
+
+    public IEnumerable<Measurement<long>> Timers => Actions() is var status
+        ? [In("pending", status.Timers - status.HeldTimers), In("held", status.HeldTimers)] : [];
+
+    public IEnumerable<Measurement<long>> OutboxMessages => Actions() is var status
+        ? [In("pending", status.OutboxMessages - status.HeldMessages - status.FailedMessages),
+            In("held", status.HeldMessages), In("failed", status.FailedMessages)] : [];
+
+    public IEnumerable<Measurement<long>> Changes => [new(Actions().Changes, _node)];
+
+    public void DeliveryFailed() => RaftMeter.OutboxFailures.Add(1, _node);
+
+    Measurement<long> In(string state, long count) => new(count, [.. _node, new("akkaraft.state", state)]);
+
     public Func<bool> HasDiverged { get; init; } = () => false;
 
     public IEnumerable<Measurement<int>> Diverged => [new(HasDiverged() ? 1 : 0, _node)];

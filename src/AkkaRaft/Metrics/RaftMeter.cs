@@ -49,6 +49,18 @@ internal static class RaftMeter
         () => OfAll(node => node.Diverged), "{node}",
         "1 while a node knows that replicas of its group differ, else 0.");
 
+    public static readonly ObservableGauge<long> Timers = Meter.CreateObservableGauge("akkaraft.timers",
+        () => OfAll(node => node.Timers), "{timer}", "The timers of a node's state machine, by state.");
+
+    public static readonly ObservableGauge<long> Outbox = Meter.CreateObservableGauge("akkaraft.outbox.messages",
+        () => OfAll(node => node.OutboxMessages), "{message}", "Undelivered outbox messages, by state.");
+
+    public static readonly Counter<long> OutboxFailures = Meter.CreateCounter<long>("akkaraft.outbox.failures",
+        "{attempt}", "Attempts to deliver an outbox message that have failed on a node.");
+
+    public static readonly ObservableGauge<long> Changes = Meter.CreateObservableGauge("akkaraft.feed.changes",
+        () => OfAll(node => node.Changes), "{change}", "The changes that a node's feeds retain.");
+
     static readonly ObservableGauge<int> Role = Meter.CreateObservableGauge<int>("akkaraft.node.role",
         () => OfAll(node => node.Roles), "{node}", "1 for the role that a node has, 0 for each other one.");
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using AkkaRaft.Actions;
 using AkkaRaft.Journals;
 using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
@@ -32,6 +33,7 @@ internal sealed class ActiveNode
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
                 RestAfter = options.Pulses is null ? null : settings.RestAfter,
                 MaxFormat = Math.Min(settings.MaxFormat, options.Reads),
+                ClusterHash = System.IO.Hashing.XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(settings.ClusterId.Value)),
             },
             ready.Recovered with
             {
@@ -59,6 +61,7 @@ internal sealed class ActiveNode
         {
             WhyNotYet = Upgrades.WhyNotYet,
             OnLarge = _large.Begin,
+            IsOutboxFull = () => context.Machine.Actions.Outbox.IsFullUnder(settings),
             Lent = new LentAnswers(settings.MaxInflightAnswerBytes, (long)(State.Seed >> 66), () => Now),
             Metrics = context.Metrics,
             Traced = context.Traced,
@@ -69,6 +72,7 @@ internal sealed class ActiveNode
         Checks = new StateChecks(context, this, ready.Admitted.Machine);
         Digests = new ReplicaDigests(context, this);
         Resync = new Resync(context, this);
+        Actions = new NodeActions(context, this, ready.Admitted);
         FromPeers = new PeerTraffic(context, this, ready);
         Clients = new ClientTraffic(context, this);
         Snapshots = new SnapshotTraffic(context, this);
@@ -128,6 +132,8 @@ internal sealed class ActiveNode
 
     public Resync Resync { get; }
 
+    public NodeActions Actions { get; }
+
     /// <summary>Whether it leads, knows all that earlier leaders committed, and its log may grow.</summary>
     public bool MayPropose => State.Leadership is { Transfer: null } leader && State.Applied >= leader.FirstIndex;
 
@@ -170,6 +176,7 @@ internal sealed class ActiveNode
         Members.End(why);
         Backups.End($"node {_context.Id} leaves its group: {QuotedError.Short(why)}");
         Checks.OnLeadershipLost();
+        Actions.Close();
         Requests.OnStopping(why);
         Clients.SendLastReplies();
         _context.Connections.Clear();
@@ -194,6 +201,7 @@ internal sealed class ActiveNode
         ExtraSnapshots.OnTick();
         Checks.OnTick();
         Resync.OnTick();
+        Actions.OnTick();
     }
 
     /// <summary>Takes a message that cannot end the node's part in its group.</summary>
@@ -294,7 +302,7 @@ internal sealed class ActiveNode
                 _context.Askers.Remember(sender, Now);
                 break;
             default:
-                return Snapshots.OnMessage(message, sender);
+                return Actions.Receive(message, sender) || Snapshots.OnMessage(message, sender);
         }
 
         return true;
@@ -308,6 +316,7 @@ internal sealed class ActiveNode
         Failures.Settle();
         Fragments.Settle();
         Checks.Settle();
+        Actions.Settle();
         Clients.FlushSoon();
         // Another process may have gone on as this node: a read could be stale.
         if (_context.Options.Claim.IsCurrent) Clients.SendReplies(Leader);
@@ -349,6 +358,7 @@ internal sealed class ActiveNode
         Requests.OnApplied(Failures.OnApplied(applied), Now);
         _context.Metrics.Applied(applied.UpTo - State.Applied);
         Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
+        Actions.OnApplied(applied.Actions, applied.Output);
         ExtraSnapshots.OnApplied(applied);
         Checks.OnApplied(applied);
         Digests.OnApplied(applied);
@@ -442,6 +452,7 @@ internal sealed class ActiveNode
         Requests.OnLeadershipLost(changed.Reason);
         Failures.OnLeadershipLost();
         Fragments.OnLeadershipLost();
+        Actions.OnLeadershipLost();
         Checks.OnLeadershipLost();
     }
 }

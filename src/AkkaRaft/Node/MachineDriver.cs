@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Actions;
 using AkkaRaft.Journals;
 using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
@@ -19,17 +20,26 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>As far as the machine has applied the log. Metrics read it on other threads.</summary>
     public RaftStateCheckStatus Check { get; set; } = RaftStateCheckStatus.None;
 
+    /// <inheritdoc cref="Check" />
+    public ActionView Actions { get; set; } = ActionView.Empty;
+
+    public RaftActionStatus ActionStatus => Actions.StatusUnder(context.Settings);
+
     IActorRef Machine => context.Children.Machine;
 
     IActorRef Store => context.Children.SnapshotStore;
 
-    public void Start() => context.Children.OpenMachine().Tell(
-        new StartMachine(context.Options.Codec)
+    public void Start()
+    {
+        // A replay may come to another state, so readers must not get the old one.
+        Actions = ActionView.Empty;
+        context.Children.OpenMachine().Tell(new StartMachine(context.Options.Codec)
         {
             Observer = context.Options.Observer,
             Time = context.Options.Time,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
         }, context.Self);
+    }
 
     /// <summary>Throws if the machine has a type that cannot be sent or stored.</summary>
     public void Admit(MachineStarted machine)
@@ -46,9 +56,14 @@ internal sealed class MachineDriver(NodeContext context)
                 refused);
         }
 
-        if (machine.TablesSince is not null && context.Settings.MaxFormat < Formats.Tables)
+        if (machine.Actions.Outboxes.FirstOrDefault(type => !context.Options.Outbox.Handles(type)) is { } unhandled)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has tables, which need format "
+                $"Node \"{context.Id}\" refuses to start: its state machine has an outbox of {unhandled}, and there is "
+                + $"no handler for it. Nothing was changed. Register an IOutboxHandler<{unhandled.Name}> as a service, "
+                + "or without a host pass it to Raft.Start in OutboxHandlers.");
+        if ((machine.TablesSince is not null || machine.Actions.Types.Any()) && context.Settings.MaxFormat < Formats.Tables)
+            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
+                $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which need format "
                 + $"{Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
                 + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.WhyNoSnapshots is { } why)

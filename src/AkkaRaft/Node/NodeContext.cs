@@ -23,6 +23,7 @@ internal sealed class NodeContext
             Activity = options.Activity,
             Clock = () => options.Time.GetElapsedTime(0),
             CorruptionsFound = () => Repairs.Faults,
+            Actions = () => Machine.ActionStatus,
             HasDiverged = () => Machine.Check.Divergence is not null,
         };
         Traced = new TracedCommands(Settings, () => Now);

@@ -63,7 +63,8 @@ internal sealed partial class RaftNode
         try
         {
             if (answer is MachineStarted machine) _context.Machine.Admit(machine);
-            if (answer is SnapshotRestored restored) _context.Machine.Check = restored.Check;
+            if (answer is SnapshotRestored restored)
+                (_context.Machine.Check, _context.Machine.Actions) = (restored.Check, restored.Actions);
             switch (startup.On(answer))
             {
                 case StartupStep.MarkLog mark:

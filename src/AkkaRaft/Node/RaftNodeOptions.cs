@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Actions;
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 
@@ -39,6 +40,8 @@ internal sealed record RaftNodeOptions
     public required Func<ulong> Entropy { get; init; }
 
     public INodeObserver? Observer { get; init; }
+
+    public IOutboxSender Outbox { get; init; } = new OutboxHandlers();
 
     /// <summary>Whoever answers for the node when it has stopped has it, too.</summary>
     public NodeActivity Activity { get; init; } = new();

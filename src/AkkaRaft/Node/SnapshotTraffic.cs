@@ -66,6 +66,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
             case SnapshotRestored restored when sender.Equals(context.Children.Machine):
                 node.Agreement.Agreed = restored.Agreed;
                 node.Checks.Learn(restored.Check);
+                node.Actions.OnApplied(restored.Actions);
                 if (node.State.Snapshot is { } installed && installed.Last == restored.Last)
                 {
                     context.Log.Info("node {0}: snapshot at {1} installed, {2} bytes", context.Id, restored.Last,

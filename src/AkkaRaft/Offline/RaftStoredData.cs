@@ -180,7 +180,10 @@ public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kin
 {
     /// <summary>All kinds of entries.</summary>
     public static IReadOnlyList<string> Kinds { get; } =
-        ["command", "no-op", "configuration", "session", "agreement", "failures", "check", "fragment"];
+    [
+        "command", "no-op", "configuration", "session", "agreement", "failures", "check", "fragment", "timer", "outbox",
+        "feed",
+    ];
 
     /// <summary>What a command's handler threw, if a later entry records that; else null.</summary>
     public string? Failure { get; init; }

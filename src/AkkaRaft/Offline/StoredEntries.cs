@@ -49,6 +49,16 @@ internal static class StoredEntries
             ("check", new { ends = status.CheckedAt.Value, divergence = status.Divergence?.ToString() }),
         NoteEntry { Note: Fragment part } =>
             ("fragment", new { offset = part.Offset, bytes = part.Bytes.Bytes.Length }),
+        NoteEntry { Note: TimerFired fired } => ("timer", new { fires = fired.Name, set_at = fired.SetAt.Value }),
+        NoteEntry { Note: DeliveryEnded ended } => ("outbox", new
+        {
+            sent_at = ended.Message.Index,
+            result = ended.Result is { } result ? TypeNames.PresentIn(result.Manifest) : null,
+            error = ended.Error,
+        }),
+        NoteEntry { Note: FeedTrimmed trimmed } => ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
+        NoteEntry { Note: ActionOrder order } => (order.OfOutbox ? "outbox" : "timer",
+            new { order = order.Drops ? "drop" : "resume", selection = $"{order.Selection}" }),
         NoteEntry => ("check", new { begins = entry.Index.Value }),
         _ => ("no-op", new { format = entry.Moment.Format }),
     };

@@ -72,6 +72,16 @@ public sealed partial class RaftSettings
         OnHandlerError = reader.Parsed(SettingKeys.OnHandlerError, ParseWord<RaftHandlerError>, default);
         StateCheck = reader.Parsed(SettingKeys.StateCheck, ParseWord<RaftStateCheckMode>, default);
         StateCheckInterval = reader.Time(SettingKeys.StateCheckInterval);
+        OutboxMaxMessages = reader.Count(SettingKeys.OutboxMaxMessages);
+        OutboxMaxBytes = reader.LongBytes(SettingKeys.OutboxMaxBytes);
+        OutboxMaxConcurrent = reader.Count(SettingKeys.OutboxMaxConcurrent);
+        OutboxTimeout = reader.Time(SettingKeys.OutboxTimeout);
+        OutboxMaxAttempts = reader.Count(SettingKeys.OutboxMaxAttempts);
+        OutboxBackoffMin = reader.Time(SettingKeys.OutboxBackoffMin);
+        OutboxBackoffMax = reader.Time(SettingKeys.OutboxBackoffMax);
+        FeedMaxChanges = reader.Count(SettingKeys.FeedMaxChanges);
+        FeedMaxBytes = reader.LongBytes(SettingKeys.FeedMaxBytes);
+        FeedMaxAge = reader.Time(SettingKeys.FeedMaxAge);
         MaxPayloadSize = reader.Bytes(SettingKeys.MaxPayloadSize);
         MaxCommandSize = reader.Bytes(SettingKeys.MaxCommandSize);
         AppendMaxEntries = reader.Count(SettingKeys.AppendMaxEntries);

@@ -71,6 +71,46 @@ public sealed partial class RaftSettings
     public RaftSettings WithStateCheckInterval(TimeSpan value) =>
         With(SettingKeys.StateCheckInterval, copy => copy.StateCheckInterval = value);
 
+    /// <inheritdoc cref="OutboxMaxMessages" />
+    public RaftSettings WithOutboxMaxMessages(int value) =>
+        With(SettingKeys.OutboxMaxMessages, copy => copy.OutboxMaxMessages = value);
+
+    /// <inheritdoc cref="OutboxMaxBytes" />
+    public RaftSettings WithOutboxMaxBytes(long value) =>
+        With(SettingKeys.OutboxMaxBytes, copy => copy.OutboxMaxBytes = value);
+
+    /// <inheritdoc cref="OutboxMaxConcurrent" />
+    public RaftSettings WithOutboxMaxConcurrent(int value) =>
+        With(SettingKeys.OutboxMaxConcurrent, copy => copy.OutboxMaxConcurrent = value);
+
+    /// <inheritdoc cref="OutboxTimeout" />
+    public RaftSettings WithOutboxTimeout(TimeSpan value) =>
+        With(SettingKeys.OutboxTimeout, copy => copy.OutboxTimeout = value);
+
+    /// <inheritdoc cref="OutboxMaxAttempts" />
+    public RaftSettings WithOutboxMaxAttempts(int value) =>
+        With(SettingKeys.OutboxMaxAttempts, copy => copy.OutboxMaxAttempts = value);
+
+    /// <inheritdoc cref="OutboxBackoffMin" />
+    public RaftSettings WithOutboxBackoffMin(TimeSpan value) =>
+        With(SettingKeys.OutboxBackoffMin, copy => copy.OutboxBackoffMin = value);
+
+    /// <inheritdoc cref="OutboxBackoffMax" />
+    public RaftSettings WithOutboxBackoffMax(TimeSpan value) =>
+        With(SettingKeys.OutboxBackoffMax, copy => copy.OutboxBackoffMax = value);
+
+    /// <inheritdoc cref="FeedMaxChanges" />
+    public RaftSettings WithFeedMaxChanges(int value) =>
+        With(SettingKeys.FeedMaxChanges, copy => copy.FeedMaxChanges = value);
+
+    /// <inheritdoc cref="FeedMaxBytes" />
+    public RaftSettings WithFeedMaxBytes(long value) =>
+        With(SettingKeys.FeedMaxBytes, copy => copy.FeedMaxBytes = value);
+
+    /// <inheritdoc cref="FeedMaxAge" />
+    public RaftSettings WithFeedMaxAge(TimeSpan value) =>
+        With(SettingKeys.FeedMaxAge, copy => copy.FeedMaxAge = value);
+
     /// <inheritdoc cref="MaxPayloadSize" />
     public RaftSettings WithMaxPayloadSize(int value) =>
         With(SettingKeys.MaxPayloadSize, copy => copy.MaxPayloadSize = value);

@@ -95,6 +95,36 @@ public sealed partial class RaftSettings
     /// <summary>The shortest time between two background checks. Default 10 s.</summary>
     public TimeSpan StateCheckInterval { get; private set; }
 
+    /// <summary>The number of undelivered outbox messages at which the leader refuses commands. Default 100,000.</summary>
+    public int OutboxMaxMessages { get; private set; }
+
+    /// <summary>The same limit in bytes. Default 64 MiB.</summary>
+    public long OutboxMaxBytes { get; private set; }
+
+    /// <summary>How many outbox handlers run at a time. Default 16.</summary>
+    public int OutboxMaxConcurrent { get; private set; }
+
+    /// <summary>The time limit of one delivery attempt. Default 30 s.</summary>
+    public TimeSpan OutboxTimeout { get; private set; }
+
+    /// <summary>After so many failed attempts a message is kept for an operator. Default 20.</summary>
+    public int OutboxMaxAttempts { get; private set; }
+
+    /// <summary>The delay before the first retry; it doubles each time. Default 1 s.</summary>
+    public TimeSpan OutboxBackoffMin { get; private set; }
+
+    /// <summary>The longest delay between two attempts. Default 5 minutes.</summary>
+    public TimeSpan OutboxBackoffMax { get; private set; }
+
+    /// <summary>How many changes each feed retains. Default 1,000,000.</summary>
+    public int FeedMaxChanges { get; private set; }
+
+    /// <summary>How many bytes of changes each feed retains. Default 64 MiB.</summary>
+    public long FeedMaxBytes { get; private set; }
+
+    /// <summary>How long each feed retains a change, by the group clock. Default 7 days.</summary>
+    public TimeSpan FeedMaxAge { get; private set; }
+
     /// <summary>
     /// The most bytes of a serialized command, query or answer that travels in fragments: up to 16 MiB. Default 0: none
     /// does.

@@ -21,6 +21,16 @@ internal static class SettingKeys
     public const string OnHandlerError = "on-handler-error";
     public const string StateCheck = "state-check";
     public const string StateCheckInterval = "state-check-interval";
+    public const string OutboxMaxMessages = "outbox.max-messages";
+    public const string OutboxMaxBytes = "outbox.max-bytes";
+    public const string OutboxMaxConcurrent = "outbox.max-concurrent";
+    public const string OutboxTimeout = "outbox.timeout";
+    public const string OutboxMaxAttempts = "outbox.max-attempts";
+    public const string OutboxBackoffMin = "outbox.backoff-min";
+    public const string OutboxBackoffMax = "outbox.backoff-max";
+    public const string FeedMaxChanges = "feed.max-changes";
+    public const string FeedMaxBytes = "feed.max-bytes";
+    public const string FeedMaxAge = "feed.max-age";
     public const string MaxPayloadSize = "max-payload-size";
     public const string MaxCommandSize = "max-command-size";
     public const string AppendMaxEntries = "append-max-entries";

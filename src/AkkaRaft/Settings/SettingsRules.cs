@@ -147,6 +147,13 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckTime(SettingKeys.RestAfter, settings.RestAfter);
         CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
         CheckTime(SettingKeys.StateCheckInterval, settings.StateCheckInterval);
+        CheckTime(SettingKeys.OutboxTimeout, settings.OutboxTimeout);
+        CheckTime(SettingKeys.OutboxBackoffMin, settings.OutboxBackoffMin);
+        CheckTime(SettingKeys.OutboxBackoffMax, settings.OutboxBackoffMax);
+        AtLeast(SettingKeys.OutboxBackoffMax, settings.OutboxBackoffMax, SettingKeys.OutboxBackoffMin,
+            settings.OutboxBackoffMin, settings.OutboxBackoffMin, "");
+        if (settings.FeedMaxAge <= TimeSpan.Zero)
+            Error(SettingKeys.FeedMaxAge, Of(settings.FeedMaxAge), "it must be more than 0.");
         CheckTime(SettingKeys.PeerUnreachableWarningAfter, settings.PeerUnreachableWarningAfter);
         CheckTime(SettingKeys.GreetingInterval, settings.GreetingInterval);
         CheckTime(SettingKeys.StopTimeout, settings.StopTimeout);
@@ -181,6 +188,12 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     void CheckSizes()
     {
         CheckCount(SettingKeys.MaxCommandSize, settings.MaxCommandSize, 1, OfBytes);
+        CheckCount(SettingKeys.OutboxMaxMessages, settings.OutboxMaxMessages, 1, Number);
+        CheckCount(SettingKeys.OutboxMaxBytes, settings.OutboxMaxBytes, 1, OfBytes);
+        CheckCount(SettingKeys.OutboxMaxConcurrent, settings.OutboxMaxConcurrent, 1, Number);
+        CheckCount(SettingKeys.OutboxMaxAttempts, settings.OutboxMaxAttempts, 1, Number);
+        CheckCount(SettingKeys.FeedMaxChanges, settings.FeedMaxChanges, 1, Number);
+        CheckCount(SettingKeys.FeedMaxBytes, settings.FeedMaxBytes, 1, OfBytes);
         if (settings.MaxPayloadSize is < 0 or > RaftSettings.LargestPayload)
             Error(SettingKeys.MaxPayloadSize, OfBytes(settings.MaxPayloadSize), "it must be from 0 to 16MiB.");
         CheckCount(SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, 1, OfBytes);

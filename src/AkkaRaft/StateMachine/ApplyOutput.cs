@@ -24,6 +24,9 @@ internal sealed class ApplyOutput
     /// <summary>For the node's log: a session's result must not hold the cause, which may differ by node.</summary>
     public ImmutableList<(EntryId Entry, Exception Cause)> UnwritableResults { get; set; } = [];
 
+    /// <summary>How many timers or messages each order of an operator has selected.</summary>
+    public ImmutableList<(EntryId Entry, long Selected)> Orders { get; set; } = [];
+
     /// <summary>Set if an entry could not be applied. The machine's state is of no use any more.</summary>
     public Exception? Fault { get; set; }
 }

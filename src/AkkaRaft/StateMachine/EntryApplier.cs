@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Actions;
 using AkkaRaft.Node;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
@@ -11,7 +12,7 @@ namespace AkkaRaft.StateMachine;
 /// <see cref="RaftCore"/> it takes inputs and returns values, and knows no actor, clock or disk.
 /// </summary>
 internal sealed class EntryApplier(
-    MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec)
+    MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec, ActionScope actions)
 {
     ApplyOutput _output = new();
 
@@ -95,6 +96,7 @@ internal sealed class EntryApplier(
     EntryResult? Apply(NoteEntry entry, CommittedEntry committed)
     {
         if (entry.Note is CheckBegun && !committed.IsCheckOver) _output.Captured = Capture(entry.Id);
+        if (entry.Note is TimerFired or DeliveryEnded or ActionOrder) Act(entry, committed.Recorded is not null);
         if (entry.Note is not FailureRecord record) return null;
         foreach (var failed in record.Commands)
         {
@@ -108,6 +110,35 @@ internal sealed class EntryApplier(
 
         _output.Recorded = _output.Recorded.AddRange(record.Commands);
         return null;
+    }
+
+    // Each runs at most one handler, so a failure has its own entry, and is recorded and skipped as any command's is.
+    void Act(NoteEntry note, bool hasFailed)
+    {
+        Writes.Note(note.Index, hasWritten: false);
+        switch (note.Note)
+        {
+            case TimerFired fired when state.Timers.Fire(fired, note.Moment.Clock) is { } command && !hasFailed:
+                Run(As(command), Decode(As(command), command));
+                break;
+            case DeliveryEnded ended when state.Outbox.End(ended) is { } stored && !hasFailed:
+                if (ended.Result is { } result) Run(As(result), Decode(As(result), result));
+                if (ended.Error is not { } error) break;
+                var message = Decode(As(stored), stored);
+                if (machine.Actions.FailureHandlerOf(message) is not { } onFailure) break;
+                Run(As(stored), message, _ =>
+                {
+                    onFailure(message, error);
+                    return null;
+                });
+                break;
+            case ActionOrder order:
+                var selected = order.OfOutbox ? state.Outbox.Obey(order) : state.Timers.Obey(order);
+                _output.Orders = _output.Orders.Add((note.Id, selected));
+                break;
+        }
+
+        CommandEntry As(Payload command) => new(note.Id, note.Time, command) { Moment = note.Moment };
     }
 
     object Decode(CommandEntry entry, Payload command)
@@ -125,9 +156,9 @@ internal sealed class EntryApplier(
 
     /// <returns>The handler's result, or a <see cref="CommandFailure"/>.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "What a handler throws is its command's outcome, or a fault.")]
-    object? Run(CommandEntry entry, object command)
+    object? Run(CommandEntry entry, object command, Func<object, object?>? handler = null)
     {
-        var handler = machine.Commands.Find(command, state.Version)
+        handler ??= machine.Commands.Find(command, state.Version)
             ?? throw Fault(entry, command.GetType().ToString(), "it has no handler", null);
         var form = machine.StateAt(state.Version);
         object? result = null;
@@ -153,11 +184,13 @@ internal sealed class EntryApplier(
             thrown = new InvalidOperationException($"The command failed: {why}.");
         if ((scope.Fault ?? thrown) is { } failure) return Fail(entry, command.GetType(), form, failure);
         if (form?.Commit() == true) Writes.Note(entry.Index, hasWritten: true);
+        if (actions.Commit()) Writes.Note(entry.Index, hasWritten: true);
         return result;
     }
 
     CommandFailure Fail(CommandEntry entry, Type type, IUserState? form, Exception cause)
     {
+        actions.Discard();
         // The other nodes do not have this error, and apply the command.
         var isOfThisNode = scope.Fault is not null || ProcessFaults.Includes(cause);
         var isRolledBack = !isOfThisNode && form?.TryRollBack() == true;
@@ -203,6 +236,7 @@ internal sealed class EntryApplier(
         try
         {
             machine.Versions.Upgrade(from, state.Version);
+            actions.Commit();
             return scope.Fault is { } fault ? throw fault : null;
         }
         catch (Exception cause)

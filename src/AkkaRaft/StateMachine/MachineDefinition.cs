@@ -1,3 +1,4 @@
+using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -18,6 +19,8 @@ internal sealed class MachineDefinition(Type type)
     public MachineHandlers Queries { get; } = new("query");
 
     public MachineVersions Versions { get; } = new();
+
+    public ActionDeclarations Actions { get; } = new();
 
     /// <summary>What the application compares its replicas by, in place of its snapshots.</summary>
     public Func<long>? Checksum { get; set; }
@@ -61,7 +64,8 @@ internal sealed class MachineDefinition(Type type)
                 .Select(state => (int?)state.Key).FirstOrDefault(),
             HasChecksum = Checksum is not null,
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
-            StateTypes = [.. _states.Values.SelectMany(state => state.Types).Distinct()],
+            StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],
+            Actions = Actions,
             Since = Commands.Since,
             Retired = Commands.Retired,
             Version = Versions.Newest,

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using AkkaRaft.Actions;
 using AkkaRaft.Node;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
@@ -32,10 +33,12 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 
     public bool HasChecksum { get; init; }
 
+    public ActionDeclarations Actions { get; init; } = new();
+
     /// <summary>Whether it registers snapshots in the simple form.</summary>
     public bool HasValueState { get; init; }
 
-    /// <summary>Of snapshots in the simple form, and of the values in tables.</summary>
+    /// <summary>Of snapshots in the simple form, of the values in tables, of changes and of outbox messages.</summary>
     public IReadOnlyList<Type> StateTypes { get; init; } = [];
 
     /// <summary>Tried with the first state only; null if that can be written.</summary>
@@ -82,6 +85,8 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public long? StateBytes { get; init; }
 
     public ApplyOutput? Output { get; init; }
+
+    public ActionView Actions { get; init; } = ActionView.Empty;
 }
 
 /// <summary>With an error the command was applied, but its result cannot be serialized.</summary>
@@ -146,6 +151,8 @@ internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store,
 
 internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerificationNeeded
 {
+    public ActionView Actions { get; init; } = ActionView.Empty;
+
     public Abilities? Agreed { get; init; }
 
     public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;

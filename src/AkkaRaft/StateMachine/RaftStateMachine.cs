@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using AkkaRaft.Actions;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
@@ -34,7 +35,11 @@ public abstract partial class RaftStateMachine : UntypedActor
     bool _hasWarnedOfPause;
 
     /// <summary>Makes a machine without handlers.</summary>
-    protected RaftStateMachine() => Definition = new MachineDefinition(GetType());
+    protected RaftStateMachine()
+    {
+        Definition = new MachineDefinition(GetType());
+        Actions = new ActionScope(Definition, Scope, Replicated);
+    }
 
     /// <summary>The entry that is being applied.</summary>
     /// <exception cref="InvalidOperationException">No command handler is running.</exception>
@@ -45,6 +50,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     internal ApplyScope Scope { get; } = new();
 
     internal MachineDefinition Definition { get; }
+
+    internal ActionScope Actions { get; }
 
     /// <summary>Replicated like the user's state; a snapshot has both.</summary>
     internal ReplicatedState Replicated { get; } = new();
@@ -229,7 +236,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Sender.Tell(new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]));
                 break;
             case StartMachine start:
-                _replica = new Replica(Definition, Scope, Replicated, start);
+                _replica = new Replica(Definition, Scope, Replicated, start, Actions);
                 _time = start.Time;
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
@@ -277,7 +284,8 @@ public abstract partial class RaftStateMachine : UntypedActor
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,
-            HasDeadlines = Replicated.Sessions.Count > 0,
+            HasDeadlines = Replicated.Sessions.Count > 0 || Replicated.Timers.View.NeedsClock,
+            Actions = Replicated.View,
             Check = Replicated.Checks.Status,
             StateBytes = Replica.Form?.Bytes,
             Output = output,
@@ -334,6 +342,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
 
         restore.Store.Tell(new EndReading(self, last), self);
-        node.Tell(new SnapshotRestored(last) { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status }, self);
+        node.Tell(new SnapshotRestored(last)
+            { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status, Actions = Replicated.View }, self);
     }
 }

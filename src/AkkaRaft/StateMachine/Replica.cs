@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Actions;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -9,11 +10,14 @@ internal sealed class Replica
     readonly MachineDefinition _machine;
     readonly ReplicatedState _state;
     readonly StartMachine _start;
+    readonly ActionScope _actions;
 
-    public Replica(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start)
+    public Replica(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start,
+        ActionScope actions)
     {
-        (_machine, _state, _start) = (machine, state, start);
-        Entries = new EntryApplier(machine, scope, state, start.Codec)
+        (_machine, _state, _start, _actions) = (machine, state, start, actions);
+        actions.Codec = start.Codec;
+        Entries = new EntryApplier(machine, scope, state, start.Codec, actions)
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck };
         Queries = new QueryRunner(machine, state, start.Codec);
     }
@@ -37,6 +41,7 @@ internal sealed class Replica
         var header = await SnapshotLayout.ReadHeader(reader);
         await SnapshotLayout.Restore(reader, _state);
         if (_machine.Versions.WhyTooOld(_state.Agreed) is { } why) throw new IncompatibleStateException(why);
+        _actions.RequireHandlers();
         var form = Form!;
         if (header.Form != form.Form)
             throw new IncompatibleStateException($"it has {NameOf(header.Form)}, and for version {_state.Version} the "
@@ -48,8 +53,17 @@ internal sealed class Replica
         _start.Observer?.Restored(last);
     }
 
-    /// <summary>The user's state at this moment; null if it cannot be compared.</summary>
-    public ComparableState? Compare() => !HasTables && _machine.Checksum is { } of
+    /// <summary>The user's state at this moment, with timers, outbox and feeds; null if it cannot be compared.</summary>
+    public ComparableState? Compare()
+    {
+        if (CompareOwn() is not { } own) return null;
+        var view = _state.View;
+        var types = _machine.Actions.Types.Concat(_machine.Commands.Types);
+        return new ComparableState(ComparableState.ContractsOf(_start.Codec, types, [$"{own.Contracts}"]),
+            own.Count + view.Count, own.Rows.Concat(view.Compared(_start.Codec)));
+    }
+
+    ComparableState? CompareOwn() => !HasTables && _machine.Checksum is { } of
         ? ComparableState.OfValue(_start.Codec, typeof(long), of())
         : Form?.Compare(_start.Codec);
 

@@ -1,18 +1,39 @@
+using AkkaRaft.Actions;
+
 namespace AkkaRaft.StateMachine;
 
 /// <summary>What the applied entries have made, besides the user's state. It reads no clock and no settings.</summary>
 internal sealed class ReplicatedState
 {
     readonly IStateSection[] _sections;
+    ActionView? _view;
 
     public ReplicatedState(params IEnumerable<IStateSection> further) =>
-        _sections = [Sessions, Fragments, Checks, .. further];
+        _sections = [Sessions, Fragments, Checks, Timers, Outbox, Feeds, .. further];
 
     public SessionTable Sessions { get; } = new();
 
     public FragmentSection Fragments { get; } = new();
 
     public CheckSection Checks { get; } = new();
+
+    public TimerSection Timers { get; } = new();
+
+    public OutboxSection Outbox { get; } = new();
+
+    public FeedSection Feeds { get; } = new();
+
+    /// <summary>The same object for as long as nothing in it changes.</summary>
+    public ActionView View => _view is { } known && known.History == History && ReferenceEquals(known.Timers, Timers.View)
+        && ReferenceEquals(known.Outbox, Outbox.View) && ReferenceEquals(known.Feeds, Feeds.View)
+        ? known
+        : _view = new ActionView(History, Timers.View, Outbox.View, Feeds.View);
+
+    /// <summary>The latest <see cref="NoOpEntry.Origin"/>.</summary>
+    public ulong Origin { get; set; }
+
+    /// <summary>Random, and drawn again after each restore and recovery: two copies of a group never share it.</summary>
+    public ulong History { get; set; }
 
     /// <summary>In their order in snapshots; the sessions come first.</summary>
     public IReadOnlyList<IStateSection> Sections => _sections;
@@ -52,11 +73,21 @@ internal sealed class ReplicatedState
 
         Format = moment.Format;
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
+        if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin);
         // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
         var now = Format < Formats.GroupClock
             ? time
             : DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
         if (now > Clock) Clock = now;
         foreach (var section in _sections) section.Advance(entry, this);
+    }
+
+    // The original group may have fired and delivered all of these after the state was copied, or may still run. A
+    // leader acts only when it has applied its first entry, which is this one or a later one: so none acts before this.
+    void BeginHistory(ulong origin)
+    {
+        (Origin, History) = (origin, Math.Max(1, (ulong)Seed ^ (ulong)(Seed >> 64)));
+        Timers.Hold();
+        Outbox.Hold();
     }
 }

@@ -161,4 +161,13 @@ public enum RaftCause
 
     /// <summary>So many voters have lost their storage that the others are no majority.</summary>
     MajorityLost,
+
+    /// <summary>Timers or outbox messages wait for an operator after a restore or a recovery.</summary>
+    ActionsHeld,
+
+    /// <summary>Outbox messages have used up their attempts.</summary>
+    OutboxFailed,
+
+    /// <summary>The outbox is full, so commands are refused.</summary>
+    OutboxFull,
 }

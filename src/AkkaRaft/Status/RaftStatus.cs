@@ -58,6 +58,9 @@ public sealed record RaftStatus(
     /// <summary>Whether the replicas were found equal.</summary>
     public RaftStateCheckStatus StateCheck { get; init; } = RaftStateCheckStatus.None;
 
+    /// <summary>Timers, outbox and change feeds, as far as the node has applied the log.</summary>
+    public RaftActionStatus Actions { get; init; } = RaftActionStatus.None;
+
     /// <summary>Its initial members, and other clusters of the same name.</summary>
     public RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
 

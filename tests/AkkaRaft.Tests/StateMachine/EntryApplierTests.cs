@@ -65,7 +65,8 @@ public sealed class EntryApplierTests
             machine.Commands.Add(typeof(int), typeof(int), add, add);
             machine.Add(new ValueState<int>(() => Value, value => Value = value));
             State = new ReplicatedState(sections);
-            Replica = new Replica(machine, new ApplyScope(), State, new StartMachine(Codec));
+            var scope = new ApplyScope();
+            Replica = new Replica(machine, scope, State, new StartMachine(Codec), new(machine, scope, State));
         }
 
         public int Value { get; private set; }

@@ -31,7 +31,12 @@ internal static class FormatSwitch
         {
             Moment = GroupClock.Next(node) with { Format = format },
             Seed = format >= Formats.Tables ? node.Seed : 0,
+            Origin = format >= Formats.Tables ? OriginOf(node) : 0,
         };
+
+    // A restore always has another cluster id, and a recovery another mark.
+    static ulong OriginOf(NodeState node) => node.Options.ClusterHash
+        ^ (Configuration.IsRecovery(node.Configuration.RecoveryMark) ? node.Configuration.RecoveryMark : 0);
 
     /// <summary>
     /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one, if

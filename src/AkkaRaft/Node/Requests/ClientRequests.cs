@@ -45,6 +45,8 @@ internal sealed class ClientRequests
     /// <summary>Takes a request whose bytes the client still has.</summary>
     public required Action<IClientBatch, ClientRequest, PayloadReference, IActorRef> OnLarge { get; init; }
 
+    public Func<bool> IsOutboxFull { get; init; } = static () => false;
+
     public required LentAnswers Lent { get; init; }
 
     public required NodeMetrics Metrics { get; init; }
@@ -72,6 +74,10 @@ internal sealed class ClientRequests
             }
             else if (_admitted.IsRetired(decoded.Value.GetType()))
                 Refuse(client, request.RequestId, Retired(decoded.Value.GetType()));
+            else if (IsOutboxFull())
+                Refuse(client, request.RequestId, $"The outbox has reached {SettingKeys.OutboxMaxMessages} or "
+                    + $"{SettingKeys.OutboxMaxBytes}. Nothing was done. Retry later; akkaraft outbox shows what is "
+                    + "not delivered.", ClientOutcome.Overloaded, _settings.OutboxBackoffMin);
             else if (_appended.Count + _proposals.Count >= _settings.MaxPendingProposals)
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals);
             else if (_gatheredBytes + bytes > _settings.MaxPendingProposalBytes)

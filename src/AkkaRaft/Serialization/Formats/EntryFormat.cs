@@ -199,7 +199,7 @@ internal static class EntryFormat
         switch (entry)
         {
             case NoOpEntry noOp:
-                written.NoOp = new Proto.NoOp { Seed = Write(noOp.Seed) };
+                written.NoOp = new Proto.NoOp { Seed = Write(noOp.Seed), Origin = noOp.Origin };
                 break;
             case ConfigurationEntry configuration:
                 written.Configuration = Write(configuration.Configuration);
@@ -276,7 +276,8 @@ internal static class EntryFormat
         var moment = WireChecks.Moment(entry.Format, entry.Clock);
         return entry.KindCase switch
         {
-            Proto.Entry.KindOneofCase.NoOp => new NoOpEntry(id, time) { Moment = moment, Seed = Seed(entry.NoOp.Seed) },
+            Proto.Entry.KindOneofCase.NoOp => new NoOpEntry(id, time)
+                { Moment = moment, Seed = Seed(entry.NoOp.Seed), Origin = entry.NoOp.Origin },
             Proto.Entry.KindOneofCase.Command =>
                 new CommandEntry(id, time, Read(entry.Command, "command")) { Moment = moment },
             Proto.Entry.KindOneofCase.Configuration =>

@@ -10,6 +10,12 @@ internal static class NoteFormat
         CheckBegun => new() { CheckBegun = new Proto.NoOp() },
         CheckEnded ended => new() { CheckEnded = StateCheckFormat.Write(ended.Status) },
         Fragment fragment => new() { Fragment = Write(fragment) },
+        TimerFired fired =>
+            new() { TimerFired = new() { Name = fired.Name, SetAt = fired.SetAt.Value, Due = fired.Due } },
+        DeliveryEnded ended => new() { DeliveryEnded = ActionFormat.Write(ended) },
+        FeedTrimmed trimmed =>
+            new() { FeedTrimmed = new() { Feed = trimmed.Feed, Through = ActionFormat.Write(trimmed.Through) } },
+        ActionOrder order => new() { Order = ActionFormat.Write(order) },
         _ => throw WireChecks.Bad($"raft.proto has no note for a {note.GetType().Name}"),
     };
 
@@ -19,6 +25,12 @@ internal static class NoteFormat
         Proto.Note.KindOneofCase.CheckBegun => CheckBegun.Instance,
         Proto.Note.KindOneofCase.CheckEnded => new CheckEnded(StateCheckFormat.Read(note.CheckEnded)),
         Proto.Note.KindOneofCase.Fragment => Read(note.Fragment),
+        Proto.Note.KindOneofCase.TimerFired => new TimerFired(
+            note.TimerFired.Name, WireChecks.Index(note.TimerFired.SetAt, "timer's index"), note.TimerFired.Due),
+        Proto.Note.KindOneofCase.DeliveryEnded => ActionFormat.Read(note.DeliveryEnded),
+        Proto.Note.KindOneofCase.FeedTrimmed =>
+            new FeedTrimmed(note.FeedTrimmed.Feed, ActionFormat.Read(note.FeedTrimmed.Through)),
+        Proto.Note.KindOneofCase.Order => ActionFormat.Read(note.Order),
         _ => throw WireChecks.Bad("it has a note of no kind that this version of AkkaRaft knows"),
     };
 

@@ -37,6 +37,7 @@ internal static class StatusFormat
         if (status.Pending != RaftPendingStatus.None) written.Pending = Write(status.Pending);
         if (status.Journal != RaftJournalStatus.None) written.Journal = Write(status.Journal);
         if (status.Repair != RaftRepairStatus.None) written.Repair = Write(status.Repair);
+        if (status.Actions != RaftActionStatus.None) written.Actions = ActionFormat.Write(status.Actions);
         if (status.StateCheck != RaftStateCheckStatus.None)
             written.StateCheck = StateCheckFormat.Write(status.StateCheck);
         if (status.Bootstrap != RaftBootstrapStatus.None) written.Bootstrap = Write(status.Bootstrap);
@@ -76,6 +77,7 @@ internal static class StatusFormat
             Pending = m.Pending is { } pending ? Read(pending) : RaftPendingStatus.None,
             Journal = m.Journal is { } journal ? Read(journal) : RaftJournalStatus.None,
             Repair = m.Repair is { } repair ? Read(repair) : RaftRepairStatus.None,
+            Actions = m.Actions is { } actions ? ActionFormat.Read(actions) : RaftActionStatus.None,
             StateCheck = m.StateCheck is { } check ? StateCheckFormat.Read(check) : RaftStateCheckStatus.None,
             Bootstrap = m.Bootstrap is { } bootstrap ? Read(bootstrap) : RaftBootstrapStatus.None,
             Dropped = [.. m.Dropped.Select(d => new RaftDroppedMessages(d.Reason, Count(d.Count)))],

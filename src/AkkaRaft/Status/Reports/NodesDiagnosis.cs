@@ -21,6 +21,7 @@ internal static class NodesDiagnosis
                 .Where(odd => odd.Cause != RaftCause.BootstrapRefused
                     || noLeader.Findings.All(finding => finding.Cause != odd.Cause)),
             .. Diverged(group),
+            .. group.Answers.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions.Findings() ?? [],
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch

@@ -23,9 +23,10 @@ internal sealed class RowTree
     public long Bytes { get; private set; }
 
     /// <returns>The default if there is no such row.</returns>
-    public Row Find(ReadOnlySpan<byte> key)
+    public Row Find(ReadOnlySpan<byte> key) => Find(_root, key);
+
+    static Row Find(Node node, ReadOnlySpan<byte> key)
     {
-        var node = _root;
         while (node.Children is { } children) node = children[node.ChildFor(key)];
         return node.Search(key) is var place and >= 0 ? node.Rows[place] : default;
     }
@@ -80,7 +81,7 @@ internal sealed class RowTree
     public Frozen Freeze()
     {
         _owner = new object();
-        return new Frozen(_root, Count);
+        return new Frozen(_root, Count, Bytes);
     }
 
     void Remove(Node node, ReadOnlySpan<byte> key)
@@ -110,9 +111,14 @@ internal sealed class RowTree
     }
 
     /// <summary>The rows of one moment.</summary>
-    internal sealed class Frozen(Node root, long count)
+    internal sealed class Frozen(Node root, long count, long bytes)
     {
         public long Count => count;
+
+        public long Bytes => bytes;
+
+        /// <returns>The default if there is no such row.</returns>
+        public Row Find(ReadOnlySpan<byte> key) => RowTree.Find(root, key);
 
         /// <param name="from">The lowest key; null for the first.</param>
         /// <param name="to">The lowest key that is left out; null for none.</param>

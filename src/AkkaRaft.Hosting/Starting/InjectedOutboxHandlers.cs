@@ -1,0 +1,25 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AkkaRaft.Hosting.Starting;
+
+/// <summary>Takes outbox handlers from the host's services. Each attempt has a scope, as a web request does.</summary>
+internal static class InjectedOutboxHandlers
+{
+    static readonly MethodInfo Generic =
+        typeof(InjectedOutboxHandlers).GetMethod(nameof(Of), BindingFlags.NonPublic | BindingFlags.Static)!;
+
+    public static OutboxHandlers In(IServiceProvider services) => new(outbox =>
+        (OutboxHandlers.Deliver?)Generic.MakeGenericMethod(outbox).Invoke(null, [services]));
+
+    static OutboxHandlers.Deliver? Of<T>(IServiceProvider services)
+    {
+        if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(IOutboxHandler<T>)) == false) return null;
+        return async (message, context, cancellation) =>
+        {
+            await using var scope = services.CreateAsyncScope();
+            return await scope.ServiceProvider.GetRequiredService<IOutboxHandler<T>>()
+                .Deliver((T)message, context, cancellation);
+        };
+    }
+}

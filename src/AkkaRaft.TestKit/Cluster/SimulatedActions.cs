@@ -1,0 +1,142 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Actions;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>
+/// The world around a machine that acts: an unreliable receiver of its outbox, a reader of each of its feeds, and an
+/// operator who resumes what is held when the faults have ended.
+/// </summary>
+internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, OutboxContext, object?>? receiver)
+{
+    readonly SimulationRandom _random = cluster.Random.For("outbox");
+    readonly Dictionary<string, (RaftClient? Client, ChangePosition At)> _readers = [];
+    bool _isReliable;
+    ulong _attempts;
+
+    public IOutboxSender SenderOf(SimulatedNode node) => new Sender(this, node);
+
+    /// <summary>Starts a reader for each feed, and again from its position when its client has restarted.</summary>
+    public void KeepReading()
+    {
+        var client = cluster.AllClients[0];
+        if (cluster.AllNodes.FirstOrDefault(node => node.Machine is not null)?.Machine!.Definition.Actions.Feeds
+            is not { Count: > 0 } feeds || client.Host is not { IsUp: true, IsPaused: false }) return;
+        foreach (var (feed, type) in feeds)
+        {
+            var reader = _readers.GetValueOrDefault(feed);
+            if (reader.Client == client.Client) continue;
+            _readers[feed] = (client.Client, reader.At);
+            var codec = PayloadCodec.Get(client.Host.System!);
+            codec.Admit([type]);
+            cluster.RunAsClient(1, reading => _ = Read(new FeedReader(reading, codec, feed), reading, feed));
+        }
+    }
+
+    /// <summary>After the faults: all that is due must fire, all messages arrive, and all readers catch up.</summary>
+    public void Settle(TimeSpan until)
+    {
+        if (cluster.AllNodes.All(node => node.View.Actions() is not { IsEmpty: false })) return;
+        _isReliable = true;
+        Order((client, timeout) => client.ResumeTimers(RaftSelection.Held, timeout));
+        Order((client, timeout) => client.RetryOutbox(RaftSelection.Held, timeout));
+        // Attempts that began before may still fail, or hang until their timeout.
+        for (var rounds = 0; rounds == 0 || (rounds < 3 && LeadersView?.Outbox.Failed > 0); rounds++)
+        {
+            Order((client, timeout) => client.RetryOutbox(RaftSelection.Failed, timeout));
+            cluster.RunUntil(new Condition("the outbox is empty",
+                _ => LeadersView?.Outbox is { Rows.Count: 0 } or { Failed: > 0 }), until - cluster.Now);
+        }
+
+        cluster.RunUntil(new Condition("no timer is overdue, and the readers have all changes", _ => IsDone()),
+            until - cluster.Now);
+
+        void Order(Func<RaftClient, TimeSpan, Task> order)
+        {
+            Task? done = null;
+            cluster.RunAsClient(1, client => done = order(client, SimulatedCluster.DefaultPatience));
+            cluster.RunUntil(new Condition("an order is answered", _ => done!.IsCompletedSuccessfully),
+                until - cluster.Now);
+        }
+    }
+
+    ActionView? LeadersView => cluster.Leader is { } leader ? cluster.AllNodes[leader - 1].View.Actions() : null;
+
+    bool IsDone()
+    {
+        if (LeadersView is not { } view || cluster.AllNodes[cluster.Leader!.Value - 1] is not { } leader) return false;
+        return view.Timers.ByClock.Scan().Take(1)
+                .All(row => TimerSection.DueOf(row) > GroupClock.Next(leader.View.State!).Clock.Ticks)
+            && view.Timers.ByWall.Scan().Take(1).All(row => TimerSection.DueOf(row) > leader.Clock.Utc.UtcTicks)
+            && view.Feeds.All(feed => !_readers.TryGetValue(feed.Key, out var reader)
+                || !feed.Value.Rows.Scan(reader.At.Place.KeyAfter).Any());
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "A reader that fails is a failure of the run.")]
+    async Task Read(FeedReader reader, RaftClient client, string feed)
+    {
+        while (_readers[feed].Client == client)
+        {
+            try
+            {
+                await foreach (var change in reader.Read<object>(_readers[feed].At, CancellationToken.None))
+                {
+                    if (_readers[feed].Client != client) return;
+                    cluster.OnRead(feed, _readers[feed].At, change.Position, null);
+                    _readers[feed] = (client, change.Position);
+                }
+            }
+            catch (ChangesUnavailableException error)
+            {
+                cluster.OnRead(feed, _readers[feed].At, null, error);
+                // As if it had read the state of the node that is furthest.
+                var state = cluster.AllNodes.Where(node => node.Machine is not null).MaxBy(node =>
+                    (node.View.State?.Term ?? Term.Zero, node.Machine!.Replicated.Applied))?.Machine!.Replicated;
+                if (state is null || _readers[feed].Client != client) return;
+                _readers[feed] = (client, new(state.History, new ActionPlace(state.Applied.Value, int.MaxValue)));
+            }
+            catch (ClientClosedException)
+            {
+                return;
+            }
+            catch (Exception broken)
+            {
+                cluster.Fail("a reader of a feed", broken.ToString());
+                return;
+            }
+        }
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "What a receiver throws is a failed attempt.")]
+    void Send(SimulatedNode node, OutboxAttempt attempt)
+    {
+        var id = attempt.Context.IdempotencyKey;
+        cluster.OnAttempt(node, id, attempt.Message);
+        var fate = _isReliable ? 99 : _random.Between(0, 99);
+        var delay = _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(fate < 90 ? 30 : 400));
+        // It hangs.
+        if (fate < 3) return;
+        cluster.Kernel.After(delay, ++_attempts, node.Host, () =>
+        {
+            try
+            {
+                if (fate < 18) throw new IOException("The request was lost.");
+                cluster.OnReceived(id);
+                var result = receiver?.Invoke(attempt.Message, attempt.Context);
+                attempt.End(fate < 30 ? throw new IOException("The reply was lost.") : result, null);
+            }
+            catch (Exception cause)
+            {
+                attempt.End(null, cause);
+            }
+        });
+    }
+
+    sealed class Sender(SimulatedActions world, SimulatedNode node) : IOutboxSender
+    {
+        public bool Handles(Type outbox) => true;
+
+        public void Send(OutboxAttempt attempt) => world.Send(node, attempt);
+    }
+}

@@ -1,0 +1,50 @@
+using AkkaRaft.Actions;
+
+namespace AkkaRaft.TestKit.Invariants;
+
+/// <summary>
+/// A message counts as delivered only when its receiver has it, its result is applied once, only committed messages
+/// are delivered, and those of one key in order.
+/// </summary>
+internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
+{
+    readonly Dictionary<ActionPlace, string> _ids = [];
+    readonly Dictionary<ActionPlace, LogIndex> _results = [];
+
+    public override string Name => "Outbox Delivers";
+
+    public override string Section => "docs/outbox.md";
+
+    public override void OnAttempt(NodeView node, string id, object message, ClusterView cluster)
+    {
+        var place = ChangePosition.Parse(id).Place;
+        _ids.TryAdd(place, id);
+        Holds(_ids[place] == id, cluster, $"{node} delivers a message as {id}, and it was delivered as {_ids[place]}");
+        Holds(place.Index <= node.State!.CommitIndex.Value, cluster, $"{node} delivers {id} before it is committed");
+        if (node.Actions()?.Outbox.Rows is not { } rows || rows.Find(place.Key) is not { Exists: true } row
+            || ActionRows.MessageIn(row) is not { HasKey: true, Key: var key }) return;
+        Holds(rows.Scan(to: place.Key).All(earlier => ActionRows.MessageIn(earlier).Key != key), cluster,
+            $"{node} delivers {id} before an earlier message with the key {key}");
+    }
+
+    public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
+    {
+        if (effect is not AppendToLog append || node.State?.Role != RaftRole.Leader) return;
+        foreach (var entry in append.Entries)
+        {
+            if (entry is not NoteEntry { Note: DeliveryEnded { Error: null, Message: var place } }) continue;
+            Holds(_ids.TryGetValue(place, out var id) && cluster.Received.Contains(id), cluster,
+                $"{node} ends the message of index {place.Index} in entry {entry.Id}, and its receiver never got it");
+        }
+    }
+
+    public override void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
+    {
+        committed.Follow(node);
+        if (entry.Index > committed.Last
+            || committed[entry.Index].Entry is not NoteEntry { Note: DeliveryEnded { Error: null } ended }) return;
+        _results.TryAdd(ended.Message, entry.Index);
+        Holds(_results[ended.Message] == entry.Index, cluster, $"the machine of {node} applies a result of the message "
+            + $"of index {ended.Message.Index} at {entry.Index}, and one was applied at {_results[ended.Message]}");
+    }
+}

@@ -1,0 +1,78 @@
+using Akka.Actor;
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
+using Google.Protobuf;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>A leader's answers to operators: lists of timers and outbox messages, and orders.</summary>
+internal sealed class ActionRequests(NodeContext context, ActiveNode node)
+{
+    const int MaxShownBytes = 2048;
+
+    readonly Dictionary<EntryId, (IActorRef Client, long RequestId)> _orders = [];
+
+    public void OnRequest(ActionsRequest request, IActorRef client)
+    {
+        if (!node.MayPropose || _orders.Count >= context.Settings.MaxPendingReads)
+        {
+            client.Tell(request.Refuse(context.Id, node.Leader, ""));
+        }
+        else if (request.Order is { } order && node.State.LastMoment.Format >= Formats.Actions)
+        {
+            node.Propose(new Proposal { Note = order }, outcome =>
+            {
+                if (outcome is ProposalAppended appended) _orders.Add(appended.Entry, (client, request.RequestId));
+            });
+        }
+        else
+        {
+            client.Tell(new ActionsReply(context.Id, node.Leader, request.RequestId)
+            {
+                Rows = Page(request),
+                UtcTicks = context.Now.Utc.UtcTicks,
+                Clock = GroupClock.Next(node.State).Clock + (context.Now.Monotonic - node.State.Now.Monotonic),
+            });
+        }
+    }
+
+    public void OnApplied(IEnumerable<(EntryId Entry, long Selected)> orders)
+    {
+        foreach (var (entry, selected) in orders)
+        {
+            if (_orders.Remove(entry, out var asked))
+                asked.Client.Tell(new ActionsReply(context.Id, node.Leader, asked.RequestId) { Changed = selected });
+        }
+    }
+
+    public void OnLeadershipLost()
+    {
+        foreach (var (client, requestId) in _orders.Values)
+            client.Tell(new ActionsReply(context.Id, node.Nobody, requestId) { IsRefused = true }, context.Self);
+        _orders.Clear();
+    }
+
+    List<byte[]> Page(ActionsRequest request)
+    {
+        var view = context.Machine.Actions;
+        List<byte[]> rows = [];
+        var bytes = 0;
+        foreach (var row in (request.OfOutbox ? view.Outbox.Rows : view.Timers.All).Scan(request.From.ToArray()))
+        {
+            var shown = row.Bytes.Length <= MaxShownBytes ? row : WithoutData(row, request.OfOutbox);
+            if ((bytes += shown.Bytes.Length + 8) > context.Settings.AppendMaxBytes && rows.Count > 0) break;
+            rows.Add(shown.Bytes);
+        }
+
+        return rows;
+    }
+
+    static Row WithoutData(Row row, bool ofOutbox)
+    {
+        IMessage value = ofOutbox ? ActionRows.MessageIn(row) : ActionRows.TimerIn(row);
+        (value is Proto.Timer timer ? timer.Command : ((Proto.OutboxMessage)value).Message).Data = ByteString.Empty;
+        return ActionRows.Of(row.Key, value);
+    }
+}

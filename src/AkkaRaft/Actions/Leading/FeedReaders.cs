@@ -1,0 +1,90 @@
+using Akka.Actor;
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>
+/// Serves the readers of change feeds, on any node. A request waits here until there is something to send. The node
+/// keeps nothing else for a reader, so one that stalls costs it no memory.
+/// </summary>
+internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDeclarations declared)
+{
+    /// <summary>Replies to one request: with fewer, a reader would lose a round trip for each.</summary>
+    const int Window = 8;
+
+    const int RowOverhead = 8;
+
+    /// <summary>Then an empty reply tells the reader that the node is alive, and whether it has a leader.</summary>
+    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
+
+    readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
+
+    public void OnRequest(ChangesRequest request, IActorRef reader)
+    {
+        _waiting.RemoveAll(old => old.Request.Reader == request.Reader && old.Reader.Equals(reader));
+        if (TryAnswer(request, reader)) return;
+        if (_waiting.Count < context.Settings.MaxPendingReads) _waiting.Add((request, reader, context.Now.Monotonic));
+        else Reply(request, reader, ChangesOutcome.Unavailable);
+    }
+
+    public void OnChanged() => _waiting.RemoveAll(waiting => TryAnswer(waiting.Request, waiting.Reader));
+
+    public void OnTick()
+    {
+        if (_waiting is not [var first, ..] || context.Now.Monotonic - first.Since < LongestWait) return;
+        OnChanged();
+        var isCurrent = node.State.Leader is not null && node.State.Applied >= node.State.LeaderCommit;
+        _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
+            && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
+    }
+
+    public void Close() =>
+        _waiting.RemoveAll(waiting => Reply(waiting.Request, waiting.Reader, ChangesOutcome.Unavailable));
+
+    bool TryAnswer(ChangesRequest request, IActorRef reader)
+    {
+        var (view, after) = (context.Machine.Actions, request.After);
+        var feed = view.Feeds.GetValueOrDefault(request.Feed);
+        // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
+        // has passed its leader's first entry.
+        var knowsHistory = node.State.Leader is not null
+            && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
+        if (request.History != view.History)
+        {
+            if (!knowsHistory) return false;
+            if (request.History != 0) return Reply(request, reader, ChangesOutcome.OtherHistory);
+        }
+
+        if (feed is null)
+            return !declared.Feeds.ContainsKey(request.Feed) && Reply(request, reader, ChangesOutcome.UnknownFeed);
+        if (after.CompareTo(feed.Trimmed) < 0) return Reply(request, reader, ChangesOutcome.Trimmed);
+
+        List<byte[]> rows = [];
+        var (bytes, replies, most) = (0, 1, context.Settings.AppendMaxBytes);
+        foreach (var row in feed.Rows.Scan(after.KeyAfter))
+        {
+            if ((bytes += row.Bytes.Length + RowOverhead) > most)
+            {
+                if (rows.Count == 0) return Reply(request, reader, ChangesOutcome.TooLarge);
+                if (replies++ == Window || (bytes = row.Bytes.Length + RowOverhead) > most) break;
+                Send(hasMore: true);
+                (after, rows) = (ActionPlace.Of(new Tables.Row(rows[^1]).Key), []);
+            }
+
+            rows.Add(row.Bytes);
+        }
+
+        if (rows.Count > 0) Send(hasMore: false);
+        return rows.Count > 0;
+
+        void Send(bool hasMore) => reader.Tell(new ChangesReply(context.Id, request.Reader, after, ChangesOutcome.Read)
+            { History = view.History, Rows = rows, HasMore = hasMore }, context.Self);
+    }
+
+    bool Reply(ChangesRequest request, IActorRef reader, ChangesOutcome outcome)
+    {
+        reader.Tell(new ChangesReply(context.Id, request.Reader, request.After, outcome), context.Self);
+        return true;
+    }
+}

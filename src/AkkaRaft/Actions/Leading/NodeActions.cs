@@ -1,0 +1,117 @@
+using Akka.Actor;
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>A node's part in timers, outbox and feeds. Any node serves readers; only a leader acts.</summary>
+internal sealed class NodeActions
+{
+    const string WakeTimer = "wake";
+
+    /// <summary>Anything later waits for a tick, which even a quiescent node gets each second.</summary>
+    static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(5);
+
+    readonly NodeContext _context;
+    readonly ActiveNode _node;
+    readonly MachineTypes _types;
+    readonly FeedReaders _readers;
+    readonly ActionRequests _requests;
+
+    // Null unless the node leads and has had something to do.
+    (TimerFiring Timers, OutboxDelivery Outbox, FeedRetention Feeds)? _leading;
+    TimeSpan _wakeAt = TimeSpan.MaxValue;
+    bool _mustLook;
+
+    public NodeActions(NodeContext context, ActiveNode node, MachineTypes types)
+    {
+        (_context, _node, _types) = (context, node, types);
+        _readers = new FeedReaders(context, node, types.Machine.Actions);
+        _requests = new ActionRequests(context, node);
+    }
+
+    ActionView View => _context.Machine.Actions;
+
+    TimeSpan Now => _context.Now.Monotonic;
+
+    /// <returns>False if the message is of another kind.</returns>
+    public bool Receive(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case ChangesRequest request:
+                _readers.OnRequest(request, sender);
+                return true;
+            case ActionsRequest request:
+                _requests.OnRequest(request, sender);
+                return true;
+            case ClockRequest:
+                sender.Tell(new ClockReply(_context.Id, _context.Now.Utc.UtcTicks));
+                return true;
+            case ClockReply reply:
+                _leading?.Timers.OnClock(reply);
+                break;
+            case AttemptEnded ended:
+                _leading?.Outbox.OnEnded(ended);
+                break;
+            case Wake:
+                _wakeAt = TimeSpan.MaxValue;
+                break;
+            default:
+                return false;
+        }
+
+        _mustLook = true;
+        return true;
+    }
+
+    public void OnApplied(ActionView view, ApplyOutput? output = null)
+    {
+        var before = View;
+        _context.Machine.Actions = view;
+        if (output is { Orders.IsEmpty: false }) _requests.OnApplied(output.Orders);
+        if (!ReferenceEquals(before, view)) _readers.OnChanged();
+        // Also without a change: an obsolete firing has ended, or a new leader has applied its first entry.
+        _mustLook |= _leading is not null || !view.IsEmpty;
+    }
+
+    public void OnTick()
+    {
+        _readers.OnTick();
+        _mustLook |= _leading is not null;
+    }
+
+    /// <summary>Runs after a step, never within one.</summary>
+    public void Settle()
+    {
+        if (!_mustLook || !_node.MayPropose) return;
+        _mustLook = false;
+        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(_context, _node),
+            new OutboxDelivery(_context, _node, _types), new FeedRetention(_context, _node));
+        feeds.Look(View.Feeds);
+        var (first, second) = (timers.Look(View.Timers), outbox.Look(View.Outbox));
+        if ((first < second ? first : second) is var next && (next >= _wakeAt || next - Now > LongestSleep)) return;
+        _wakeAt = next;
+        _context.Timers.SetTimer(WakeTimer, Wake.Instance, next > Now ? next - Now : TimeSpan.Zero);
+    }
+
+    public void OnLeadershipLost()
+    {
+        _leading?.Outbox.CancelAll();
+        (_leading, _wakeAt) = (null, TimeSpan.MaxValue);
+        _context.Timers.CancelTimer(WakeTimer);
+        _requests.OnLeadershipLost();
+    }
+
+    public void Close()
+    {
+        OnLeadershipLost();
+        _readers.Close();
+    }
+
+    sealed class Wake : INoSerializationVerificationNeeded
+    {
+        public static readonly Wake Instance = new();
+    }
+}

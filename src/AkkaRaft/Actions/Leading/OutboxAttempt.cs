@@ -1,0 +1,33 @@
+using Akka.Actor;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>Runs outbox handlers. The simulation has its own, on virtual time.</summary>
+internal interface IOutboxSender
+{
+    bool Handles(Type outbox);
+
+    /// <summary>Returns at once, and never throws.</summary>
+    void Send(OutboxAttempt attempt);
+}
+
+/// <summary>One call of an outbox handler.</summary>
+internal sealed class OutboxAttempt(
+    IActorRef node, Type outbox, object message, OutboxContext context, CancellationToken cancellation)
+{
+    /// <summary>The type with which the outbox is declared.</summary>
+    public Type Outbox => outbox;
+
+    public object Message => message;
+
+    public OutboxContext Context => context;
+
+    public CancellationToken Cancellation => cancellation;
+
+    /// <summary>Any thread may call it.</summary>
+    public void End(object? result, Exception? error) =>
+        node.Tell(new AttemptEnded(this, result, error), ActorRefs.NoSender);
+}
+
+internal sealed record AttemptEnded(OutboxAttempt Attempt, object? Result, Exception? Error)
+    : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;

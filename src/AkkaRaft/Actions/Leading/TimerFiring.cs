@@ -1,0 +1,97 @@
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>Within one leadership: appends an entry for each timer that is due.</summary>
+/// <remarks>
+/// A delay has passed when the group clock has, and that clock is never early (<see cref="GroupClock"/>). A time of day
+/// has come when a majority of the voters have each reported a reading of their wall clock at or after it, so no
+/// minority of wrong clocks can fire a timer early, or keep it from firing.
+/// </remarks>
+internal sealed class TimerFiring(NodeContext context, ActiveNode node)
+{
+    /// <summary>Bounds the leader's memory, and leaves room for commands when many timers are due at once.</summary>
+    const int MaxInFlight = 1024;
+
+    /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
+    static readonly TimeSpan Seldom = TimeSpan.FromSeconds(10);
+
+    readonly HashSet<TimerFired> _inFlight = [];
+    readonly Queue<(LogIndex Index, TimerFired Firing)> _byIndex = [];
+    readonly Dictionary<NodeId, (long Ticks, TimeSpan At)> _readings = [];
+
+    (TimerView? View, long Clock, long Wall) _next;
+    TimeSpan? _askedAt;
+
+    public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
+
+    /// <returns>When to look again, by the monotonic clock.</returns>
+    public TimeSpan Look(TimerView view)
+    {
+        while (_byIndex.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
+            _inFlight.Remove(_byIndex.Dequeue().Firing);
+        if (view.ByClock.Count + view.ByWall.Count == 0) return TimeSpan.MaxValue;
+
+        // The core's time is that of its last step.
+        var now = context.Now.Monotonic;
+        var clock = (GroupClock.Next(node.State).Clock + (now - node.State.Now.Monotonic)).Ticks;
+        var wall = view.ByWall.Count == 0 ? -1 : WallOfMajority(now, isEstimate: false);
+        if (!ReferenceEquals(view, _next.View) || clock >= _next.Clock || wall >= _next.Wall)
+        {
+            List<TimerFired> due = [];
+            _next = (view, Collect(view.ByClock, clock, due), Collect(view.ByWall, wall, due));
+            Append(due);
+        }
+
+        // The next look comes when some of them are applied.
+        if (_inFlight.Count >= MaxInFlight) return TimeSpan.MaxValue;
+        var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
+        return _next.Wall != long.MaxValue && AskForClocks(now) is var byWall && byWall < byClock ? byWall : byClock;
+    }
+
+    /// <returns>When the first one is due that is neither in flight nor collected.</returns>
+    long Collect(RowTree.Frozen timers, long now, List<TimerFired> due)
+    {
+        foreach (var row in timers.Scan())
+        {
+            if (TimerSection.DueOf(row) > now || _inFlight.Count >= MaxInFlight) return TimerSection.DueOf(row);
+            if (TimerSection.FiringOf(row) is var firing && _inFlight.Add(firing)) due.Add(firing);
+        }
+
+        return long.MaxValue;
+    }
+
+    void Append(List<TimerFired> due)
+    {
+        if (due.Count == 0) return;
+        node.Step(new Propose([.. due.Select(note => new Proposal { Note = note, ProposalId = node.Own.Add(null) })]));
+        foreach (var firing in due) _byIndex.Enqueue((node.State.Log.Last.Index, firing));
+    }
+
+    /// <returns>When a reading is next of use.</returns>
+    TimeSpan AskForClocks(TimeSpan now)
+    {
+        // An estimate lags the true clocks by the way of a reply, so the readings that it prompts are not too early.
+        var estimate = WallOfMajority(now, isEstimate: true);
+        var wait = estimate < 0 ? TimeSpan.Zero : new TimeSpan(_next.Wall - estimate);
+        var pause = wait > TimeSpan.Zero ? Seldom : context.Settings.TickInterval;
+        if (!(now - _askedAt < pause))
+        {
+            _askedAt = now;
+            foreach (var voter in node.State.Configuration.Quorum.Voters.Where(voter => voter != context.Id))
+            {
+                context.Tell(node.Peers.AddressOf(voter),
+                    new ClockRequest(context.Settings.ClusterId, context.Settings.GroupId));
+            }
+        }
+
+        return wait > TimeSpan.Zero ? now + wait : _askedAt!.Value + pause;
+    }
+
+    long WallOfMajority(TimeSpan now, bool isEstimate) => node.State.Configuration.Quorum.ReachedByMajority(voter =>
+        voter == context.Id ? context.Now.Utc.UtcTicks
+        : !_readings.TryGetValue(voter, out var reading) || now - reading.At > 3 * Seldom ? -1
+        : reading.Ticks + (isEstimate ? (now - reading.At).Ticks : 0), none: -1);
+}

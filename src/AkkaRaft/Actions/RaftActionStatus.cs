@@ -1,0 +1,52 @@
+namespace AkkaRaft;
+
+/// <summary>How many timers, outbox messages and changes a group has.</summary>
+public sealed record RaftActionStatus
+{
+    /// <summary>Of a group that has none.</summary>
+    public static RaftActionStatus None { get; } = new();
+
+    /// <summary>All timers, including the held ones.</summary>
+    public long Timers { get; init; }
+
+    /// <summary>Timers that wait for an operator after a restore or a recovery.</summary>
+    public long HeldTimers { get; init; }
+
+    /// <summary>All undelivered messages, including the held and the failed ones.</summary>
+    public long OutboxMessages { get; init; }
+
+    /// <summary>Messages that wait for an operator after a restore or a recovery.</summary>
+    public long HeldMessages { get; init; }
+
+    /// <summary>Messages that have used up their attempts, and wait for an operator.</summary>
+    public long FailedMessages { get; init; }
+
+    /// <summary>Whether this node, as leader, refuses commands because of the outbox's limits.</summary>
+    public bool IsOutboxFull { get; init; }
+
+    /// <summary>The retained changes of all feeds.</summary>
+    public long Changes { get; init; }
+
+    /// <summary>The counts, in one line.</summary>
+    public override string ToString() => $"{Timers} timers ({HeldTimers} held), {OutboxMessages} outbox messages "
+        + $"({HeldMessages} held, {FailedMessages} failed{(IsOutboxFull ? ", full" : "")}), {Changes} changes";
+
+    /// <summary>What an operator should act on.</summary>
+    internal IEnumerable<RaftFinding> Findings()
+    {
+        if (HeldTimers + HeldMessages > 0)
+            yield return new RaftFinding(RaftCause.ActionsHeld,
+                $"{HeldTimers} timers and {HeldMessages} outbox messages are held after a restore or recovery.",
+                "They may have run already. If this cluster replaces the original, run akkaraft timers resume --held "
+                + "and akkaraft outbox retry --held. If it is a copy, drop them instead.", []);
+        if (FailedMessages > 0)
+            yield return new RaftFinding(RaftCause.OutboxFailed,
+                $"{FailedMessages} outbox messages have used up their attempts, and block later ones with their keys.",
+                "akkaraft outbox lists the errors. Fix the cause and run akkaraft outbox retry --failed, or drop them.",
+                []);
+        if (IsOutboxFull)
+            yield return new RaftFinding(RaftCause.OutboxFull,
+                $"The outbox is full with {OutboxMessages} messages, so commands are refused.",
+                "Check the receiver and the leader's log, or raise outbox.max-messages and outbox.max-bytes.", []);
+    }
+}

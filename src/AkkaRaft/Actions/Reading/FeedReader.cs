@@ -1,0 +1,111 @@
+using System.Runtime.CompilerServices;
+using AkkaRaft.Protocol;
+using AkkaRaft.Serialization;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>
+/// One reader of a feed. It holds at most two batches, and asks for the next only when its consumer has come to the
+/// previous one. It moves to another node when its own is down, has no leader, or lags.
+/// </summary>
+/// <remarks>Awaits stay on the caller's scheduler: in a simulation nothing may slip to the thread pool.</remarks>
+internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string feed)
+{
+    static readonly TimeSpan Patience = 4 * FeedReaders.LongestWait;
+
+    int _turn;
+
+    public async IAsyncEnumerable<Change<T>> Read<T>(ChangePosition after,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var coming = Next(after, ended.Token);
+        try
+        {
+            while (true)
+            {
+                var (_, history, rows) = await coming;
+                coming = Next(PositionOf(history, rows[^1]), ended.Token);
+                foreach (var row in rows)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    yield return Decode<T>(PositionOf(history, row), new Row(row));
+                }
+            }
+        }
+        finally
+        {
+            ended.Cancel();
+            // Nobody awaits it any more.
+            _ = coming.ContinueWith(static task => task.Exception, CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
+        }
+    }
+
+    static ChangePosition PositionOf(ulong history, byte[] row) => new(history, ActionPlace.Of(new Row(row).Key));
+
+    /// <summary>A batch with at least one change.</summary>
+    async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)
+    {
+        for (var (failures, unknown) = (0, 0); ; _turn++)
+        {
+            var nodes = client.KnownNodes;
+            try
+            {
+                // All have failed, or none is known: finding the leader waits for one, and names the members.
+                if (failures++ >= nodes.Count)
+                {
+                    failures = 0;
+                    await client.FindLeader(Patience, cancellationToken);
+                    if ((nodes = client.KnownNodes).Count == 0) continue;
+                }
+
+                var node = nodes[_turn % nodes.Count];
+                ChangeBatch batch;
+                do batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken);
+                while (batch is { Outcome: ChangesOutcome.Read, Rows: [] });
+
+                if (batch.Outcome == ChangesOutcome.Read) return batch;
+                // During a rolling upgrade another node may have the feed.
+                if (batch.Outcome == ChangesOutcome.UnknownFeed && ++unknown < nodes.Count) continue;
+                if (batch.Outcome != ChangesOutcome.Unavailable) throw ErrorOf(batch.Outcome, node, after);
+            }
+            catch (RaftException down) when (down is NodeUnreachableException or NotLeaderException)
+            {
+                // The next node.
+            }
+        }
+    }
+
+    Exception ErrorOf(ChangesOutcome outcome, RaftMember node, ChangePosition after)
+    {
+        const string Remedy = "Read the state with a query that also returns FeedPosition, and continue from that.";
+        return outcome switch
+        {
+            ChangesOutcome.Trimmed => new ChangesUnavailableException($"The feed \"{feed}\" no longer retains the "
+                + $"changes after {after}. {Remedy} To retain more, raise the limits in akka.raft.feed.", false),
+            ChangesOutcome.OtherHistory => new ChangesUnavailableException($"The position {after} is from before a "
+                + $"restore or recovery of this group, or of another group. {Remedy}", true),
+            ChangesOutcome.UnknownFeed => new QueryFailedException(
+                $"The state machine declares no feed \"{feed}\". Check the name that it gives to ChangeFeed."),
+            _ => new QueryFailedException($"The change after {after} in the feed \"{feed}\" exceeds append-max-bytes "
+                + $"of node {node.Id}. Raise that setting to its default."),
+        };
+    }
+
+    Change<T> Decode<T>(ChangePosition position, Row row)
+    {
+        var stored = ActionRows.ChangeIn(row);
+        try
+        {
+            return new Change<T>(
+                position, EntryFormat.Time(stored.TimeMs), (T)codec.Decode(ActionRows.PayloadOf(stored.Change_)));
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+        {
+            throw new QueryFailedException($"The change at {position} of the feed \"{feed}\" cannot be read as "
+                + $"{typeof(T)}: {QuotedError.WithoutOutcome(cause.Message)} Read the feed with its declared type.");
+        }
+    }
+}

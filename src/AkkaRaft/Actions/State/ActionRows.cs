@@ -1,0 +1,44 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
+using Google.Protobuf;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>Rows whose values are messages of raft.proto.</summary>
+internal static class ActionRows
+{
+    const int RowsPerMessage = 64;
+
+    public static Row Of(ReadOnlySpan<byte> key, IMessage value) => Row.Of(key, Row.NoValue, value.ToByteArray());
+
+    public static Proto.Timer TimerIn(Row row) => Proto.Timer.Parser.ParseFrom(row.Value.Span);
+
+    public static Proto.OutboxMessage MessageIn(Row row) => Proto.OutboxMessage.Parser.ParseFrom(row.Value.Span);
+
+    public static Proto.Change ChangeIn(Row row) => Proto.Change.Parser.ParseFrom(row.Value.Span);
+
+    public static Payload PayloadOf(Proto.Payload stored) => EntryFormat.Read(stored, "payload");
+
+    public static SectionImage Image(RowTree.Frozen rows) => new(
+        (int)((rows.Count + RowsPerMessage - 1) / RowsPerMessage),
+        rows.Scan().Chunk(RowsPerMessage).Select(some =>
+            new Proto.SavedRows { Rows = { some.Select(row => UnsafeByteOperations.UnsafeWrap(row.Bytes)) } }));
+
+    public static IEnumerable<Row> In(Proto.SavedRows saved) => saved.Rows.Select(bytes =>
+        new Row(bytes.ToByteArray()) is { IsWellFormed: true } row ? row : throw WireChecks.Bad("a row is malformed"));
+
+    /// <summary>For state checks: the payload is decoded, so that it does not matter which build wrote it.</summary>
+    public static ComparedRow Compared(string table, object key, IPayloadCodec codec, Func<(IMessage, Payload)> read)
+    {
+        var encoded = new System.Buffers.ArrayBufferWriter<byte>(32);
+        KeyEncoding.Write(encoded, key);
+        return new ComparedRow(table, encoded.WrittenMemory, () =>
+        {
+            var (rest, payload) = read();
+            byte[] bytes = [.. rest.ToByteArray(), .. codec.Canonical(codec.Decode(payload)).Span];
+            return new CanonicalBytes(bytes);
+        });
+    }
+}

@@ -1,0 +1,140 @@
+using AkkaRaft.Protocol;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>
+/// What the running handler does to timers, outbox and feeds. It is staged, and takes effect only if the handler
+/// returns, also in a machine whose fields cannot be rolled back.
+/// </summary>
+internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, ReplicatedState state)
+{
+    /// <summary>A constant: a limit from the settings could fail a command on only some replicas.</summary>
+    public const int MaxBytes = 64 * 1024;
+
+    /// <summary>Keeps sums with the group clock far from an overflow.</summary>
+    static readonly TimeSpan Longest = TimeSpan.FromDays(365_000);
+
+    readonly List<Action> _staged = [];
+
+    public IPayloadCodec? Codec { get; set; }
+
+    public void SetTimer(string name, object command, bool isHeld, TimeSpan delay = default, bool repeats = false,
+        DateTimeOffset? at = null)
+    {
+        var entry = Running("A timer was set");
+        ArgumentNullException.ThrowIfNull(command);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, Longest);
+        if (machine.Commands.Find(command, state.Version) is null)
+            throw new ArgumentException($"The timer \"{name}\" has a {command.GetType()}, for which this state machine "
+                + $"has no command handler in version {state.Version}. Register one.");
+        var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
+        var timer = new Proto.Timer
+        {
+            Command = Encode(command, isReadHere: true),
+            SetAt = entry.Index.Value,
+            Due = at?.UtcTicks ?? entry.GroupClock.Ticks + Math.Max(0, delay.Ticks),
+            IsWall = at is not null,
+            Period = repeats ? delay.Ticks : 0,
+            IsNeverHeld = !isHeld,
+        };
+        _staged.Add(() => state.Timers.Set(key, timer));
+    }
+
+    public void CancelTimer(string name)
+    {
+        Running("A timer was canceled");
+        var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
+        _staged.Add(() => state.Timers.Set(key, null));
+    }
+
+    public string Send(object message, string? key)
+    {
+        var entry = Running("An outbox message was sent");
+        var place = new ActionPlace(entry.Index.Value, _staged.Count);
+        var stored = new Proto.OutboxMessage
+        {
+            Message = Encode(message, isReadHere: true),
+            History = state.History,
+            TimeMs = entry.Time.ToUnixTimeMilliseconds(),
+        };
+        if (key is not null) stored.Key = RaftSelection.Checked(key);
+        _staged.Add(() => state.Outbox.Set(place.Key, stored));
+        return OutboxSection.IdOf(place, stored);
+    }
+
+    public void Publish(string feed, object change)
+    {
+        var entry = Running("A change was published");
+        var row = ActionRows.Of(new ActionPlace(entry.Index.Value, _staged.Count).Key, new Proto.Change
+        {
+            Change_ = Encode(change, isReadHere: false),
+            Clock = entry.GroupClock.Ticks,
+            TimeMs = entry.Time.ToUnixTimeMilliseconds(),
+        });
+        _staged.Add(() => state.Feeds.Add(feed, row));
+    }
+
+    /// <returns>Whether anything was staged.</returns>
+    public bool Commit()
+    {
+        if (_staged.Count == 0) return false;
+        foreach (var change in _staged) change();
+        _staged.Clear();
+        return true;
+    }
+
+    public void Discard() => _staged.Clear();
+
+    /// <summary>After a restore: what this build could not run must stop the start, not the group hours later.</summary>
+    public void RequireHandlers()
+    {
+        Require(state.Timers.Restored.Values, "timers", "command handler",
+            command => machine.Commands.Find(command, state.Version) is not null);
+        Require(state.Outbox.Restored.Values, "outbox messages", "outbox",
+            message => machine.Actions.OutboxOf(message) is not null);
+    }
+
+    void Require(IEnumerable<Proto.Payload> samples, string what, string needed, Func<object, bool> isHandled)
+    {
+        foreach (var sample in samples)
+        {
+            var why = $"the state machine has no {needed} for it";
+            try
+            {
+                if (isHandled(Codec!.Decode(ActionRows.PayloadOf(sample)))) continue;
+            }
+            catch (PayloadUnreadableException cause)
+            {
+                why = $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message).TrimEnd('.')}";
+            }
+
+            throw new IncompatibleStateException($"it has {what} of type {TypeNames.PresentIn(sample.Manifest)}, and "
+                + $"{why}. Keep the type and its {needed} until none of them is left in a snapshot");
+        }
+    }
+
+    EntryContext Running(string what)
+    {
+        if (!scope.IsRunning)
+            throw new InvalidOperationException($"{what} outside a command handler: in a query, a constructor, "
+                + "OnMessage, or after an await. Nothing was changed. Do it in a command handler or a Version step.");
+        return state.Format >= Formats.Actions ? scope.Entry!.Value : throw new InvalidOperationException(
+            $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
+            + "akka.raft.max-format before a handler does it, or register that handler for a new Version.");
+    }
+
+    Proto.Payload Encode(object value, bool isReadHere)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        var payload = Codec!.Encode(value, Formats.Actions);
+        if (payload.Bytes.Length > MaxBytes)
+            throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
+                + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");
+        // What cannot be read back fails this command, instead of stopping every node later.
+        if (isReadHere) Codec.Decode(payload);
+        return EntryFormat.Write(payload);
+    }
+}

@@ -1,0 +1,75 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>Timers, outbox and feeds at one index. Nothing changes it, so the node reads it on its own thread.</summary>
+internal sealed record ActionView(
+    ulong History, TimerView Timers, OutboxView Outbox, ImmutableSortedDictionary<string, FeedView> Feeds)
+{
+    public static readonly ActionView Empty = new ReplicatedState().View;
+
+    public long Count => Timers.All.Count + Outbox.Rows.Count + Changes;
+
+    public bool IsEmpty => Timers.All.Count + Outbox.Rows.Count == 0 && Feeds.IsEmpty;
+
+    long Changes => Feeds.Values.Sum(feed => feed.Rows.Count);
+
+    public RaftActionStatus StatusUnder(RaftSettings settings) => new()
+    {
+        Timers = Timers.All.Count,
+        HeldTimers = Timers.All.Count - Timers.ByClock.Count - Timers.ByWall.Count,
+        OutboxMessages = Outbox.Rows.Count,
+        HeldMessages = Outbox.Held,
+        FailedMessages = Outbox.Failed,
+        IsOutboxFull = Outbox.IsFullUnder(settings),
+        Changes = Changes,
+    };
+
+    /// <summary>There are <see cref="Count"/> of them.</summary>
+    public IEnumerable<ComparedRow> Compared(IPayloadCodec codec) => Timers.All.Scan()
+        .Select(row => ActionRows.Compared("(timers)", Encoding.UTF8.GetString(row.Key), codec, () =>
+        {
+            var timer = ActionRows.TimerIn(row);
+            (var command, timer.Command) = (timer.Command, null);
+            return (timer, ActionRows.PayloadOf(command));
+        }))
+        .Concat(Outbox.Rows.Scan().Select(row => ActionRows.Compared("(outbox)", IndexOf(row), codec, () =>
+        {
+            var message = ActionRows.MessageIn(row);
+            (var payload, message.Message) = (message.Message, null);
+            return (message, ActionRows.PayloadOf(payload));
+        })))
+        .Concat(Feeds.SelectMany(feed => feed.Value.Rows.Scan().Select(row =>
+            ActionRows.Compared($"(feed {feed.Key})", IndexOf(row), codec, () =>
+        {
+            var change = ActionRows.ChangeIn(row);
+            (var payload, change.Change_) = (change.Change_, null);
+            return (change, ActionRows.PayloadOf(payload));
+        }))));
+
+    static long IndexOf(Row row) => ActionPlace.Of(row.Key).Index;
+}
+
+/// <param name="All">By name.</param>
+/// <param name="ByClock">The pending ones that wait for the group clock, by <see cref="TimerSection.DueKey"/>.</param>
+/// <param name="ByWall">The pending ones that wait for a time of day.</param>
+internal sealed record TimerView(RowTree.Frozen All, RowTree.Frozen ByClock, RowTree.Frozen ByWall)
+{
+    public bool NeedsClock => ByClock.Count > 0;
+}
+
+/// <param name="Rows">By place.</param>
+/// <param name="Held">How many are held.</param>
+/// <param name="Failed">How many have failed.</param>
+/// <param name="Orders">It changes with each order of an operator.</param>
+internal sealed record OutboxView(RowTree.Frozen Rows, long Held, long Failed, long Orders)
+{
+    public bool IsFullUnder(RaftSettings settings) =>
+        Rows.Count >= settings.OutboxMaxMessages || Rows.Bytes >= settings.OutboxMaxBytes;
+}
+
+/// <param name="Rows">By place.</param>
+/// <param name="Trimmed">The last change that is no longer retained.</param>
+internal sealed record FeedView(RowTree.Frozen Rows, ActionPlace Trimmed);

@@ -1,0 +1,68 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>The retained changes of each feed.</summary>
+internal sealed class FeedSection : IStateSection
+{
+    readonly Dictionary<string, Feed> _feeds = [];
+    ImmutableSortedDictionary<string, FeedView>? _view;
+    string? _restoring;
+
+    public string Name => "feeds";
+
+    public ImmutableSortedDictionary<string, FeedView> View => _view ??= _feeds.ToImmutableSortedDictionary(
+        feed => feed.Key, feed => new FeedView(feed.Value.Rows.Freeze(), feed.Value.Trimmed), StringComparer.Ordinal);
+
+    public void Add(string feed, Row change) => ToChange(feed).Rows.Put(change);
+
+    public void Advance(LogEntry entry, ReplicatedState state)
+    {
+        if (entry is not NoteEntry { Note: FeedTrimmed trimmed }) return;
+        var feed = ToChange(trimmed.Feed);
+        foreach (var row in feed.Rows.Freeze().Scan(to: trimmed.Through.KeyAfter))
+        {
+            feed.Rows.Remove(row.Key);
+            feed.Trimmed = ActionPlace.Of(row.Key);
+        }
+    }
+
+    // Each feed begins with a message that has its name.
+    public SectionImage Capture()
+    {
+        var images = View.Select(feed => (Rows: ActionRows.Image(feed.Value.Rows),
+            Head: new Proto.SavedRows { Feed = feed.Key, Trimmed = ActionFormat.Write(feed.Value.Trimmed) })).ToList();
+        return new SectionImage(images.Sum(image => image.Rows.Count + 1),
+            images.SelectMany(image => image.Rows.Messages.Prepend(image.Head)));
+    }
+
+    public void Reset(ReplicatedState state)
+    {
+        _feeds.Clear();
+        (_view, _restoring) = (null, null);
+    }
+
+    public void Restore(ReadOnlySpan<byte> message)
+    {
+        var saved = Parser<Proto.SavedRows>.Read(message);
+        if (saved.Trimmed is not null) ToChange(_restoring = saved.Feed).Trimmed = ActionFormat.Read(saved.Trimmed);
+        foreach (var row in ActionRows.In(saved)) Add(_restoring ?? throw WireChecks.Bad("a change has no feed"), row);
+    }
+
+    Feed ToChange(string name)
+    {
+        _view = null;
+        if (!_feeds.TryGetValue(name, out var feed)) _feeds.Add(name, feed = new Feed());
+        return feed;
+    }
+
+    sealed class Feed
+    {
+        public RowTree Rows { get; } = new();
+
+        public ActionPlace Trimmed { get; set; }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Buffers.Binary;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.Actions;
+
+/// <summary>The timers, by name and by the time at which they are due.</summary>
+internal sealed class TimerSection : IStateSection
+{
+    RowTree _all = new();
+    RowTree _byClock = new();
+    RowTree _byWall = new();
+    TimerView? _view;
+
+    public string Name => "timers";
+
+    public TimerView View => _view ??= new TimerView(_all.Freeze(), _byClock.Freeze(), _byWall.Freeze());
+
+    /// <summary>One command of each type that the last snapshot had.</summary>
+    public Dictionary<string, Proto.Payload> Restored { get; } = [];
+
+    /// <summary>Due (8), the entry that set it (8), and its name: all that a firing needs, in the order of time.</summary>
+    public static byte[] DueKey(ReadOnlySpan<byte> name, Proto.Timer timer)
+    {
+        var key = new byte[16 + name.Length];
+        BinaryPrimitives.WriteInt64BigEndian(key, timer.Due);
+        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(8), timer.SetAt);
+        name.CopyTo(key.AsSpan(16));
+        return key;
+    }
+
+    public static long DueOf(Row indexed) => BinaryPrimitives.ReadInt64BigEndian(indexed.Key);
+
+    public static TimerFired FiringOf(Row indexed) => new(Encoding.UTF8.GetString(indexed.Key[16..]),
+        new LogIndex(BinaryPrimitives.ReadInt64BigEndian(indexed.Key[8..])), DueOf(indexed));
+
+    /// <summary>Replaces the timer of this name; null removes it.</summary>
+    public void Set(ReadOnlySpan<byte> name, Proto.Timer? timer)
+    {
+        _view = null;
+        var old = timer is null ? _all.Remove(name) : _all.Put(ActionRows.Of(name, timer));
+        if (old.Exists && ActionRows.TimerIn(old) is var replaced) IndexOf(replaced).Remove(DueKey(name, replaced));
+        if (timer is not null) Index(name, timer);
+    }
+
+    /// <summary>Consumes a turn of the timer. This is never rolled back, or a handler that throws would loop.</summary>
+    /// <returns>Its command; null if the firing is obsolete.</returns>
+    public Payload? Fire(TimerFired fired, TimeSpan clock)
+    {
+        var name = Encoding.UTF8.GetBytes(fired.Name);
+        if (_all.Find(name) is not { Exists: true } row) return null;
+        var timer = ActionRows.TimerIn(row);
+        if (timer.State != Proto.ActionState.Pending || timer.SetAt != fired.SetAt.Value || timer.Due != fired.Due)
+            return null;
+        // Once for all the turns that it has missed.
+        if (timer.Period > 0) timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
+        Set(name, timer.Period > 0 ? timer : null);
+        return ActionRows.PayloadOf(timer.Command);
+    }
+
+    public void Hold()
+    {
+        foreach (var row in View.All.Scan())
+        {
+            if (ActionRows.TimerIn(row) is not { IsNeverHeld: false } timer) continue;
+            timer.State = Proto.ActionState.Held;
+            Set(row.Key, timer);
+        }
+    }
+
+    /// <returns>How many timers it has selected.</returns>
+    public long Obey(ActionOrder order)
+    {
+        var selected = 0L;
+        foreach (var row in order.Selection.Name is { } name ? [_all.Find(Encoding.UTF8.GetBytes(name))] : View.All.Scan())
+        {
+            if (!row.Exists) continue;
+            var timer = ActionRows.TimerIn(row);
+            if (order.Selection.Name is null && (RaftActionState)timer.State != order.Selection.State) continue;
+            timer.State = Proto.ActionState.Pending;
+            Set(row.Key, order.Drops ? null : timer);
+            selected++;
+        }
+
+        return selected;
+    }
+
+    public void Advance(LogEntry entry, ReplicatedState state)
+    {
+    }
+
+    public SectionImage Capture() => ActionRows.Image(View.All);
+
+    public void Reset(ReplicatedState state)
+    {
+        (_all, _byClock, _byWall, _view) = (new(), new(), new(), null);
+        Restored.Clear();
+    }
+
+    public void Restore(ReadOnlySpan<byte> message)
+    {
+        _view = null;
+        foreach (var row in ActionRows.In(Parser<Proto.SavedRows>.Read(message)))
+        {
+            var timer = ActionRows.TimerIn(row);
+            _all.Put(row);
+            Index(row.Key, timer);
+            Restored.TryAdd(timer.Command.Manifest, timer.Command);
+        }
+    }
+
+    RowTree IndexOf(Proto.Timer timer) => timer.IsWall ? _byWall : _byClock;
+
+    void Index(ReadOnlySpan<byte> name, Proto.Timer timer)
+    {
+        if (timer.State == Proto.ActionState.Pending) IndexOf(timer).Put(Row.Of(DueKey(name, timer), Row.NoValue, []));
+    }
+}

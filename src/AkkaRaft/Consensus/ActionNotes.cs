@@ -1,0 +1,56 @@
+using System.Buffers.Binary;
+
+namespace AkkaRaft.Consensus;
+
+/// <summary>Where an outbox message or a change was recorded: the entry, and the place in it.</summary>
+internal readonly record struct ActionPlace(long Index, int Ordinal) : IComparable<ActionPlace>
+{
+    public const int KeyBytes = 12;
+
+    /// <summary>As the key of a row; keys sort as places do.</summary>
+    public byte[] Key
+    {
+        get
+        {
+            var key = new byte[KeyBytes];
+            BinaryPrimitives.WriteInt64BigEndian(key, Index);
+            BinaryPrimitives.WriteInt32BigEndian(key.AsSpan(sizeof(long)), Ordinal);
+            return key;
+        }
+    }
+
+    /// <summary>The lowest key above this place.</summary>
+    public byte[] KeyAfter => [.. Key, 0];
+
+    public static ActionPlace Of(ReadOnlySpan<byte> key) =>
+        new(BinaryPrimitives.ReadInt64BigEndian(key), BinaryPrimitives.ReadInt32BigEndian(key[sizeof(long)..]));
+
+    public int CompareTo(ActionPlace other) => (Index, Ordinal).CompareTo((other.Index, other.Ordinal));
+}
+
+/// <summary>
+/// A timer is due. It names the entry that set the timer and the turn, so it has no effect if the timer has since
+/// fired, or was replaced or canceled: however many leaders append it, the command is applied once.
+/// </summary>
+internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : MachineNote
+{
+    public override int Size => Encoding.UTF8.GetByteCount(Name) + 32;
+}
+
+/// <summary>An outbox message was delivered, or with an error has used up its attempts. The first one counts.</summary>
+internal sealed record DeliveryEnded(ActionPlace Message, Payload? Result, string? Error) : MachineNote
+{
+    public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
+}
+
+/// <summary>Retention is the leader's decision, so that all replicas keep the same changes.</summary>
+internal sealed record FeedTrimmed(string Feed, ActionPlace Through) : MachineNote
+{
+    public override int Size => Encoding.UTF8.GetByteCount(Feed) + 32;
+}
+
+/// <summary>An operator resumes or drops timers or outbox messages.</summary>
+internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Selection) : MachineNote
+{
+    public override int Size => Encoding.UTF8.GetByteCount(Selection.Name ?? "") + 24;
+}

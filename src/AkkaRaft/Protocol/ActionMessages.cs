@@ -1,0 +1,66 @@
+namespace AkkaRaft.Protocol;
+
+/// <summary>To the leader: a page of timers or outbox messages from a key on, or an operator's order.</summary>
+internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long RequestId, bool OfOutbox) : IRefusable
+{
+    public ReadOnlyMemory<byte> From { get; init; }
+
+    public ActionOrder? Order { get; init; }
+
+    public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
+        new ActionsReply(from, leader, RequestId) { IsRefused = true };
+}
+
+internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long RequestId) : INodeReply
+{
+    /// <summary>The node does not lead, or no longer.</summary>
+    public bool IsRefused { get; init; }
+
+    /// <summary>None after the last page.</summary>
+    public IReadOnlyList<byte[]> Rows { get; init; } = [];
+
+    /// <summary>The group clock.</summary>
+    public TimeSpan Clock { get; init; }
+
+    /// <summary>The leader's wall clock.</summary>
+    public long UtcTicks { get; init; }
+
+    /// <summary>How many an order has affected.</summary>
+    public long Changed { get; init; }
+}
+
+/// <summary>To any node. It answers as soon as it has changes after this place, and otherwise after a while.</summary>
+internal sealed record ChangesRequest(
+    ClusterId Cluster, GroupId Group, long Reader, string Feed, ulong History, ActionPlace After) : IRefusable
+{
+    public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
+        new ChangesReply(from, Reader, After, ChangesOutcome.Unavailable);
+}
+
+internal enum ChangesOutcome
+{
+    Read,
+
+    /// <summary>Another node may know more.</summary>
+    Unavailable,
+    Trimmed,
+    OtherHistory,
+    UnknownFeed,
+    TooLarge,
+}
+
+/// <summary>The changes that directly follow a place. A request can have several replies in a row.</summary>
+internal sealed record ChangesReply(NodeId From, long Reader, ActionPlace After, ChangesOutcome Outcome) : INodeReply
+{
+    public ulong History { get; init; }
+
+    public IReadOnlyList<byte[]> Rows { get; init; } = [];
+
+    /// <summary>Another reply follows.</summary>
+    public bool HasMore { get; init; }
+}
+
+/// <summary>Leader to voter, while a timer waits for a time of day.</summary>
+internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
+
+internal sealed record ClockReply(NodeId From, long UtcTicks) : INodeReply;

@@ -1,0 +1,75 @@
+using AkkaRaft.Actions;
+
+namespace AkkaRaft;
+
+/// <content>Timers, outboxes and change feeds. <see cref="ActionScope"/> has their logic.</content>
+public abstract partial class RaftStateMachine
+{
+    /// <summary>
+    /// For a query's answer: a reader that has this state continues with exactly the changes after this position.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A command handler is running.</exception>
+    protected ChangePosition FeedPosition => Scope.Entry is null
+        ? new ChangePosition(Replicated.History, new ActionPlace(Replicated.Applied.Value, int.MaxValue))
+        : throw new InvalidOperationException("FeedPosition was read in a command handler. Read it in a query.");
+
+    /// <summary>Declares a change feed, in the constructor (docs/change-feeds.md).</summary>
+    /// <typeparam name="T">The type of the changes, or their abstract base type.</typeparam>
+    /// <param name="name">The name under which it is stored and read.</param>
+    /// <exception cref="ArgumentException">The name is taken.</exception>
+    protected ChangeFeed<T> ChangeFeed<T>(string name) where T : notnull
+    {
+        Definition.ToRegister($"The feed \"{name}\"").Actions.AddFeed(name, typeof(T));
+        return new ChangeFeed<T>(Actions, name);
+    }
+
+    /// <summary>Declares an outbox, in the constructor (docs/outbox.md). Each node needs a handler for it.</summary>
+    /// <typeparam name="T">The type of the messages, or their abstract base type.</typeparam>
+    /// <param name="onFailure">Runs like a command handler, with the last error, when a message has used up its
+    /// attempts. The message is kept for an operator, who may retry it.</param>
+    /// <exception cref="ArgumentException">Another outbox takes such messages.</exception>
+    protected Outbox<T> Outbox<T>(Action<T, string>? onFailure = null) where T : notnull
+    {
+        Definition.ToRegister($"The outbox of {typeof(T)}").Actions.AddOutbox(onFailure);
+        return new Outbox<T>(Actions);
+    }
+
+    /// <summary>
+    /// Sets a timer from a handler: its command is applied exactly once, when the delay has passed on the group clock
+    /// (docs/timers.md). Like all changes of timers, this is discarded if the running command fails.
+    /// </summary>
+    /// <param name="delay">Zero or less fires as soon as possible.</param>
+    /// <param name="name">It replaces a timer of the same name.</param>
+    /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
+    /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
+    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    /// <exception cref="ArgumentException">The command has no handler, or more than 64 KiB.</exception>
+    protected void After(TimeSpan delay, string name, object command, bool holdAfterRestore = true) =>
+        Actions.SetTimer(name, command, holdAfterRestore, delay);
+
+    /// <summary>Sets a timer that fires when the wall clocks of a majority of the voters have reached a time.</summary>
+    /// <param name="time">A time in the past fires as soon as possible.</param>
+    /// <param name="name">It replaces a timer of the same name.</param>
+    /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
+    /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
+    /// <inheritdoc cref="After" path="/exception" />
+    protected void At(DateTimeOffset time, string name, object command, bool holdAfterRestore = true) =>
+        Actions.SetTimer(name, command, holdAfterRestore, at: time);
+
+    /// <summary>Sets a timer that fires after each period until it is canceled; once for all turns it missed.</summary>
+    /// <param name="period">At least 10 ms.</param>
+    /// <param name="name">It replaces a timer of the same name, so the first period begins again.</param>
+    /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
+    /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
+    /// <inheritdoc cref="After" path="/exception" />
+    protected void Every(TimeSpan period, string name, object command, bool holdAfterRestore = true)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(period, TimeSpan.FromMilliseconds(10));
+        Actions.SetTimer(name, command, holdAfterRestore, period, repeats: true);
+    }
+
+    /// <summary>Cancels a timer, if there is one. It does not fire after the running command.</summary>
+    /// <param name="name">Its name.</param>
+    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    protected void CancelTimer(string name) => Actions.CancelTimer(name);
+}
