@@ -3,7 +3,12 @@ namespace AkkaRaft.Samples.Tickets;
 /// <summary>The replicated state of the shop. No seat is sold twice.</summary>
 public sealed class BoxOffice : TableStateMachine
 {
+    const decimal Price = 25;
+
+    readonly Outbox<ChargeCard> _charges;
+    readonly ChangeFeed<Sold> _sales;
     readonly Table<string, int> _shows;
+    readonly Table<string, int> _sold;
     readonly Table<(string Show, int Seat), bool> _free;
     readonly Table<Guid, Booking> _bookings;
 
@@ -14,13 +19,19 @@ public sealed class BoxOffice : TableStateMachine
     public BoxOffice()
     {
         _shows = Table<string, int>("shows");
+        _sold = Table<string, int>("sold");
         _free = Table<(string, int), bool>("free-seats");
         _bookings = Table<Guid, Booking>("bookings");
         _byBuyer = Table<(string, DateTimeOffset, Guid), bool>("bookings-by-buyer");
+        _charges = Outbox<ChargeCard>();
+        _sales = ChangeFeed<Sold>("sales");
 
         Command<OpenShow, bool>(Apply);
         Command<Book, Booking?>(Apply);
         Command<Cancel, bool>(Apply);
+        Command<Pay, bool>(Apply);
+        Command<Charged>(Apply);
+        Query((AllSales _) => new SalesSoFar([.. _sold.Select(show => new Sold(show.Key, show.Value))], FeedPosition));
         Query((FreeSeats query) => _free.Prefix(query.Show).Keys.Take(100).Select(key => key.Seat).ToArray());
         Query((BookingsOf query) =>
         {
@@ -43,14 +54,46 @@ public sealed class BoxOffice : TableStateMachine
         foreach (var seat in booking.Seats) _free.Remove((book.Show, seat));
         _bookings.Add(booking.Id, booking);
         _byBuyer.Add((booking.Buyer, booking.Time, booking.Id), true);
+        After(TimeSpan.FromSeconds(book.HoldSeconds), $"expire {booking.Id}", new Cancel(booking.Id));
         return booking;
     }
 
     bool Apply(Cancel cancel)
     {
-        if (!_bookings.Remove(cancel.Booking, out var booking)) return false;
+        if (_bookings.GetValueOrDefault(cancel.Booking) is not { State: BookingState.Reserved } booking) return false;
+        Release(booking);
+        return true;
+    }
+
+    bool Apply(Pay pay)
+    {
+        if (_bookings.GetValueOrDefault(pay.Booking) is not { State: BookingState.Reserved } booking) return false;
+        // The card may be charged from now on, so the seats must not go to another buyer.
+        CancelTimer($"expire {booking.Id}");
+        _bookings[booking.Id] = booking with { State = BookingState.Paying };
+        _charges.Send(new ChargeCard(booking.Id, booking.Buyer, Price * booking.Seats.Length));
+        return true;
+    }
+
+    void Apply(Charged charged)
+    {
+        var booking = _bookings[charged.Booking];
+        if (!charged.IsApproved)
+        {
+            Release(booking);
+            return;
+        }
+
+        _bookings[booking.Id] = booking with { State = BookingState.Paid };
+        _sold[booking.Show] = _sold.GetValueOrDefault(booking.Show) + booking.Seats.Length;
+        _sales.Publish(new Sold(booking.Show, booking.Seats.Length));
+    }
+
+    void Release(Booking booking)
+    {
+        CancelTimer($"expire {booking.Id}");
+        _bookings.Remove(booking.Id);
         foreach (var seat in booking.Seats) _free.Add((booking.Show, seat), true);
         _byBuyer.Remove((booking.Buyer, booking.Time, booking.Id));
-        return true;
     }
 }

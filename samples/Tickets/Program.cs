@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using AkkaRaft;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
 using AkkaRaft.Samples.Tickets;
@@ -10,6 +11,9 @@ builder.Services.AddRaft();
 builder.Services.AddAkka("tickets", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .WithRaft<BoxOffice>(builder.Configuration.GetSection("Raft")));
+builder.Services.AddHttpClient<IOutboxHandler<ChargeCard>, CardCharger>(
+    payments => payments.BaseAddress = builder.Configuration.GetValue<Uri>("Payments"));
+builder.Services.AddSingleton<SalesProjection>().AddHostedService(all => all.GetRequiredService<SalesProjection>());
 
 var app = builder.Build();
 app.UseRaft();
@@ -22,12 +26,18 @@ app.MapPut("/shows/{show}", async (string show, int seats, IRaft<BoxOffice> offi
 app.MapGet("/shows/{show}/free", (string show, IRaft<BoxOffice> office) => office.Query(new FreeSeats(show)));
 
 app.MapPost("/shows/{show}/bookings", async (
-    string show, string buyer, [FromQuery] int[] seat, IRaft<BoxOffice> office) =>
+    string show, string buyer, [FromQuery] int[] seat, int? hold, IRaft<BoxOffice> office) =>
     seat.Length is < 1 or > 20 ? Results.BadRequest("A booking has 1 to 20 seats.")
-    : await office.Propose(new Book(show, buyer, seat)) is { } booking ? Results.Ok(booking)
+    : await office.Propose(new Book(show, buyer, seat, hold ?? 600)) is { } booking ? Results.Ok(booking)
     : Results.Conflict("A seat is taken or does not exist."));
+app.MapPost("/bookings/{id:guid}/payment", async (Guid id, IRaft<BoxOffice> office) =>
+    await office.Propose(new Pay(id)) ? Results.Accepted() : Results.NotFound());
 app.MapDelete("/bookings/{id:guid}", async (Guid id, IRaft<BoxOffice> office) =>
     await office.Propose(new Cancel(id)) ? Results.NoContent() : Results.NotFound());
 app.MapGet("/bookings", (string buyer, string? continuation, IRaft<BoxOffice> office) =>
     office.Query(new BookingsOf(buyer, continuation)));
+app.MapGet("/sales", (SalesProjection sales) => sales.Read());
+
+// A payment service to try the sample with: it approves up to 100. "Payments" in appsettings.json points here.
+app.MapPost("/charges", (ChargeCard charge) => Results.StatusCode(charge.Amount <= 100 ? 200 : 402));
 app.Run();

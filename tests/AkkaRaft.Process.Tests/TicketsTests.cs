@@ -1,10 +1,72 @@
 using System.Net;
+using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>samples/Tickets, by its README.</summary>
 public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    [Fact]
+    public Task A_reservation_expires_a_payment_is_retried_and_the_projection_survives_a_kill() =>
+        WithFolder(async folder =>
+    {
+        var port = FreePorts.InARow(3);
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port + 1}/") };
+        using var payments = new HttpListener { Prefixes = { $"http://127.0.0.1:{port + 2}/" } };
+        payments.Start();
+        await using var first = await Start();
+        (await http.PutAsync("shows/hamlet?seats=4", null)).EnsureSuccessStatusCode();
+
+        await Reserve("seat=4&hold=0");
+        await Shows("shows/hamlet/free", "[1,2,3,4]");
+        await Pay(await Reserve("seat=1&seat=2"));
+        await Answer(HttpStatusCode.OK);
+        await Shows("sales", """{"hamlet":2}""");
+        await Pay(await Reserve("seat=3"));
+        var key = await Answer(HttpStatusCode.ServiceUnavailable);
+        await first.DisposeAsync();
+
+        await using var second = await Start();
+        // The first process may have begun another attempt.
+        var answering = Task.Run(async () =>
+        {
+            while (await Answer(HttpStatusCode.OK) is var again) again.ShouldBe(key);
+        });
+        await Shows("sales", """{"hamlet":3}""");
+        answering.IsCompleted.ShouldBeFalse();
+
+        async Task<string> Reserve(string seats) => (string)JsonNode.Parse(await (await http.PostAsync(
+            $"shows/hamlet/bookings?buyer=ann&{seats}", null)).Content.ReadAsStringAsync())!["id"]!;
+
+        async Task Pay(string id) => (await http.PostAsync($"bookings/{id}/payment", null)).EnsureSuccessStatusCode();
+
+        Task Shows(string path, string text) => Eventually.Holds(path, async () =>
+            await (await http.GetAsync(path)).Content.ReadAsStringAsync(), shown => shown == text);
+
+        async Task<string?> Answer(HttpStatusCode status)
+        {
+            var call = await payments.GetContextAsync().WaitAsync(2 * Patience);
+            var idempotencyKey = call.Request.Headers["Idempotency-Key"];
+            call.Response.StatusCode = (int)status;
+            call.Response.Close();
+            return idempotencyKey;
+        }
+
+        async Task<ChildProcess> Start()
+        {
+            var sample = RepositoryRoot.PathOf("samples", "Tickets");
+            var node = ChildProcess.Start(new("dotnet",
+            [
+                Path.Combine(sample, "bin", ReadmeUser.Configuration, "net10.0", "tickets.dll"),
+                "--environment=Development", $"--Raft:Port={port}", $"--Raft:DataDir={folder}/1",
+                $"--urls={http.BaseAddress}", $"--Payments={payments.Prefixes.Single()}",
+            ]) { WorkingDirectory = folder }, new OutputLog(Path.Combine(folder, "node.log")));
+            await node.Output.WaitFor("its start", line => line.Contains("Now listening"), Patience);
+            await Eventually.Holds("a leader", async () => (await http.GetAsync("shows/x/free")).IsSuccessStatusCode);
+            return node;
+        }
+    });
+
     [Fact]
     public Task No_seat_is_sold_twice_and_the_tool_shows_a_stopped_nodes_data() => WithFolder(async folder =>
     {

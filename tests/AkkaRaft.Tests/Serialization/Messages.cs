@@ -271,6 +271,15 @@ internal static class Messages
         ["verify-request"] = new VerifyRequest(Header.Cluster, Header.Group, 8),
         ["verify-reply"] = new VerifyReply(Header.From, Hint, 8, new RaftStateCheck(new LogIndex(9),
             [Header.From, Header.To], [new RaftSkippedReplica(NodeId.Parse("3"), "did not answer")], Divergence)),
+        ["actions-request"] = new ActionsRequest(Header.Cluster, Header.Group, 8, OfOutbox: true)
+            { Order = new ActionOrder(true, true, RaftSelection.Failed) },
+        ["actions-reply"] = new ActionsReply(Header.From, Hint, 8)
+            { Rows = [[1, 0, 7, 0, 0, 9]], Clock = TimeSpan.FromSeconds(3), UtcTicks = 5, Changed = 2 },
+        ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionPlace(9, 1)),
+        ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionPlace(9, 1), ChangesOutcome.Read)
+            { History = 77, Rows = [[1, 0, 7, 0, 0, 9]], HasMore = true },
+        ["clock-request"] = new ClockRequest(Header.Cluster, Header.Group),
+        ["clock-reply"] = new ClockReply(Header.From, 638_000_000_000_000_000),
         ["digest-request"] = new DigestRequest(Header.Cluster, Header.Group, new DigestRange(Id(9, 6), 512, 4, 2)),
         ["digest-reply"] = new DigestReply(Header.From, new DigestRange(Id(9, 6), 512, 4, 2))
             { Contracts = 0x0123456789abcdef, Rows = 520, Hashes = [1, ulong.MaxValue], Table = "seats",
@@ -355,6 +364,14 @@ internal static class Messages
                 (a with { Hashes = b.Hashes, Key = b.Key }).ShouldBe(b);
                 a.Hashes.ShouldBe(b.Hashes);
                 a.Key.ShouldBe(b.Key);
+                break;
+            case (ActionsReply a, ActionsReply b):
+                (a with { Rows = b.Rows }).ShouldBe(b);
+                a.Rows.ShouldBe(b.Rows);
+                break;
+            case (ChangesReply a, ChangesReply b):
+                (a with { Rows = b.Rows }).ShouldBe(b);
+                a.Rows.ShouldBe(b.Rows);
                 break;
             case (VerifyReply a, VerifyReply b):
                 (a with { Check = b.Check }).ShouldBe(b);

@@ -13,6 +13,8 @@ internal sealed class NodeActions
     /// <summary>Anything later waits for a tick, which even a quiescent node gets each second.</summary>
     static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(5);
 
+    static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(1);
+
     readonly NodeContext _context;
     readonly ActiveNode _node;
     readonly MachineTypes _types;
@@ -93,7 +95,7 @@ internal sealed class NodeActions
         var (first, second) = (timers.Look(View.Timers), outbox.Look(View.Outbox));
         if ((first < second ? first : second) is var next && (next >= _wakeAt || next - Now > LongestSleep)) return;
         _wakeAt = next;
-        _context.Timers.SetTimer(WakeTimer, Wake.Instance, next > Now ? next - Now : TimeSpan.Zero);
+        _context.Timers.SetTimer(WakeTimer, Wake.Instance, next - Now > ShortestSleep ? next - Now : ShortestSleep);
     }
 
     public void OnLeadershipLost()
