@@ -10,7 +10,8 @@ internal sealed class CardCharger(HttpClient payments) : IOutboxHandler<ChargeCa
         using var request = new HttpRequestMessage(HttpMethod.Post, "charges") { Content = JsonContent.Create(charge) };
         request.Headers.Add("Idempotency-Key", context.IdempotencyKey);
         using var response = await payments.SendAsync(request, cancellationToken);
-        if (response.StatusCode == HttpStatusCode.PaymentRequired) return new Charged(charge.Booking, IsApproved: false);
+        if (response.StatusCode == HttpStatusCode.PaymentRequired)
+            return new Charged(charge.Booking, IsApproved: false);
         response.EnsureSuccessStatusCode();   // an exception is retried
         return new Charged(charge.Booking, IsApproved: true);
     }

@@ -25,7 +25,8 @@ internal sealed class SalesProjection(IRaft<BoxOffice> office, IConfiguration se
         {
             try
             {
-                var position = await Command(database, "SELECT position FROM progress").ExecuteScalarAsync(stoppingToken)
+                var position = await Command(database, "SELECT position FROM progress")
+                    .ExecuteScalarAsync(stoppingToken)
                     is string stored ? ChangePosition.Parse(stored) : ChangePosition.Beginning;
                 await foreach (var change in office.Changes<Sold>("sales", position, stoppingToken))
                     Store(database, [change.Value], change.Position, replaces: false);
@@ -45,7 +46,8 @@ internal sealed class SalesProjection(IRaft<BoxOffice> office, IConfiguration se
         if (replaces) Command(database, "DELETE FROM sales").ExecuteNonQuery();
         foreach (var (show, seats) in sales)
         {
-            Command(database, "INSERT INTO sales VALUES ($0, $1) ON CONFLICT DO UPDATE SET seats = seats + $1", show, seats)
+            Command(database, "INSERT INTO sales VALUES ($0, $1) ON CONFLICT DO UPDATE SET seats = seats + $1", show,
+                seats)
                 .ExecuteNonQuery();
         }
 

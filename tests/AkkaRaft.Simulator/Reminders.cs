@@ -69,7 +69,9 @@ public sealed class Reminders : TableStateMachine
         };
     }
 
-    /// <summary>For the fingerprint. It throws if the library's state is not what the handlers have asked for.</summary>
+    /// <summary>
+    /// For the fingerprint. It throws if the library's state is not what the handlers have asked for.
+    /// </summary>
     public string Audit()
     {
         var view = Replicated.View;
@@ -80,7 +82,8 @@ public sealed class Reminders : TableStateMachine
             .Select(row => (Noted)Actions.Codec!.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))
             .FirstOrDefault();
         var account = $"timers {string.Join(' ', timers)}; messages {string.Join(' ', messages)}; {last}";
-        return _wrong.Value == "" && timers.SequenceEqual(_timers.Keys) && messages.Order().SequenceEqual(_open.Values.Order())
+        return _wrong.Value == "" && timers.SequenceEqual(_timers.Keys)
+            && messages.Order().SequenceEqual(_open.Values.Order())
             && (last is null || last.Number == _published.Value)
             ? account
             : throw new InvalidOperationException($"{_wrong.Value} At index {Replicated.Applied} there are {account}, "

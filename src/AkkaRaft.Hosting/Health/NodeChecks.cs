@@ -30,8 +30,9 @@ internal static class NodeChecks
     }
 
     static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>
-        node is not null && (await node.GetProgress(cancellationToken)).Status.Actions.Findings().ToList() is [_, ..] all
-            ? $"Group {node.Settings.GroupId}: {string.Join(' ', all.Select(found => $"{found.Verdict} {found.Advice}"))}"
+        node is not null && (await node.GetProgress(cancellationToken)).Status.Actions.Findings()
+            .ToList() is [_, ..] all
+            ? $"Group {node.Settings.GroupId}: {string.Join(' ', all.Select(found => found.Verdict))}"
             : null;
 
     static async Task<string?> WhyDiverged(RaftGroup? node, CancellationToken cancellationToken) =>

@@ -14,7 +14,8 @@ internal static class InjectedOutboxHandlers
 
     static OutboxHandlers.Deliver? Of<T>(IServiceProvider services)
     {
-        if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(IOutboxHandler<T>)) == false) return null;
+        if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(IOutboxHandler<T>)) == false)
+            return null;
         return async (message, context, cancellation) =>
         {
             await using var scope = services.CreateAsyncScope();

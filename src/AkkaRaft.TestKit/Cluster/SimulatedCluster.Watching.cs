@@ -71,7 +71,8 @@ public sealed partial class SimulatedCluster
     internal void OnAttempt(SimulatedNode node, string id, object message)
     {
         _history.View.Now = Now;
-        foreach (var invariant in node.History.Invariants) invariant.OnAttempt(node.View, id, message, node.History.View);
+        foreach (var invariant in node.History.Invariants)
+            invariant.OnAttempt(node.View, id, message, node.History.View);
     }
 
     internal void OnReceived(string id)

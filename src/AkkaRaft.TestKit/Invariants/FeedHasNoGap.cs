@@ -2,7 +2,9 @@ using AkkaRaft.Actions;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>A reader gets exactly the change that follows its position, or an error for which there is a reason.</summary>
+/// <summary>
+/// A reader gets exactly the change that follows its position, or an error for which there is a reason.
+/// </summary>
 internal sealed class FeedHasNoGap : ClusterInvariant
 {
     readonly Dictionary<(string Feed, ChangePosition Change), ActionPlace> _before = [];

@@ -2,7 +2,9 @@ using AkkaRaft.Actions;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>After a recovery no older timer fires, and no older message is delivered, before an operator's order.</summary>
+/// <summary>
+/// After a recovery no older timer fires, and no older message is delivered, before an operator's order.
+/// </summary>
 internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvariant
 {
     LogIndex _seen;

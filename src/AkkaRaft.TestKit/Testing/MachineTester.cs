@@ -104,7 +104,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     }
 
     /// <summary>The names of the timers that are set, in order.</summary>
-    public IReadOnlyList<string> Timers() => [.. View.Timers.All.Scan().Select(row => Encoding.UTF8.GetString(row.Key))];
+    public IReadOnlyList<string> Timers() =>
+        [.. View.Timers.All.Scan().Select(row => Encoding.UTF8.GetString(row.Key))];
 
     /// <summary>The outbox messages of this type that wait for delivery, oldest first.</summary>
     public IReadOnlyList<TMessage> Outbox<TMessage>() => [.. Pending<TMessage>().Select(found => found.Message)];

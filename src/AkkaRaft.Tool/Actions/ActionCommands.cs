@@ -62,9 +62,9 @@ internal static class ActionCommands
         options.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (new Symbol[] { one, held, failed }.Count(symbol => result.GetResult(symbol) is
-                    System.CommandLine.Parsing.OptionResult { Implicit: false }
-                    or System.CommandLine.Parsing.ArgumentResult { Tokens.Count: > 0 }) != 1)
+            bool[] given = [result.GetValue(one) is not null, result.GetValue(held), !isTimer
+                && result.GetValue(failed)];
+            if (given.Count(isGiven => isGiven) != 1)
                 result.AddError($"Give either the {one.Name} of a {noun} or --held{(isTimer ? "" : " or --failed")}.");
         });
         command.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>

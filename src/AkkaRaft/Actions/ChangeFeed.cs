@@ -3,7 +3,9 @@ using AkkaRaft.Actions;
 
 namespace AkkaRaft;
 
-/// <summary>A state machine's stream of changes, which clients read with <c>Changes</c> (docs/change-feeds.md).</summary>
+/// <summary>
+/// A state machine's stream of changes, which clients read with <c>Changes</c> (docs/change-feeds.md).
+/// </summary>
 /// <typeparam name="T">The type of the changes, or their base type.</typeparam>
 public sealed class ChangeFeed<T> where T : notnull
 {
@@ -14,7 +16,9 @@ public sealed class ChangeFeed<T> where T : notnull
     /// <summary>The name by which clients read it.</summary>
     public string Name { get; }
 
-    /// <summary>Appends a change, unless the running command fails. It is serialized at once, to at most 64 KiB.</summary>
+    /// <summary>
+    /// Appends a change, unless the running command fails. It is serialized at once, to at most 64 KiB.
+    /// </summary>
     /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
     public void Publish(T change) => _scope.Publish(Name, change);
 }
@@ -65,7 +69,8 @@ public readonly record struct ChangePosition
     }
 
     /// <summary>The group's history, the index, and the place in that entry.</summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{History:x16}-{Index}-{Ordinal}");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{History:x16}-{Index}-{Ordinal}");
 }
 
 /// <summary>

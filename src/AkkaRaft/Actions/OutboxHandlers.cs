@@ -22,7 +22,8 @@ public sealed class OutboxHandlers : IOutboxSender
     public OutboxHandlers Add<T>(IOutboxHandler<T> handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        _handlers.Add(typeof(T), (message, context, cancellation) => handler.Deliver((T)message, context, cancellation));
+        _handlers.Add(typeof(T), (message, context, cancellation) =>
+            handler.Deliver((T)message, context, cancellation));
         return this;
     }
 

@@ -66,7 +66,8 @@ public sealed partial class RaftClient
         CancellationToken cancellationToken = default) => List(ofOutbox: true, (row, _) =>
     {
         var message = ActionRows.MessageIn(row);
-        return new RaftOutboxMessage(OutboxSection.IdOf(ActionPlace.Of(row.Key), message), (RaftActionState)message.State,
+        return new RaftOutboxMessage(OutboxSection.IdOf(ActionPlace.Of(row.Key), message),
+            (RaftActionState)message.State,
             TypeOf(message.Message), message.HasKey ? message.Key : null, EntryFormat.Time(message.TimeMs),
             message.Error.Length > 0 ? message.Error : null) { Json = JsonOf(message.Message) };
     }, timeout, cancellationToken);
@@ -77,17 +78,20 @@ public sealed partial class RaftClient
     /// <param name="cancellationToken">Ends the wait; the change may still be made.</param>
     /// <returns>How many were selected. After a failover it may be 0 although the change was made.</returns>
     public Task<long> ResumeTimers(RaftSelection selection, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => Order(new(false, false, selection), timeout, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+            Order(new(false, false, selection), timeout, cancellationToken);
 
     /// <summary>Deletes timers, so that they never fire.</summary>
     /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
     public Task<long> DropTimers(RaftSelection selection, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => Order(new(false, true, selection), timeout, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+            Order(new(false, true, selection), timeout, cancellationToken);
 
     /// <summary>Delivers failed or held outbox messages again, with their idempotency keys.</summary>
     /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
     public Task<long> RetryOutbox(RaftSelection selection, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => Order(new(true, false, selection), timeout, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+            Order(new(true, false, selection), timeout, cancellationToken);
 
     /// <summary>Deletes outbox messages. The state machine gets no result for them.</summary>
     /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />

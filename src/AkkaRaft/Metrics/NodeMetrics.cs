@@ -15,6 +15,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
         [.. Enum.GetValues<RaftRole>().Select(role => (role, NameOf(role)))];
 
     readonly KeyValuePair<string, object?>[] _node = TagsOf(settings);
+    long _deliveryFailures;
 
     public static KeyValuePair<string, object?>[] TagsOf(RaftSettings settings) =>
     [
@@ -50,7 +51,9 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public IEnumerable<Measurement<long>> Changes => [new(Actions().Changes, _node)];
 
-    public void DeliveryFailed() => RaftMeter.OutboxFailures.Add(1, _node);
+    public IEnumerable<Measurement<long>> DeliveryFailures => [new(Volatile.Read(ref _deliveryFailures), _node)];
+
+    public void DeliveryFailed() => Interlocked.Increment(ref _deliveryFailures);
 
     Measurement<long> In(string state, long count) => new(count, [.. _node, new("akkaraft.state", state)]);
 

@@ -55,8 +55,9 @@ internal static class RaftMeter
     public static readonly ObservableGauge<long> Outbox = Meter.CreateObservableGauge("akkaraft.outbox.messages",
         () => OfAll(node => node.OutboxMessages), "{message}", "Undelivered outbox messages, by state.");
 
-    public static readonly Counter<long> OutboxFailures = Meter.CreateCounter<long>("akkaraft.outbox.failures",
-        "{attempt}", "Attempts to deliver an outbox message that have failed on a node.");
+    public static readonly ObservableCounter<long> OutboxFailures = Meter.CreateObservableCounter(
+        "akkaraft.outbox.failures", () => OfAll(node => node.DeliveryFailures), "{attempt}",
+        "Attempts to deliver an outbox message that have failed on a node.");
 
     public static readonly ObservableGauge<long> Changes = Meter.CreateObservableGauge("akkaraft.feed.changes",
         () => OfAll(node => node.Changes), "{change}", "The changes that a node's feeds retain.");

@@ -61,9 +61,11 @@ internal sealed class MachineDriver(NodeContext context)
                 $"Node \"{context.Id}\" refuses to start: its state machine has an outbox of {unhandled}, and there is "
                 + $"no handler for it. Nothing was changed. Register an IOutboxHandler<{unhandled.Name}> as a service, "
                 + "or without a host pass it to Raft.Start in OutboxHandlers.");
-        if ((machine.TablesSince is not null || machine.Actions.Types.Any()) && context.Settings.MaxFormat < Formats.Tables)
+        if ((machine.TablesSince is not null || machine.Actions.Types.Any())
+            && context.Settings.MaxFormat < Formats.Tables)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which need format "
+                $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which "
+                    + "need format "
                 + $"{Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
                 + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.WhyNoSnapshots is { } why)

@@ -56,7 +56,8 @@ internal static class StoredEntries
             result = ended.Result is { } result ? TypeNames.PresentIn(result.Manifest) : null,
             error = ended.Error,
         }),
-        NoteEntry { Note: FeedTrimmed trimmed } => ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
+        NoteEntry { Note: FeedTrimmed trimmed } =>
+            ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
         NoteEntry { Note: ActionOrder order } => (order.OfOutbox ? "outbox" : "timer",
             new { order = order.Drops ? "drop" : "resume", selection = $"{order.Selection}" }),
         NoteEntry => ("check", new { begins = entry.Index.Value }),

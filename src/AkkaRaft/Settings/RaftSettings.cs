@@ -95,7 +95,9 @@ public sealed partial class RaftSettings
     /// <summary>The shortest time between two background checks. Default 10 s.</summary>
     public TimeSpan StateCheckInterval { get; private set; }
 
-    /// <summary>The number of undelivered outbox messages at which the leader refuses commands. Default 100,000.</summary>
+    /// <summary>
+    /// The number of undelivered outbox messages at which the leader refuses commands. Default 100,000.
+    /// </summary>
     public int OutboxMaxMessages { get; private set; }
 
     /// <summary>The same limit in bytes. Default 64 MiB.</summary>

@@ -53,13 +53,16 @@ internal sealed class Replica
         _start.Observer?.Restored(last);
     }
 
-    /// <summary>The user's state at this moment, with timers, outbox and feeds; null if it cannot be compared.</summary>
+    /// <summary>
+    /// The user's state at this moment, with timers, outbox and feeds; null if it cannot be compared.
+    /// </summary>
     public ComparableState? Compare()
     {
         if (CompareOwn() is not { } own) return null;
         var view = _state.View;
-        var types = _machine.Actions.Types.Concat(_machine.Commands.Types);
-        return new ComparableState(ComparableState.ContractsOf(_start.Codec, types, [$"{own.Contracts}"]),
+        var contracts = !_machine.Actions.Types.Any() ? own.Contracts
+            : ComparableState.ContractsOf(_start.Codec, _machine.Actions.Types, [$"{own.Contracts}"]);
+        return new ComparableState(contracts,
             own.Count + view.Count, own.Rows.Concat(view.Compared(_start.Codec)));
     }
 

@@ -24,7 +24,8 @@ internal sealed class ReplicatedState
     public FeedSection Feeds { get; } = new();
 
     /// <summary>The same object for as long as nothing in it changes.</summary>
-    public ActionView View => _view is { } known && known.History == History && ReferenceEquals(known.Timers, Timers.View)
+    public ActionView View => _view is { } known && known.History == History
+        && ReferenceEquals(known.Timers, Timers.View)
         && ReferenceEquals(known.Outbox, Outbox.View) && ReferenceEquals(known.Feeds, Feeds.View)
         ? known
         : _view = new ActionView(History, Timers.View, Outbox.View, Feeds.View);
@@ -32,7 +33,9 @@ internal sealed class ReplicatedState
     /// <summary>The latest <see cref="NoOpEntry.Origin"/>.</summary>
     public ulong Origin { get; set; }
 
-    /// <summary>Random, and drawn again after each restore and recovery: two copies of a group never share it.</summary>
+    /// <summary>
+    /// Random, and drawn again after each restore and recovery: two copies of a group never share it.
+    /// </summary>
     public ulong History { get; set; }
 
     /// <summary>In their order in snapshots; the sessions come first.</summary>

@@ -7,7 +7,7 @@ internal static class BarCommands
 {
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
-            Snapshot(), Sizes(), Tls(), Tables(), Idle(), Groups(), Allocations(), Process() };
+            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Idle(), Groups(), Allocations(), Process() };
 
     static Command Recovery()
     {
@@ -34,6 +34,9 @@ internal static class BarCommands
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));
+
+    static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
+        [], (run, _) => ActionsBar.Measure(run));
 
     static Command Idle() => New(OwnBar.Idle, "Three nodes to which nobody says anything: what they use.", [], (run, _) => IdleBar.Measure(run));
 

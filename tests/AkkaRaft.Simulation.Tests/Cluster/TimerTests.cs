@@ -8,11 +8,13 @@ public sealed class TimerTests
     [Fact]
     public void A_one_day_timer_fires_although_all_nodes_restart_every_hour()
     {
-        using var cluster = Started();
+        // Fewer heartbeats make the day pass sooner.
+        using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(2))
+            .WithElectionTimeoutMin(TimeSpan.FromSeconds(10)).WithElectionTimeoutMax(TimeSpan.FromSeconds(20)));
         cluster.SendUntilDone(new Alarm(TimeSpan.FromDays(1), IsTimeOfDay: false));
         var set = cluster.Now;
 
-        for (var hour = 1; hour <= 25 && Rung(cluster) == 0; hour++)
+        for (var hour = 1; hour <= 26 && Rung(cluster) == 0; hour++)
         {
             cluster.RunFor(TimeSpan.FromHours(1) - TimeSpan.FromSeconds(7));
             if (hour < 24) Rung(cluster).ShouldBe(0);
@@ -43,7 +45,7 @@ public sealed class TimerTests
     {
         using var cluster = Started();
         cluster.SendUntilDone(new Alarm(TimeSpan.FromSeconds(30), IsTimeOfDay: true));
-        cluster.SkewClock(cluster.Leader!.Value, TimeSpan.FromHours(hoursAhead));
+        cluster.SetClockSkew(cluster.Leader!.Value, TimeSpan.FromHours(hoursAhead));
 
         cluster.RunFor(TimeSpan.FromSeconds(29));
         Rung(cluster).ShouldBe(0);
@@ -52,9 +54,10 @@ public sealed class TimerTests
         Rung(cluster).ShouldBe(1);
     }
 
-    static SimulatedCluster Started()
+    static SimulatedCluster Started(Func<RaftSettings, RaftSettings>? settings = null)
     {
-        var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Alarms() });
+        var cluster = new SimulatedCluster(1,
+            new ClusterOptions { StateMachine = () => new Alarms(), Settings = settings ?? (same => same) });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         return cluster;

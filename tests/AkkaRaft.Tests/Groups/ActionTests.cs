@@ -146,7 +146,8 @@ public sealed class ActionTests : IDisposable
 
         (await Should.ThrowAsync<OverloadedException>(group.Propose(new Mail("cy", "full")))).Message
             .ShouldContain("outbox");
-        (await group.Diagnose()).ToString().ShouldContain("used up their attempts");
+        (await group.Diagnose()).OddNodes.Select(finding => finding.Cause)
+            .ShouldBe([RaftCause.OutboxFailed, RaftCause.OutboxFull]);
         var listed = await group.Client.ListOutbox().ToListAsync();
         listed.Select(message => message.State)
             .ShouldBe([RaftActionState.Failed, RaftActionState.Pending, RaftActionState.Pending]);

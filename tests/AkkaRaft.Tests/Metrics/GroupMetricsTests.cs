@@ -18,16 +18,20 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_commands_failed_total counter",
         "akkaraft_commit_duration_seconds histogram",
         "akkaraft_entries_applied_total counter",
+        "akkaraft_feed_changes gauge",
         "akkaraft_journal_write_duration_seconds histogram",
         "akkaraft_leader_changes_total counter",
         "akkaraft_node_repairing gauge",
         "akkaraft_node_role gauge",
+        "akkaraft_outbox_failures_total counter",
+        "akkaraft_outbox_messages gauge",
         "akkaraft_peer_lag gauge",
         "akkaraft_proposals_refused_total counter",
         "akkaraft_snapshot_size_bytes gauge",
         "akkaraft_state_diverged gauge",
         "akkaraft_storage_corruptions_total counter",
         "akkaraft_storage_stalled_seconds gauge",
+        "akkaraft_timers gauge",
     ];
 
     static readonly string[] Nodes = ["group=default node=1", "group=default node=2", "group=default node=3"];

@@ -51,14 +51,18 @@ public sealed class FormatTests : IDisposable
         Manifests(Messages.Wire, _wire).ShouldBe(
         [
             "AE append-entries", "AR append-entries-reply-accepted", "CQ verify-request",
-            "CR client-reply-batch", "CY verify-reply", "DQ digest-request", "DR digest-reply", "FQ piece-request",
+            "CR client-reply-batch", "CY verify-reply", "DQ digest-request", "DR digest-reply",
+            "EQ changes-request", "ER changes-reply", "FQ piece-request",
             "FR piece", "GR greeting", "HQ activity-request", "HR activity-reply",
                 "IR install-snapshot-reply-installed",
             "IS install-snapshot", "JP join-probe",
             "KC backup-piece", "KP backup-piece-request", "KQ backup-request", "KR backup-reply-format-2",
-            "LQ leader-request", "LR leader-reply", "MQ membership-request", "MR membership-reply", "NX identity-refused", "PB propose-batch", "PU pulse",
+            "LQ leader-request", "LR leader-reply", "MQ membership-request", "MR membership-reply",
+                "NX identity-refused",
+            "OQ actions-request", "OR actions-reply", "PB propose-batch", "PU pulse",
             "QB query-batch", "RQ read-index-request", "RY read-index-reply", "SQ status-request", "SR status-reply", "TN timeout-now",
-            "TQ transfer-request", "TR transfer-reply", "VQ vote-request", "VR vote-reply", "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
+            "TQ transfer-request", "TR transfer-reply", "UQ clock-request", "UR clock-reply",
+            "VQ vote-request", "VR vote-reply", "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
             "YQ resync-request", "YR resync-reply",
         ]);
         Manifests(Messages.Journal, _journal).ShouldBe(

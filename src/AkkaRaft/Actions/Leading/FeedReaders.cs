@@ -48,7 +48,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
         // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
         // has passed its leader's first entry.
-        var knowsHistory = node.State.Leader is not null
+        var knowsHistory = view.History != 0 && node.State.Leader is not null
             && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
         if (request.History != view.History)
         {

@@ -13,7 +13,7 @@ internal sealed class FeedRetention(NodeContext context, ActiveNode node)
 
     public void Look(ImmutableSortedDictionary<string, FeedView> feeds)
     {
-        if (feeds.IsEmpty || node.State.Applied < _lastTrim) return;
+        if (feeds.IsEmpty || !node.MayPropose || node.State.Applied < _lastTrim) return;
         var (settings, now) = (context.Settings, context.Now.Monotonic);
         var oldest = (GroupClock.Next(node.State).Clock - settings.FeedMaxAge).Ticks;
         var looksAtAges = now >= _lookAtAges;

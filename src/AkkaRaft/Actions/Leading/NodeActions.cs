@@ -91,9 +91,12 @@ internal sealed class NodeActions
         _mustLook = false;
         var (timers, outbox, feeds) = _leading ??= (new TimerFiring(_context, _node),
             new OutboxDelivery(_context, _node, _types), new FeedRetention(_context, _node));
+        // Each of them may step the core, which may end the leadership.
+        var first = timers.Look(View.Timers);
+        var second = _node.MayPropose ? outbox.Look(View.Outbox) : TimeSpan.MaxValue;
         feeds.Look(View.Feeds);
-        var (first, second) = (timers.Look(View.Timers), outbox.Look(View.Outbox));
-        if ((first < second ? first : second) is var next && (next >= _wakeAt || next - Now > LongestSleep)) return;
+        var next = first < second ? first : second;
+        if (!_node.MayPropose || next >= _wakeAt || next - Now > LongestSleep) return;
         _wakeAt = next;
         _context.Timers.SetTimer(WakeTimer, Wake.Instance, next - Now > ShortestSleep ? next - Now : ShortestSleep);
     }

@@ -149,7 +149,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     {
         if (result is null) return null;
         if (!types.IsCommand(result.GetType()) || types.IsRetired(result.GetType()))
-            throw new InvalidOperationException($"The handler has returned a {result.GetType()}, which is not a command "
+            throw new InvalidOperationException($"The handler has returned a {result.GetType()}, which is not a "
+                + "command "
                 + "of the state machine. Return a command, or null.");
         var codec = context.Options.Codec;
         var written = codec.Encode(result, Formats.Actions);

@@ -5,7 +5,8 @@ using AkkaRaft.Tables;
 namespace AkkaRaft.Actions;
 
 /// <summary>Asks the leader for a page, or gives it an order. The next leader is asked again.</summary>
-internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order, TimeSpan timeout, TimeSpan deadline)
+internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order, TimeSpan timeout,
+    TimeSpan deadline)
     : RequestOperation<ActionsReply>(timeout, deadline)
 {
     bool _wasSent;

@@ -30,14 +30,15 @@ internal static class ActionRows
         new Row(bytes.ToByteArray()) is { IsWellFormed: true } row ? row : throw WireChecks.Bad("a row is malformed"));
 
     /// <summary>For state checks: the payload is decoded, so that it does not matter which build wrote it.</summary>
-    public static ComparedRow Compared(string table, object key, IPayloadCodec codec, Func<(IMessage, Payload)> read)
+    public static ComparedRow Compared(string table, object key, IPayloadCodec codec, Func<(IMessage, Payload?)> read)
     {
         var encoded = new System.Buffers.ArrayBufferWriter<byte>(32);
         KeyEncoding.Write(encoded, key);
         return new ComparedRow(table, encoded.WrittenMemory, () =>
         {
             var (rest, payload) = read();
-            byte[] bytes = [.. rest.ToByteArray(), .. codec.Canonical(codec.Decode(payload)).Span];
+            byte[] bytes = [.. rest.ToByteArray(), .. payload is null ? [] : codec.Canonical(codec.Decode(payload))
+                .Span];
             return new CanonicalBytes(bytes);
         });
     }

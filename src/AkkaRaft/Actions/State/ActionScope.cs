@@ -88,7 +88,9 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public void Discard() => _staged.Clear();
 
-    /// <summary>After a restore: what this build could not run must stop the start, not the group hours later.</summary>
+    /// <summary>
+    /// After a restore: what this build could not run must stop the start, not the group hours later.
+    /// </summary>
     public void RequireHandlers()
     {
         Require(state.Timers.Restored.Values, "timers", "command handler",

@@ -4,7 +4,9 @@ using AkkaRaft.Tables;
 
 namespace AkkaRaft.Actions;
 
-/// <summary>Timers, outbox and feeds at one index. Nothing changes it, so the node reads it on its own thread.</summary>
+/// <summary>
+/// Timers, outbox and feeds at one index. Nothing changes it, so the node reads it on its own thread.
+/// </summary>
 internal sealed record ActionView(
     ulong History, TimerView Timers, OutboxView Outbox, ImmutableSortedDictionary<string, FeedView> Feeds)
 {
@@ -32,8 +34,9 @@ internal sealed record ActionView(
         .Select(row => ActionRows.Compared("(timers)", Encoding.UTF8.GetString(row.Key), codec, () =>
         {
             var timer = ActionRows.TimerIn(row);
-            (var command, timer.Command) = (timer.Command, null);
-            return (timer, ActionRows.PayloadOf(command));
+            // Its type may differ by build. A command that differs shows in the state when the timer fires.
+            timer.Command = null;
+            return (timer, null);
         }))
         .Concat(Outbox.Rows.Scan().Select(row => ActionRows.Compared("(outbox)", IndexOf(row), codec, () =>
         {

@@ -21,7 +21,9 @@ internal sealed class TimerSection : IStateSection
     /// <summary>One command of each type that the last snapshot had.</summary>
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
 
-    /// <summary>Due (8), the entry that set it (8), and its name: all that a firing needs, in the order of time.</summary>
+    /// <summary>
+    /// Due (8), the entry that set it (8), and its name: all that a firing needs, in the order of time.
+    /// </summary>
     public static byte[] DueKey(ReadOnlySpan<byte> name, Proto.Timer timer)
     {
         var key = new byte[16 + name.Length];
@@ -74,7 +76,8 @@ internal sealed class TimerSection : IStateSection
     public long Obey(ActionOrder order)
     {
         var selected = 0L;
-        foreach (var row in order.Selection.Name is { } name ? [_all.Find(Encoding.UTF8.GetBytes(name))] : View.All.Scan())
+        foreach (var row in order.Selection.Name is { } name
+            ? [_all.Find(Encoding.UTF8.GetBytes(name))] : View.All.Scan())
         {
             if (!row.Exists) continue;
             var timer = ActionRows.TimerIn(row);

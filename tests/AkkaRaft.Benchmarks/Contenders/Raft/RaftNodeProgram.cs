@@ -19,6 +19,7 @@ internal static class RaftNodeProgram
             BulkMachine.Name => Props.Create(() => new BulkMachine()),
             TableMachine.Name => Props.Create(() => new TableMachine(false)),
             TableMachine.Throwing => Props.Create(() => new TableMachine(true)),
+            ActingMachine.Name => Props.Create(() => new ActingMachine()),
             _ => Props.Create(() => new ValueMachine()),
         };
         var own = RaftSettings.Create(system);
