@@ -110,7 +110,10 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <summary>The outbox messages of this type that wait for delivery, oldest first.</summary>
     public IReadOnlyList<TMessage> Outbox<TMessage>() => [.. Pending<TMessage>().Select(found => found.Message)];
 
-    /// <summary>Delivers the messages of this type that wait now, in order, and applies the results.</summary>
+    /// <summary>
+    /// Delivers the messages of this type that wait now, in order, and applies the results. As in a group, a message
+    /// waits while an earlier one with its key is undelivered.
+    /// </summary>
     /// <param name="handler">Returns a command or null. If it throws, the message has used up its attempts.</param>
     /// <returns>How many messages it was given.</returns>
     /// <exception cref="CommandFailedException">The handler of a result has thrown.</exception>
@@ -118,9 +121,11 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public int Deliver<TMessage>(Func<TMessage, object?> handler)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        var waiting = Pending<TMessage>().ToList();
-        foreach (var (place, message) in waiting)
+        var given = 0;
+        foreach (var (place, message) in Pending<TMessage>().ToList())
         {
+            if (IsBlocked(place)) continue;
+            given++;
             object? result = null;
             string? error = null;
             try
@@ -136,7 +141,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             Append(id => new NoteEntry(id, Time, ended));
         }
 
-        return waiting.Count;
+        return given;
     }
 
     /// <summary>All that was published to a feed, in order.</summary>
@@ -216,6 +221,11 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 yield return (ActionPlace.Of(row.Key), message);
         }
     }
+
+    bool IsBlocked(ActionPlace place) =>
+        ActionRows.MessageIn(View.Outbox.Rows.Find(place.Key)) is { HasKey: true, Key: var key }
+        && View.Outbox.Rows.Scan().TakeWhile(row => ActionPlace.Of(row.Key) != place)
+            .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
 
     object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using AkkaRaft.Actions;
 
 namespace AkkaRaft;
@@ -33,6 +34,7 @@ public readonly record struct Change<T>(ChangePosition Position, DateTimeOffset 
 /// A position in a group's change feeds, the same on every node. Store it as the text of <see cref="ToString"/>. The
 /// default is <see cref="Beginning"/>.
 /// </summary>
+[JsonConverter(typeof(ChangePositionConverter))]
 public readonly record struct ChangePosition
 {
     internal ChangePosition(ulong history, ActionPlace place) =>

@@ -29,6 +29,7 @@ public sealed class OutboxHandlers : IOutboxSender
 
     bool IOutboxSender.Handles(Type outbox) => Find(outbox) is not null;
 
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "A handler may block. The simulation has its own sender.")]
     [SuppressMessage("Design", "CA1031", Justification = "Whatever a handler throws is a failed attempt.")]
     void IOutboxSender.Send(OutboxAttempt attempt) => _ = Task.Run(async () =>
     {

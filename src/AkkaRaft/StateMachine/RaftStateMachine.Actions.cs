@@ -44,8 +44,14 @@ public abstract partial class RaftStateMachine
     /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
     /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
     /// <exception cref="ArgumentException">The command has no handler, or more than 64 KiB.</exception>
-    protected void After(TimeSpan delay, string name, object command, bool holdAfterRestore = true) =>
+    protected void After(TimeSpan delay, string name, object command, bool holdAfterRestore = true)
+    {
+        // It is -1 ms, and would fire at once.
+        if (delay == Timeout.InfiniteTimeSpan)
+            throw new ArgumentOutOfRangeException(nameof(delay), $"The timer \"{name}\" has an infinite delay. For a "
+                + "timer that must never fire, call CancelTimer.");
         Actions.SetTimer(name, command, holdAfterRestore, delay);
+    }
 
     /// <summary>Sets a timer that fires when the wall clocks of a majority of the voters have reached a time.</summary>
     /// <param name="time">A time in the past fires as soon as possible.</param>
@@ -55,6 +61,13 @@ public abstract partial class RaftStateMachine
     /// <inheritdoc cref="After" path="/exception" />
     protected void At(DateTimeOffset time, string name, object command, bool holdAfterRestore = true) =>
         Actions.SetTimer(name, command, holdAfterRestore, at: time);
+
+    /// <inheritdoc cref="At(DateTimeOffset, string, object, bool)" />
+    /// <remarks>It must be UTC: any other would be converted by the time zone of each node.</remarks>
+    protected void At(DateTime time, string name, object command, bool holdAfterRestore = true) =>
+        At(time.Kind == DateTimeKind.Utc ? new DateTimeOffset(time) : throw new ArgumentException(
+            $"The time of the timer \"{name}\" is not UTC, and the nodes' time zones may differ. Pass a "
+            + "DateTimeOffset, or a DateTime of the kind Utc.", nameof(time)), name, command, holdAfterRestore);
 
     /// <summary>Sets a timer that fires after each period until it is canceled; once for all turns it missed.</summary>
     /// <param name="period">At least 10 ms.</param>

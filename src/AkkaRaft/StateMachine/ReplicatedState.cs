@@ -57,6 +57,9 @@ internal sealed class ReplicatedState
     /// <summary>The latest <see cref="NoOpEntry.Seed"/>.</summary>
     public UInt128 Seed { get; set; }
 
+    /// <summary>Never 0.</summary>
+    public ulong ShortSeed => Math.Max(1, (ulong)Seed ^ (ulong)(Seed >> 64));
+
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
     public int Version => Agreed?.Version ?? 1;
 
@@ -76,7 +79,7 @@ internal sealed class ReplicatedState
 
         Format = moment.Format;
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
-        if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin);
+        if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin, entry);
         // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
         var now = Format < Formats.GroupClock
             ? time
@@ -87,9 +90,12 @@ internal sealed class ReplicatedState
 
     // The original group may have fired and delivered all of these after the state was copied, or may still run. A
     // leader acts only when it has applied its first entry, which is this one or a later one: so none acts before this.
-    void BeginHistory(ulong origin)
+    void BeginHistory(ulong origin, LogEntry entry)
     {
-        (Origin, History) = (origin, Math.Max(1, (ulong)Seed ^ (ulong)(Seed >> 64)));
+        // A group that was never restored has only switched its format.
+        var isFirst = Origin == 0 && entry.Id.Term.Value < Consensus.ManualRecovery.TermsAhead;
+        (Origin, History) = (origin, ShortSeed);
+        if (isFirst) return;
         Timers.Hold();
         Outbox.Hold();
     }

@@ -27,8 +27,7 @@ internal static class ActionsBar
                 await Rate(run, feed));
             var (read, behind) = await RateWithReader(run, feed);
             rounds.Add((without, pending, published, read, behind));
-            run.Say($"round {round}: writes/s: {without:0}; with timers {pending:0}; published {published:0}; read "
-                + $"{read:0}");
+            run.Say($"round {round}, writes/s: {without:0}; timers {pending:0}; feed {published:0}; read {read:0}");
         }
 
         var late = await Lateness(plain);

@@ -40,6 +40,23 @@ public sealed class TimerTests
         Rung(cluster).ShouldBe(1);
     }
 
+    [Fact]
+    public void A_timer_that_was_set_in_format_4_fires_after_the_upgrade()
+    {
+        var format = 4;
+        using var cluster = Started(settings => settings.WithMaxFormat(format));
+        cluster.SendUntilDone(new Alarm(TimeSpan.FromSeconds(1), IsTimeOfDay: false));
+        cluster.RunFor(TimeSpan.FromSeconds(5));
+        Rung(cluster).ShouldBe(0);
+
+        format = 5;
+        for (var node = 1; node <= 3; node++) cluster.Crash(node);
+        for (var node = 1; node <= 3; node++) cluster.Restart(node);
+        cluster.RunFor(TimeSpan.FromSeconds(10));
+
+        Rung(cluster).ShouldBe(1);
+    }
+
     [Theory, InlineData(1), InlineData(-1)]
     public void The_leaders_wrong_wall_clock_neither_hastens_nor_delays_a_time_of_day(int hoursAhead)
     {

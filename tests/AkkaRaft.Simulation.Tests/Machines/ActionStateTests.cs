@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace AkkaRaft.Simulation.Tests.Machines.Acting;
 
 /// <summary>Timers, outbox and feeds as replicated state, on one machine.</summary>
@@ -68,11 +70,32 @@ public sealed class ActionStateTests
     [InlineData("no name", "1 to 256 characters")]
     [InlineData("no period", "period")]
     [InlineData("position", "Read it in a query")]
+    [InlineData("infinite", "call CancelTimer")]
+    [InlineData("local time", "is not UTC")]
     public void A_mistake_fails_its_command(string mistake, string error)
     {
         using var tester = new MachineTester<Actor>();
 
         Should.Throw<CommandFailedException>(() => tester.Apply(new Do(mistake))).Message.ShouldContain(error);
+    }
+
+    [Fact]
+    public void A_failed_message_blocks_later_ones_with_its_key()
+    {
+        using var tester = new MachineTester<Actor>();
+        tester.Apply(new Do("keyed"));
+        tester.Apply(new Do("keyed"));
+
+        tester.Deliver<Do>(_ => throw new IOException()).ShouldBe(1);
+        tester.Deliver<Do>(_ => null).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_position_survives_JSON()
+    {
+        var position = ChangePosition.Parse("00000000000000ab-7-2");
+
+        JsonSerializer.Deserialize<ChangePosition>(JsonSerializer.Serialize(position)).ShouldBe(position);
     }
 
     [Fact]
@@ -162,6 +185,15 @@ public sealed class ActionStateTests
                     break;
                 case "no period":
                     Every(TimeSpan.Zero, "x", command);
+                    break;
+                case "infinite":
+                    After(Timeout.InfiniteTimeSpan, "x", command);
+                    break;
+                case "local time":
+                    At(new DateTime(2030, 1, 1), "x", command);
+                    break;
+                case "keyed":
+                    _outbox.Send(command, key: "one");
                     break;
                 case "position":
                     _log.Publish($"{FeedPosition}");

@@ -146,7 +146,7 @@ public sealed class ActionTests : IDisposable
 
         (await Should.ThrowAsync<OverloadedException>(group.Propose(new Mail("cy", "full")))).Message
             .ShouldContain("outbox");
-        (await group.Diagnose()).OddNodes.Select(finding => finding.Cause)
+        (await group.Diagnose()).OddNodes.Findings.Select(finding => finding.Cause)
             .ShouldBe([RaftCause.OutboxFailed, RaftCause.OutboxFull]);
         var listed = await group.Client.ListOutbox().ToListAsync();
         listed.Select(message => message.State)

@@ -15,12 +15,14 @@ namespace AkkaRaft.Actions;
 internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, MachineTypes types)
 {
     static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan BetweenOffers = TimeSpan.FromSeconds(1);
 
     // Each message is in one of these, or waits in the line of its key.
     readonly Queue<Delivery> _ready = [];
     readonly List<Running> _running = [];
     readonly PriorityQueue<Delivery, (TimeSpan At, ActionPlace Place)> _backingOff = new();
     readonly List<(Delivery Delivery, DeliveryEnded Outcome)> _ended = [];
+    readonly List<(Delivery Delivery, object Result)> _unagreed = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _appended = [];
     readonly List<Delivery> _parked = [];
 
@@ -30,6 +32,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     OutboxView _view = ActionView.Empty.Outbox;
     ActionPlace _lastSeen;
     TimeSpan? _warnedAt;
+    TimeSpan _reofferAt;
 
     RaftSettings Settings => context.Settings;
 
@@ -49,6 +52,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
 
         while (_backingOff.TryPeek(out _, out var retry) && retry.At <= now) Reconsider(_backingOff.Dequeue());
         while (_running.Count < Settings.OutboxMaxConcurrent && _ready.TryDequeue(out var next)) Start(next, now);
+        Reoffer(now);
         Append();
 
         var timeout = _running is [var earliest, ..] ? earliest.Deadline : TimeSpan.MaxValue;
@@ -59,16 +63,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     {
         if (_running.Find(running => running.Attempt == ended.Attempt) is not { } found) return;
         _running.Remove(found);
-        try
-        {
-            if (ended.Error is { } error) Fail(found.Delivery, error);
-            else _ended.Add((found.Delivery, new DeliveryEnded(found.Delivery.Place, Encode(ended.Result), null)));
-        }
-        catch (Exception cause) when (cause is PayloadUnwritableException or PayloadUnreadableException
-            or InvalidOperationException)
-        {
-            Fail(found.Delivery, cause);
-        }
+        if (ended.Error is { } error) Fail(found.Delivery, error);
+        else Succeed(found.Delivery, ended.Result);
     }
 
     public void CancelAll() => _running.ForEach(running => _ = running.Cancellation.CancelAsync());
@@ -81,7 +77,13 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         {
             List<Delivery> waiting = [.. _parked];
             _parked.Clear();
-            while (_backingOff.TryDequeue(out var early, out _)) waiting.Add(early);
+            while (_backingOff.TryDequeue(out var early, out _))
+            {
+                // The order may be about another message, so the early attempt does not count.
+                early.Attempts = Math.Max(0, early.Attempts - 1);
+                waiting.Add(early);
+            }
+
             waiting.ForEach(Reconsider);
         }
 
@@ -144,30 +146,73 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         }
     }
 
-    // It passes the checks of a client's command: in the log, one that a member cannot apply would stop that member.
-    Payload? Encode(object? result)
+    void Succeed(Delivery delivery, object? result)
     {
-        if (result is null) return null;
+        try
+        {
+            var (command, whyNot) = result is null ? default : Encode(result);
+            if (whyNot is null)
+            {
+                _ended.Add((delivery, new DeliveryEnded(delivery.Place, command, null)));
+                return;
+            }
+
+            // The receiver has acted. During a rolling upgrade the result waits until all members can apply it.
+            _unagreed.Add((delivery, result!));
+            if (MayWarn())
+                context.Log.Warning("node {0}: outbox message {1} is delivered, and its result waits: {2}", context.Id,
+                    delivery.Id, QuotedError.WithoutOutcome(whyNot));
+        }
+        catch (Exception cause) when (cause is PayloadUnwritableException or PayloadUnreadableException
+            or InvalidOperationException)
+        {
+            Fail(delivery, cause);
+        }
+    }
+
+    void Reoffer(TimeSpan now)
+    {
+        if (_unagreed.Count == 0 || now < _reofferAt) return;
+        _reofferAt = now + BetweenOffers;
+        var waiting = _unagreed.ToList();
+        _unagreed.Clear();
+        foreach (var (delivery, result) in waiting)
+        {
+            if (Find(delivery) is null) Reconsider(delivery);
+            else Succeed(delivery, result);
+        }
+    }
+
+    // It passes the checks of a client's command: in the log, one that a member cannot apply would stop that member.
+    (Payload? Command, string? WhyNot) Encode(object result)
+    {
         if (!types.IsCommand(result.GetType()) || types.IsRetired(result.GetType()))
             throw new InvalidOperationException($"The handler has returned a {result.GetType()}, which is not a "
-                + "command "
-                + "of the state machine. Return a command, or null.");
+                + "command of the state machine. Return a command, or null.");
         var codec = context.Options.Codec;
         var written = codec.Encode(result, Formats.Actions);
-        var (command, whyNot) = node.Upgrades.ForAllMembers(written, codec.Inspect(written));
-        return command is null ? throw new InvalidOperationException(QuotedError.WithoutOutcome(whyNot!))
-            : command.Bytes.Length <= Settings.MaxCommandSize ? command
-            : throw new InvalidOperationException($"The handler's result has {command.Bytes.Length} bytes, and "
+        if (written.Bytes.Length > Settings.MaxCommandSize)
+            throw new InvalidOperationException($"The handler's result has {written.Bytes.Length} bytes, and "
                 + $"max-command-size allows {Settings.MaxCommandSize}.");
+        var offered = node.Upgrades.ForAllMembers(written, codec.Inspect(written));
+        return offered.Command?.Bytes.Length > Settings.MaxCommandSize
+            ? (null, "In the form that all members read, it exceeds max-command-size.")
+            : offered;
+    }
+
+    bool MayWarn()
+    {
+        if (context.Now.Monotonic - _warnedAt < BetweenWarnings) return false;
+        _warnedAt = context.Now.Monotonic;
+        return true;
     }
 
     void Fail(Delivery delivery, Exception cause)
     {
         var (now, isLast) = (context.Now.Monotonic, delivery.Attempts >= Settings.OutboxMaxAttempts);
         context.Metrics.DeliveryFailed();
-        if (!(now - _warnedAt < BetweenWarnings))
+        if (MayWarn())
         {
-            _warnedAt = now;
             context.Log.Warning(cause, "node {0}: attempt {1} of {2} to deliver outbox message {3} has failed: {4} {5}",
                 context.Id, delivery.Attempts, Settings.OutboxMaxAttempts, delivery.Id, cause.Message,
                 isLast ? "It is kept for akkaraft outbox retry." : "It will be retried.");

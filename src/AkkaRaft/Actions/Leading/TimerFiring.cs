@@ -1,3 +1,5 @@
+using Akka.Event;
+using AkkaRaft.Consensus;
 using AkkaRaft.Node;
 using AkkaRaft.Protocol;
 using AkkaRaft.Tables;
@@ -24,6 +26,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
 
     (TimerView? View, long Clock, long Wall) _next;
     TimeSpan? _askedAt;
+    bool _hasWarned;
 
     public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
 
@@ -33,6 +36,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
         while (_byIndex.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
             _inFlight.Remove(_byIndex.Dequeue().Firing);
         if (view.ByClock.Count + view.ByWall.Count == 0) return TimeSpan.MaxValue;
+        if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
         // The core's time is that of its last step.
         var now = context.Now.Monotonic;
@@ -49,6 +53,15 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
         if (_inFlight.Count >= MaxInFlight) return TimeSpan.MaxValue;
         var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
         return _next.Wall != long.MaxValue && AskForClocks(now) is var byWall && byWall < byClock ? byWall : byClock;
+    }
+
+    TimeSpan AwaitFormat()
+    {
+        if (_hasWarned || FormatSwitch.HeldUp(node.State) is not { } why) return TimeSpan.MaxValue;
+        _hasWarned = true;
+        context.Log.Warning("node {0}: timers are set, and none fires before the group has format {1}: {2}. Upgrade "
+            + "all members, and remove akka.raft.max-format.", context.Id, Formats.Actions, why);
+        return TimeSpan.MaxValue;
     }
 
     /// <returns>When the first one is due that is neither in flight nor collected.</returns>

@@ -48,7 +48,8 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
     /// <summary>A batch with at least one change.</summary>
     async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)
     {
-        for (var (failures, unknown) = (0, 0); ; _turn++)
+        HashSet<NodeId> withoutFeed = [];
+        for (var failures = 0; ; _turn++)
         {
             var nodes = client.KnownNodes;
             try
@@ -57,6 +58,7 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
                 if (failures++ >= nodes.Count)
                 {
                     failures = 0;
+                    if (nodes.Count > 0) await client.Pause(cancellationToken);
                     await client.FindLeader(Patience, cancellationToken);
                     if ((nodes = client.KnownNodes).Count == 0) continue;
                 }
@@ -68,10 +70,16 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
 
                 if (batch.Outcome == ChangesOutcome.Read) return batch;
                 // During a rolling upgrade another node may have the feed.
-                if (batch.Outcome == ChangesOutcome.UnknownFeed && ++unknown < nodes.Count) continue;
+                if (batch.Outcome == ChangesOutcome.UnknownFeed)
+                {
+                    withoutFeed.Add(node.Id);
+                    if (!nodes.All(known => withoutFeed.Contains(known.Id))) continue;
+                }
+
                 if (batch.Outcome != ChangesOutcome.Unavailable) throw ErrorOf(batch.Outcome, node, after);
             }
-            catch (RaftException down) when (down is NodeUnreachableException or NotLeaderException)
+            catch (RaftException down) when (down is NodeUnreachableException or NotLeaderException
+                or OverloadedException)
             {
                 // The next node.
             }

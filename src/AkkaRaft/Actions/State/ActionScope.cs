@@ -33,7 +33,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
         var timer = new Proto.Timer
         {
-            Command = Encode(command, isReadHere: true),
+            Command = Encode(command),
             SetAt = entry.Index.Value,
             Due = at?.UtcTicks ?? entry.GroupClock.Ticks + Math.Max(0, delay.Ticks),
             IsWall = at is not null,
@@ -52,12 +52,12 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public string Send(object message, string? key)
     {
-        var entry = Running("An outbox message was sent");
+        var entry = RunningInFormat("An outbox message was sent");
         var place = new ActionPlace(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
-            Message = Encode(message, isReadHere: true),
-            History = state.History,
+            Message = Encode(message),
+            Seed = state.ShortSeed,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         };
         if (key is not null) stored.Key = RaftSelection.Checked(key);
@@ -67,10 +67,10 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public void Publish(string feed, object change)
     {
-        var entry = Running("A change was published");
+        var entry = RunningInFormat("A change was published");
         var row = ActionRows.Of(new ActionPlace(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
-            Change_ = Encode(change, isReadHere: false),
+            Change_ = Encode(change),
             Clock = entry.GroupClock.Ticks,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         });
@@ -118,25 +118,25 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         }
     }
 
-    EntryContext Running(string what)
-    {
-        if (!scope.IsRunning)
-            throw new InvalidOperationException($"{what} outside a command handler: in a query, a constructor, "
-                + "OnMessage, or after an await. Nothing was changed. Do it in a command handler or a Version step.");
-        return state.Format >= Formats.Actions ? scope.Entry!.Value : throw new InvalidOperationException(
-            $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
-            + "akka.raft.max-format before a handler does it, or register that handler for a new Version.");
-    }
+    EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
+        $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
+        + "changed. Do it in a command handler or a Version step.");
 
-    Proto.Payload Encode(object value, bool isReadHere)
+    // Timers need no such check: they wait in the state until the group has the format.
+    EntryContext RunningInFormat(string what) =>
+        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
+            $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
+            + "akka.raft.max-format before a handler does it.");
+
+    Proto.Payload Encode(object value)
     {
         ArgumentNullException.ThrowIfNull(value);
         var payload = Codec!.Encode(value, Formats.Actions);
         if (payload.Bytes.Length > MaxBytes)
             throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
                 + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");
-        // What cannot be read back fails this command, instead of stopping every node later.
-        if (isReadHere) Codec.Decode(payload);
+        // What cannot be read back fails this command, instead of stopping every node or reader later.
+        Codec.Decode(payload);
         return EntryFormat.Write(payload);
     }
 }

@@ -14,6 +14,9 @@ internal sealed record ActionView(
 
     public long Count => Timers.All.Count + Outbox.Rows.Count + Changes;
 
+    public long Bytes => Timers.All.Bytes + Outbox.Rows.Bytes
+        + (Feeds.IsEmpty ? 0 : Feeds.Values.Sum(feed => feed.Rows.Bytes));
+
     public bool IsEmpty => Timers.All.Count + Outbox.Rows.Count == 0 && Feeds.IsEmpty;
 
     long Changes => Feeds.Values.Sum(feed => feed.Rows.Count);

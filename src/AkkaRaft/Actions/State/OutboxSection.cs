@@ -21,9 +21,12 @@ internal sealed class OutboxSection : IStateSection
     /// <summary>One message of each type that the last snapshot had.</summary>
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
 
-    /// <summary>It has the history in which the message was sent, so it stays the same after a restore.</summary>
+    /// <summary>
+    /// It has the seed of the leadership in which the message was sent. So it stays the same after a restore, and two
+    /// copies of a group never give one id to different messages.
+    /// </summary>
     public static string IdOf(ActionPlace place, Proto.OutboxMessage message) =>
-        new ChangePosition(message.History, place).ToString();
+        new ChangePosition(message.Seed, place).ToString();
 
     /// <summary>Null removes it.</summary>
     public void Set(ReadOnlySpan<byte> key, Proto.OutboxMessage? message)

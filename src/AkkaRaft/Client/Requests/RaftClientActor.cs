@@ -104,7 +104,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case LeaderReply reply:
                 if (reply.WhyNone is { } why) _view.LastRefusal = ClientErrors.Quoted(reply.From, why);
                 _search.Learn(reply.Members);
-                if (_discovery is not null && reply.Members.Count > 0) _intake.Members = reply.Members;
+                if (reply.Members.Count > 0) _intake.Members = reply.Members;
                 OnHint(reply.From, reply.Leader);
                 break;
             case Discovered found:

@@ -34,9 +34,11 @@ internal static class FormatSwitch
             Origin = format >= Formats.Tables ? OriginOf(node) : 0,
         };
 
-    // A restore always has another cluster id, and a recovery another mark.
+    // A restore has another cluster id, and a forced recovery another mark. Both, and a start that accepts lost rows,
+    // also skip a million terms. Half as many elections would only hold the timers and messages without need.
     static ulong OriginOf(NodeState node) => node.Options.ClusterHash
-        ^ (Configuration.IsRecovery(node.Configuration.RecoveryMark) ? node.Configuration.RecoveryMark : 0);
+        ^ (Configuration.IsRecovery(node.Configuration.RecoveryMark) ? node.Configuration.RecoveryMark : 0)
+        ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
     /// <summary>
     /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one, if
