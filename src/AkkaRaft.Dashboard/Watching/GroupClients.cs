@@ -22,7 +22,18 @@ internal sealed class GroupClients(Func<IEnumerable<RaftClient>> groups)
                 _ = own.DisposeAsync().AsTask();
             }
 
-            foreach (var (name, client) in given) _all.TryAdd(name, (client, client.Another()));
+            foreach (var (name, client) in given.Where(group => !_all.ContainsKey(group.Key)))
+            {
+                try
+                {
+                    _all.Add(name, (client, client.Another()));
+                }
+                catch (ClientClosedException)
+                {
+                    // Its ActorSystem is terminating. The other groups are still shown.
+                }
+            }
+
             return _all.ToDictionary(group => group.Key, group => group.Value.Own);
         }
     }

@@ -7,6 +7,17 @@ public sealed class DataTests
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     [Fact]
+    public async Task A_group_whose_actor_system_has_ended_does_not_break_the_page()
+    {
+        await using var cluster = new LocalCluster(1, "dashboard-ended");
+        var client = cluster.Start(1).Client;
+        await cluster.Stop(1);
+        await using var page = await ServedPage.Start(options => options.Clients.Add(client));
+
+        (await page.Data())["groups"]!.AsArray().ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task The_data_tell_of_the_leader_and_of_silent_nodes()
     {
         await using var cluster = new LocalCluster(3, "dashboard-data");
