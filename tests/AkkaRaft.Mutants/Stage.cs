@@ -139,8 +139,8 @@ internal sealed partial class UnitStage : Stage
 }
 
 /// <summary>
-/// Runs the tests with Category=Hunt. They take seeds 1 to AKKARAFT_HUNT_SEEDS and the profile AKKARAFT_HUNT_FAULTS,
-/// and print "seed S of N: what is broken" at the first failure.
+/// Runs the tests with Category=Hunt. They take seeds 1 to AKKARAFT_HUNT_SEEDS for each of AKKARAFT_HUNT_FAULTS
+/// and AKKARAFT_HUNT_MACHINES, and print "seed S of N: what is broken" at the first failure.
 /// </summary>
 internal sealed class SimulationStage(int seeds) : Stage
 {
@@ -157,9 +157,13 @@ internal sealed class SimulationStage(int seeds) : Stage
         new Dictionary<string, string>
         {
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),
-            ["AKKARAFT_HUNT_FAULTS"] = FaultsFor(mutant),
+            ["AKKARAFT_HUNT_FAULTS"] = IsOfActions(tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
+            ["AKKARAFT_HUNT_MACHINES"] = IsOfActions(tree, mutant) ? "actions" : "map,tables",
             ["AKKARAFT_SHRINK"] = "0",
         }, time, stop);
+
+    static bool IsOfActions(Tree tree, Mutant? mutant) => mutant?.Changes.Any(change =>
+        tree.SourceOf(change.File).StartsWith("src/AkkaRaft/Actions/", StringComparison.Ordinal)) == true;
 
     // What members agree on matters only where they differ.
     static string FaultsFor(Mutant? mutant) =>

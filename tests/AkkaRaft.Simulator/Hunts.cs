@@ -76,7 +76,7 @@ public static class Hunts
             .StateMachine(() => new Reminders()).NextStateMachine(() => new Reminders()).Faults(faults)
             .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
                 .WithOutboxMaxConcurrent(3).WithOutboxMaxAttempts(3).WithOutboxTimeout(TimeSpan.FromSeconds(1))
-                .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(40)
+                .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(8)
                 .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
             .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
             .Clients(3, Reminders.Input),

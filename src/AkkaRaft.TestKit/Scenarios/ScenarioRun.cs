@@ -120,6 +120,8 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         if (plan.Recovers) cluster.MendRecoveries(healed - cluster.Now);
         if (plan.WipesDisks) cluster.MendWipedDisks(healed - cluster.Now);
         if (plan.Upgrades) cluster.RunUntil(Conditions.Upgraded, healed - cluster.Now);
+        // Held or failed messages may fill the outbox, which refuses commands until the operator acts.
+        cluster.Actions.Settle(healed);
         // Each client must be served again, if need be after several tries.
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);

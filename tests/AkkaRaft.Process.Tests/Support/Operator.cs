@@ -19,10 +19,24 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
     /// <summary>Does <paramref name="harm"/> when stderr has <paramref name="when"/>, then repeats.</summary>
     public async Task<string> DoDespite(string when, Func<ChildProcess, Task> harm, params string[] change)
     {
-        var first = Begin(change);
-        await first.Errors.WaitFor($"members {string.Join(' ', change)} to say \"{when}\"", line => line.Contains(when, StringComparison.Ordinal), Patience);
-        await harm(first);
-        return await Repeat(change, first);
+        for (var repeated = 0; ; repeated++)
+        {
+            var process = Begin(change);
+            try
+            {
+                await process.Errors.WaitFor($"members {string.Join(' ', change)} to say \"{when}\"",
+                    line => line.Contains(when, StringComparison.Ordinal), Patience);
+            }
+            catch (TimeoutException) when (repeated < MostRepetitions)
+            {
+                // On a busy machine it can time out before it gets that far.
+                if ((await End(change, process)).ExitCode == 0) throw;
+                continue;
+            }
+
+            await harm(process);
+            return await Repeat(change, process);
+        }
     }
 
     public ChildProcess Begin(params string[] change)

@@ -104,8 +104,9 @@ public sealed class HuntTests(ITestOutputHelper output)
         try
         {
             var faults = Environment.GetEnvironmentVariable("AKKARAFT_HUNT_FAULTS") ?? nameof(Faults.All);
-            RunnerOf("map", faults, double.MaxValue).Run(1, count);
-            RunnerOf("tables", faults, double.MaxValue).Run(1, count);
+            var machines = Environment.GetEnvironmentVariable("AKKARAFT_HUNT_MACHINES") ?? "map,tables";
+            foreach (var profile in faults.Split(','))
+                foreach (var machine in machines.Split(',')) RunnerOf(machine, profile, double.MaxValue).Run(1, count);
         }
         catch (SimulationFailedException failed)
         {

@@ -14,6 +14,7 @@ public sealed class FailureTests(ITestOutputHelper output) : ClientTestKit(outpu
             new TooStaleException("m", Id(1), new LogIndex(1)), new CommandNotAgreedException("m"), new LeadershipTransferException("m", LeadershipTransferFailure.Busy), new ClientClosedException("m"),
             new MembershipChangeException("m", MembershipChangeFailure.Busy), new GroupNotRunningException("m", new GroupId("g"), []),
             new RaftBackupException("m", RaftBackupFailure.NotSent), new ResyncFailedException("m"),
+            new ChangesUnavailableException("m", isOtherHistory: false),
             new CommandFailedException(RaftOutcome.NotApplied, "m", new LogIndex(1), "T", "why"),
         ],
         [RaftOutcome.Unknown] =
