@@ -66,9 +66,11 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
     bool IsDone()
     {
         if (LeadersView is not { } view || cluster.AllNodes[cluster.Leader!.Value - 1] is not { } leader) return false;
+        // Clocks that have drifted stay apart, and a time of day waits for a majority of them.
+        var wall = cluster.AllNodes.Min(node => node.Clock.Utc.UtcTicks);
         return view.Timers.ByClock.Scan().Take(1)
                 .All(row => TimerSection.DueOf(row) > GroupClock.Next(leader.View.State!).Clock.Ticks)
-            && view.Timers.ByWall.Scan().Take(1).All(row => TimerSection.DueOf(row) > leader.Clock.Utc.UtcTicks)
+            && view.Timers.ByWall.Scan().Take(1).All(row => TimerSection.DueOf(row) > wall)
             && view.Feeds.All(feed => !_readers.TryGetValue(feed.Key, out var reader)
                 || !feed.Value.Rows.Scan(reader.At.Place.KeyAfter).Any());
     }
