@@ -90,13 +90,16 @@ public sealed class HuntTests(ITestOutputHelper output)
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is null) RunnerOf(machine, faults, double.MaxValue).Run(seed, 1);
     }
 
-    /// <summary>1: doubled client messages without sessions. 1645: a stop between two deletions of the log. The last: a
+    /// <summary>1: doubled client messages without sessions. 1645: a stop between two deletions of the log. Then: a
     /// node that went back to a release without a handler for its log was taken for broken.</summary>
     public static TheoryData<string, string, ulong> OnceFailed { get; } = new()
     {
         { "map", nameof(Faults.All), 1 },
         { "map", nameof(Faults.All), 1645 },
         { "map", nameof(Faults.Upgrades), 30658557000011 },
+        // A feed reader stayed on a removed node.
+        { "actions", nameof(Faults.Members), 1094 },
+        { "actions", nameof(Faults.Members), 1103 },
     };
 
     static void HuntFixedSeeds(long count)

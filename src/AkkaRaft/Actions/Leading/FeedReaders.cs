@@ -20,6 +20,10 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
 
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
 
+    /// <summary>A node that was removed still names its last leader, and would keep its readers for good.</summary>
+    bool IsInTouch => node.State is var state && (state.Role == RaftRole.Leader || (state.Leader is not null
+        && context.Now.Monotonic - state.LeaderContact <= context.Settings.ElectionTimeoutMax));
+
     public void OnRequest(ChangesRequest request, IActorRef reader)
     {
         _waiting.RemoveAll(old => old.Request.Reader == request.Reader && old.Reader.Equals(reader));
@@ -34,7 +38,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
     {
         if (_waiting is not [var first, ..] || context.Now.Monotonic - first.Since < LongestWait) return;
         OnChanged();
-        var isCurrent = node.State.Leader is not null && node.State.Applied >= node.State.LeaderCommit;
+        var isCurrent = IsInTouch && node.State.Applied >= node.State.LeaderCommit;
         _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
             && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
     }
@@ -48,7 +52,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
         // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
         // has passed its leader's first entry.
-        var knowsHistory = view.History != 0 && node.State.Leader is not null
+        var knowsHistory = view.History != 0 && IsInTouch
             && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
         if (request.History != view.History)
         {
