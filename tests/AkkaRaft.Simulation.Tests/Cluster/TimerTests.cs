@@ -43,15 +43,19 @@ public sealed class TimerTests
     [Fact]
     public void A_timer_that_was_set_in_format_4_fires_after_the_upgrade()
     {
-        var format = 4;
-        using var cluster = Started(settings => settings.WithMaxFormat(format));
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            StateMachine = () => new Alarms(),
+            NextStateMachine = () => new Alarms(),
+            UpgradesLibrary = true,
+        });
+        cluster.Start();
+        cluster.RunUntil(Conditions.LeaderElected);
         cluster.SendUntilDone(new Alarm(TimeSpan.FromSeconds(1), IsTimeOfDay: false));
         cluster.RunFor(TimeSpan.FromSeconds(5));
         Rung(cluster).ShouldBe(0);
 
-        format = 5;
-        for (var node = 1; node <= 3; node++) cluster.Crash(node);
-        for (var node = 1; node <= 3; node++) cluster.Restart(node);
+        cluster.UpgradeAll();
         cluster.RunFor(TimeSpan.FromSeconds(10));
 
         Rung(cluster).ShouldBe(1);
