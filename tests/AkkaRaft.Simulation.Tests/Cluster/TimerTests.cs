@@ -12,19 +12,19 @@ public sealed class TimerTests
         using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(2))
             .WithElectionTimeoutMin(TimeSpan.FromSeconds(10)).WithElectionTimeoutMax(TimeSpan.FromSeconds(20)));
         cluster.SendUntilDone(new Alarm(TimeSpan.FromDays(1), IsTimeOfDay: false));
-        var set = cluster.Now;
 
-        for (var hour = 1; hour <= 26 && Rung(cluster) == 0; hour++)
+        // Each restart costs the group clock an election and up to a minute.
+        for (var hour = 1; hour <= 24; hour++)
         {
-            cluster.RunFor(TimeSpan.FromHours(1) - TimeSpan.FromSeconds(7));
-            if (hour < 24) Rung(cluster).ShouldBe(0);
+            cluster.RunFor(TimeSpan.FromHours(1));
+            Rung(cluster).ShouldBe(0);
             for (var node = 1; node <= 3; node++) cluster.Crash(node);
             for (var node = 1; node <= 3; node++) cluster.Restart(node);
-            cluster.RunFor(TimeSpan.FromSeconds(7));
         }
 
+        cluster.RunFor(TimeSpan.FromHours(1));
+
         Rung(cluster).ShouldBe(1);
-        (cluster.Now - set).ShouldBeGreaterThanOrEqualTo(TimeSpan.FromDays(1));
     }
 
     [Fact]
