@@ -12,6 +12,7 @@ public sealed class TimeoutTests(ITestOutputHelper output) : ClusterTest(output)
         "members", "members add 4=127.0.0.1:1", "members promote 2", "members demote 2", "members remove 2",
         "members move 2=127.0.0.1:1", "members replace 2 4=127.0.0.1:1",
         "verify", "resync 2 --from 1 --save FILE",
+        "timers", "timers resume --held", "timers drop a", "outbox", "outbox retry --failed", "outbox drop --held",
     ];
 
     /// <summary>The dashboard runs until a signal.</summary>
