@@ -97,8 +97,9 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
     static List<Type> RequestTypes()
     {
         List<Type> types = [.. typeof(IRaftWireMessage).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(IRaftWireMessage)) && ConstructorOf(type) is not null)];
-        // Only a leader sends it, and gives up by itself.
+        // Only a leader sends these, and gives up by itself.
         types.Remove(typeof(DigestRequest));
+        types.Remove(typeof(ClockRequest));
         types.Count.ShouldBeGreaterThanOrEqualTo(9);
         return types;
     }
@@ -114,6 +115,7 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         : type == typeof(IReadOnlyList<ClientRequest>) ? new[] { new ClientRequest(7, TextCodec.Of("a")) }
         : type == typeof(IReadOnlyList<Member>) ? Array.Empty<Member>()
         : type == typeof(long) ? 1L
+        : type == typeof(string) ? "a"
         : type == typeof(NodeId) ? Node(2)
         : type.IsValueType ? Activator.CreateInstance(type)
         : throw new InvalidOperationException($"This test has no {type} for a new kind of request: give it one.");
