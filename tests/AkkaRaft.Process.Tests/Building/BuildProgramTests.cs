@@ -90,7 +90,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
             trap '' INT TERM
             (tail -f /dev/null >/dev/null 2>&1 & echo $!)
             echo $$
-            exec tail -f /dev/null
+            exec tail -f /dev/null >/dev/null 2>&1
             """);
         await using var build = checkout.Start("simulate");
         await Eventually.Holds("both run", () => build.Output.Lines.Count == 2);

@@ -39,7 +39,10 @@ internal sealed class FakeCheckout
     {
         var program = RepositoryRoot.PathOf(
             "tests", "AkkaRaft.Build", "bin", ReadmeUser.Configuration, "net10.0", "AkkaRaft.Build.dll");
-        return ChildProcess.Start(new(ThisMachine.PathOf("dotnet"), [program, .. arguments.Split(' ')])
+        string[] command = [ThisMachine.PathOf("dotnet"), program, .. arguments.Split(' ')];
+        // A shell starts background jobs, such as these tests, with SIGINT ignored, and children inherit that.
+        if (OperatingSystem.IsLinux()) command = [ThisMachine.PathOf("env"), "--default-signal=INT", .. command];
+        return ChildProcess.Start(new(command[0], command[1..])
         {
             WorkingDirectory = Folder,
             Environment = { ["PATH"] = Stubs, ["CI"] = isCi ? "true" : null },
