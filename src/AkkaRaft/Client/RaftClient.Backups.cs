@@ -79,7 +79,7 @@ public sealed partial class RaftClient
         {
             if (places.Count == 0)
             {
-                if (tries > 0) await Task.Delay(Settings.LeaderPollInterval, _time, cancellation);
+                if (tries > 0) await Pause(cancellation);
                 var leader = await GetLeaderStatus(waitsForNodes ? until : UntilOfStep(until), cancellation);
                 places = Places(leader, options.From);
             }

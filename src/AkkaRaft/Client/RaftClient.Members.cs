@@ -213,7 +213,7 @@ public sealed partial class RaftClient
                 && member is null or { Role: RaftMemberRole.Learner, PromoteWhenCaughtUp: false })
                 throw ClientErrors.NotToBeVoter(node, member);
             if (_intake.Now + Settings.LeaderPollInterval >= until) throw ClientErrors.NotYetVoter(node, peer, trouble);
-            await Task.Delay(Settings.LeaderPollInterval, _time, cancellationToken);
+            await Pause(cancellationToken);
         }
     }
 
@@ -256,7 +256,7 @@ public sealed partial class RaftClient
 
             if (_intake.Now + Settings.LeaderPollInterval >= until)
                 throw doubt ?? (Exception)ClientErrors.AnotherChangeUnderWay(now);
-            await Task.Delay(Settings.LeaderPollInterval, _time, cancellationToken);
+            await Pause(cancellationToken);
         }
     }
 

@@ -20,8 +20,10 @@ public sealed class ClusterReadmeTests
         var folder = Directory.CreateTempSubdirectory("akkaraft-readme-");
         var seed = $"127.0.0.1:{FreePort.Next()}";
         var counter = Props.Create(() => new Tally());
-        var first = await ClusteredCounter.Start(counter, "1", seed, seed, isFirst: true, Path.Combine(folder.FullName, "1")).WaitAsync(Clustered.Patience);
-        var second = await ClusteredCounter.Start(counter, "2", $"127.0.0.1:{FreePort.Next()}", seed, isFirst: false, Path.Combine(folder.FullName, "2")).WaitAsync(Clustered.Patience);
+        var first = await ClusteredCounter.Start(counter, "1", seed, seed, isFirst: true,
+            Path.Combine(folder.FullName, "1")).WaitAsync(Clustered.Patience);
+        var second = await ClusteredCounter.Start(counter, "2", $"127.0.0.1:{FreePort.Next()}", seed, isFirst: false,
+            Path.Combine(folder.FullName, "2")).WaitAsync(Clustered.Patience);
         try
         {
             await Eventually.Holds("the autopilot has added the second node", async () => (await first.Group.GetConfiguration(Clustered.Patience)).Learners.Any(), Clustered.Patience);
