@@ -243,3 +243,23 @@ tests:
               summary: A scheduled backup is more than an hour overdue. Check the leader's log.
       - { alertname: RaftBackupIsOverdue, eval_time: 180m, exp_alerts: *BackupIsOverdue }
       - { alertname: RaftBackupIsOverdue, eval_time: 183m, exp_alerts: [] }
+
+  - name: a message fails and is retried, and later a timer is held
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_outbox_messages{akkaraft_cluster="c",akkaraft_group="g",akkaraft_state="pending"}'
+        values: 5x30
+      - series: 'akkaraft_outbox_messages{akkaraft_cluster="c",akkaraft_group="g",akkaraft_state="failed"}'
+        values: 0x4 1x4 0x20
+      - series: 'akkaraft_timers{akkaraft_cluster="c",akkaraft_group="g",akkaraft_state="held"}'
+        values: 0x19 2x10
+    alert_rule_test:
+      - { alertname: RaftWaitsForOperator, eval_time: 4m, exp_alerts: [] }
+      - alertname: RaftWaitsForOperator
+        eval_time: 7m
+        exp_alerts: &WaitsForOperator
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
+      - { alertname: RaftWaitsForOperator, eval_time: 15m, exp_alerts: [] }
+      - { alertname: RaftWaitsForOperator, eval_time: 25m, exp_alerts: *WaitsForOperator }

@@ -92,6 +92,14 @@ groups:
         annotations:
           summary: More than 1 % of client operations fail. Check the clients' logs.
 
+      - alert: RaftWaitsForOperator
+        expr: >
+          max by (akkaraft_cluster, akkaraft_group) (akkaraft_outbox_messages{akkaraft_state=~"failed|held"}) > 0
+          or max by (akkaraft_cluster, akkaraft_group) (akkaraft_timers{akkaraft_state="held"}) > 0
+        for: 1m
+        annotations:
+          summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
+
       # min(): only the leader at the scheduled time knows about the backup.
       - alert: RaftBackupIsOverdue
         expr: min by (akkaraft_cluster, akkaraft_group) (akkaraft_backup_overdue_seconds) > 3600

@@ -220,6 +220,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.SnapshotBytes" />
     public long? SnapshotBytes { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.SnapshotMaxIntervals" />
+    public int? SnapshotMaxIntervals { get; set; }
+
     /// <inheritdoc cref="RaftSettings.SnapshotTrailingEntries" />
     public int? SnapshotTrailingEntries { get; set; }
 

@@ -10,6 +10,7 @@ public sealed class ReachTests
     [InlineData("Command<Do>(Local); void Local(Do c) => Use([|DateTime.Now|]);")]
     [InlineData("Command<Do>(delegate(Do c) { Use([|DateTime.Now|]); });")]
     [InlineData("Version(2, () => Use([|DateTime.Now|])); Version(3); Command<Do>(c => [|DateTime.Now|], since: 2);")]
+    [InlineData("Outbox<Do>(onFailure: (m, error) => Use([|DateTime.Now|])); Outbox<string>();")]
     [InlineData("Func<Do, object?> handler = c => [|DateTime.Now|]; Command(handler);")]
     [InlineData("Command<Do>(c => _now());", "readonly Func<DateTime> _now = () => [|DateTime.Now|];")]
     [InlineData("On<Do>(c => Use([|DateTime.Now|]));",

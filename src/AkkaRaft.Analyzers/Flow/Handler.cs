@@ -14,7 +14,7 @@ internal enum HandlerKind
 internal sealed record Handler(
     HandlerKind Kind, string Name, INamedTypeSymbol Machine, IReadOnlyList<IMethodSymbol> Targets)
 {
-    /// <summary>The delegate that is passed to <c>Command</c>, <c>Query</c> or <c>Version</c>.</summary>
+    /// <summary>The delegate that is passed to <c>Command</c>, <c>Query</c>, <c>Version</c> or <c>Outbox</c>.</summary>
     public IArgumentOperation? Argument { get; private init; }
 
     public IInvocationOperation? Registration => Argument?.Parent as IInvocationOperation;
@@ -52,14 +52,15 @@ internal sealed record Handler(
     static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, SourceCode code)
     {
         var method = call.TargetMethod;
-        if (method.Name is not ("Command" or "Query" or "Version")
+        if (method.Name is not ("Command" or "Query" or "Version" or "Outbox")
             || method.ContainingType.FullName() is not (Library.Machine or Library.TableMachine)
             || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type.TypeKind == TypeKind.Delegate)
                 is not { } argument)
             return null;
 
-        var message = method.TypeArguments.FirstOrDefault();
-        var name = message is null ? "an upgrade step"
+        // An outbox message is no command: onFailure has no result, whatever the message declares.
+        var message = method.Name == "Outbox" ? null : method.TypeArguments.FirstOrDefault();
+        var name = message is null ? method.Name == "Outbox" ? "an outbox's onFailure" : "an upgrade step"
             : message is ITypeParameterSymbol ? "a handler"
             : $"the handler of {message.Name}";
         var kind = method.Name == "Query" ? HandlerKind.Query : HandlerKind.Command;

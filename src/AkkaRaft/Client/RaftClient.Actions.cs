@@ -103,9 +103,6 @@ public sealed partial class RaftClient
             node, AddressOf(node), Interlocked.Increment(ref _lastFeedRead), feed, after, limit, deadline),
         timeout, cancellationToken);
 
-    internal Task Pause(CancellationToken cancellationToken) =>
-        Task.Delay(Settings.LeaderPollInterval, _time, cancellationToken);
-
     static string TypeOf(Proto.Payload payload) => TypeNames.PresentIn(payload.Manifest);
 
     static string? JsonOf(Proto.Payload payload) =>

@@ -115,6 +115,9 @@ public sealed partial class RaftClient : IAsyncDisposable
         };
     }
 
+    internal Task Pause(CancellationToken cancellationToken) =>
+        Task.Delay(Settings.LeaderPollInterval, _time, cancellationToken);
+
     internal static RaftClient Create(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
         Func<NodeAddress, ICanTell> resolve, bool isShared = false)
     {

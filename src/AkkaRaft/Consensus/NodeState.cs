@@ -126,6 +126,9 @@ internal sealed class NodeState
     /// <summary>When a leader was last heard, or this node last led; the start if never.</summary>
     public TimeSpan LeaderContact { get; set; }
 
+    /// <summary>Whether no leader has been heard for the longest election timeout.</summary>
+    public bool IsLeaderlessAt(TimeSpan now) => now - LeaderContact > Options.ElectionTimeoutMax;
+
     /// <summary>
     /// Until then this node votes for nobody: a minimum election timeout after it last heard a leader, or started.
     /// Leases rest on it, so neither a later term nor another role ends it (thesis 6.4.1; B78).

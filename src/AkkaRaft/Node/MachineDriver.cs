@@ -65,8 +65,7 @@ internal sealed class MachineDriver(NodeContext context)
             && context.Settings.MaxFormat < Formats.Tables)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which "
-                    + "need format "
-                + $"{Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
+                + $"need format {Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
                 + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.WhyNoSnapshots is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,

@@ -122,6 +122,7 @@ public sealed partial class RaftSettings
         SnapshotPluginId = reader.Text(SettingKeys.SnapshotPluginId);
         SnapshotEntries = reader.Count(SettingKeys.SnapshotEntries);
         SnapshotBytes = reader.LongBytes(SettingKeys.SnapshotBytes);
+        SnapshotMaxIntervals = reader.Count(SettingKeys.SnapshotMaxIntervals);
         SnapshotTrailingEntries = reader.Count(SettingKeys.SnapshotTrailingEntries);
         SnapshotTrailingBytes = reader.LongBytes(SettingKeys.SnapshotTrailingBytes);
         SnapshotChunkBytes = reader.Bytes(SettingKeys.SnapshotChunkBytes);

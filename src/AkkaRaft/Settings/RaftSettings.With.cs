@@ -266,6 +266,10 @@ public sealed partial class RaftSettings
     public RaftSettings WithSnapshotBytes(long value) =>
         With(SettingKeys.SnapshotBytes, copy => copy.SnapshotBytes = value);
 
+    /// <inheritdoc cref="SnapshotMaxIntervals" />
+    public RaftSettings WithSnapshotMaxIntervals(int value) =>
+        With(SettingKeys.SnapshotMaxIntervals, copy => copy.SnapshotMaxIntervals = value);
+
     /// <inheritdoc cref="SnapshotTrailingEntries" />
     public RaftSettings WithSnapshotTrailingEntries(int value) =>
         With(SettingKeys.SnapshotTrailingEntries, copy => copy.SnapshotTrailingEntries = value);

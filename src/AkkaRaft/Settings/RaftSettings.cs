@@ -265,6 +265,12 @@ public sealed partial class RaftSettings
     /// <remarks>See <see cref="SnapshotEntries"/>.</remarks>
     public long SnapshotBytes { get; private set; }
 
+    /// <summary>
+    /// After a snapshot of more than 16 MiB, the next waits until the log is as large, but for at most this many
+    /// intervals. Default 8.
+    /// </summary>
+    public int SnapshotMaxIntervals { get; private set; }
+
     /// <summary>The entries that compaction leaves in the log, for slow followers. Default 10,000.</summary>
     public int SnapshotTrailingEntries { get; private set; }
 
@@ -367,6 +373,7 @@ public sealed partial class RaftSettings
         MaxFormat = MaxFormat,
         SnapshotEntries = SnapshotEntries,
         SnapshotBytes = SnapshotBytes,
+        SnapshotMaxIntervals = SnapshotMaxIntervals,
         TrailingEntries = SnapshotTrailingEntries,
         TrailingBytes = SnapshotTrailingBytes,
         SnapshotChunkBytes = SnapshotChunkBytes,

@@ -71,6 +71,7 @@ internal static class SettingKeys
     public const string SnapshotPluginId = "snapshot.plugin-id";
     public const string SnapshotEntries = "snapshot.entries";
     public const string SnapshotBytes = "snapshot.bytes";
+    public const string SnapshotMaxIntervals = "snapshot.max-intervals";
     public const string SnapshotTrailingEntries = "snapshot.trailing-entries";
     public const string SnapshotTrailingBytes = "snapshot.trailing-bytes";
     public const string SnapshotChunkBytes = "snapshot.chunk-bytes";

@@ -287,7 +287,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             HasDeadlines = Replicated.Sessions.Count > 0 || Replicated.Timers.View.NeedsClock,
             Actions = Replicated.View,
             Check = Replicated.Checks.Status,
-            StateBytes = Replica.Form?.Bytes + Replicated.View.Bytes,
+            StateBytes = Replica.Form?.Bytes,
             Output = output,
         });
     }

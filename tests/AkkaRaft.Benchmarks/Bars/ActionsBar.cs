@@ -30,6 +30,7 @@ internal static class ActionsBar
             run.Say($"round {round}, writes/s: {without:0}; timers {pending:0}; feed {published:0}; read {read:0}");
         }
 
+        var (stalledBytes, unread) = await StalledReader(run, feed);
         var late = await Lateness(plain);
         return
         [
@@ -40,6 +41,9 @@ internal static class ActionsBar
             new BarResult("the reader's lag when the load ends", "under a second of writes",
                 BarRun.Text($"at most {rounds.Max(one => one.Behind)} entries"),
                 rounds.All(one => one.Behind < one.Read)),
+            new BarResult("live memory that a stalled reader adds to its process", "under 4 MB",
+                BarRun.Text($"{stalledBytes / 1e6:0.0} MB, while {unread:0} changes were published"),
+                stalledBytes < 4e6),
             new BarResult("from a timer's time to its handler, 200 timers/s", "p99 at most 50 ms",
                 BarRun.Text($"p50 {late[late.Length / 2]:0} ms, p99 {late[late.Length * 99 / 100]:0} ms"),
                 late[late.Length * 99 / 100] <= 50),
@@ -88,6 +92,21 @@ internal static class ActionsBar
         await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cluster.Pause();
         return (rate, reading.IsFaulted ? long.MaxValue : behind);
+    }
+
+    static async Task<(long Bytes, double Unread)> StalledReader(BarRun run, RunningContender cluster)
+    {
+        await cluster.Resume();
+        var client = ClientOf(cluster);
+        var start = await client.Query(new GetPosition(), timeout: Patience);
+        // A backlog, so that the reader's batches are full.
+        await cluster.Client.Run(new LoadRequest(LoadKind.Write, 100, 0, TimeSpan.Zero, TimeSpan.FromSeconds(0.5)));
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        await using var reader = client.Changes<PutValue>("writes", start).GetAsyncEnumerator();
+        await reader.MoveNextAsync();
+        var rate = await Load(run, cluster);
+        cluster.Pause();
+        return (GC.GetTotalMemory(forceFullCollection: true) - before, rate * run.Measured.TotalSeconds);
     }
 
     static async Task<double[]> Lateness(RunningContender cluster)

@@ -20,6 +20,39 @@ public sealed class SnapshotRequestTests
         node.Receives(new SnapshotStored(taken)).Effects.OfType<SnapshotRequestEnded>().ShouldBe([new(1, taken), new(2, taken)]);
     }
 
+    [Theory]
+    [InlineData(16 << 20, 8, 2, 4), InlineData(17 << 20, 1, 2, 4), InlineData(17 << 20, 8, 16, 32)]
+    public void A_large_one_postpones_the_next(long length, int maxIntervals, int earliest, int latest)
+    {
+        var options = Seldom with { SnapshotEntries = 4, SnapshotMaxIntervals = maxIntervals };
+        var node = Core.FollowerWithSnapshot(term: 3, log: "1 1 3", snapshot: 3, options: options);
+        node.State.Snapshot = node.State.Snapshot! with { Length = length };
+
+        var last = 3;
+        while (node.State.Taking is null && ++last < 100)
+        {
+            node.Receives(Append(from: 2, term: 3, after: $"{last - 1}/3", entries: $"{last}/3", commit: last));
+            node.LogDurable(last);
+        }
+
+        (last - 3).ShouldBeInRange(earliest, latest);
+    }
+
+    [Fact]
+    public void A_large_one_is_followed_by_the_next_when_the_log_is_as_large()
+    {
+        var options = Seldom with { SnapshotEntries = 1 };
+        var node = Core.FollowerWithSnapshot(term: 3, log: "1 1 3", snapshot: 3, options: options);
+        node.State.Snapshot = node.State.Snapshot! with { Length = 20 << 20 };
+        node.Receives(Append(from: 2, term: 3, after: "3/3", entries: "4/3", commit: 4));
+        node.LogDurable(4);
+        node.State.Taking.ShouldBeNull();
+
+        node.State.BytesSinceSnapshot = 30 << 20;
+
+        node.Waits(50).Effects.OfType<TakeSnapshot>().ShouldHaveSingleItem();
+    }
+
     [Fact]
     public void One_that_is_new_enough_already_is_told_at_once()
     {

@@ -1,3 +1,4 @@
+using AkkaRaft.Tests.Groups.Acting;
 using AkkaRaft.Tests.Journals;
 using Npgsql;
 
@@ -114,6 +115,30 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         Execute("CREATE TABLE standby AS TABLE journal");
         for (var i = 2; i <= 5; i++) (await cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(i);
 
+        await FailOverAndBringBack(cluster);
+
+        foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
+        (await cluster.Groups[3].Propose<long>(new Increase(1), Patience)).ShouldBe(2);
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task Timers_are_held_after_a_database_lost_rows()
+    {
+        await using var cluster = new LocalCluster(3, more: Shipped);
+        foreach (var node in new[] { 1, 2, 3 }) cluster.Start<Alarm>(node);
+        await cluster.Groups[1].Propose(new Later(TimeSpan.FromHours(1), "kept"), Patience);
+        Execute("CREATE TABLE standby AS TABLE journal");
+        await cluster.Groups[1].Propose(new Later(TimeSpan.FromHours(1), "lost"), Patience);
+
+        await FailOverAndBringBack(cluster);
+
+        foreach (var node in new[] { 1, 2, 3 }) cluster.Start<Alarm>(node);
+        (await cluster.Groups[3].Client.ListTimers(Patience).ToListAsync()).Select(timer => (timer.Name, timer.State))
+            .ShouldBe([("kept", RaftActionState.Held)]);
+    }
+
+    async Task FailOverAndBringBack(LocalCluster cluster)
+    {
         // A fail-over breaks connections, so no earlier write reaches the new server.
         await Eventually.Holds("all has been written", async () =>
         {
@@ -135,9 +160,6 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
             after.ShouldAllBe(report => report.Lost == null && report.LastEntry == group.Most.LastEntry);
             return after;
         });
-
-        foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
-        (await cluster.Groups[3].Propose<long>(new Increase(1), Patience)).ShouldBe(2);
     }
 
     // As after a fail-over to a standby without the newest row.
@@ -160,4 +182,9 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         akka.persistence.journal.sql.connection-string = "{_connection}"
         akka.persistence.snapshot-store.sql.connection-string = "{_connection}"
         """;
+
+    public sealed class Alarm : TableStateMachine
+    {
+        public Alarm() => Command((Later later) => After(later.Delay, later.Text, later));
+    }
 }

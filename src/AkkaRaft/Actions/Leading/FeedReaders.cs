@@ -21,8 +21,8 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
 
     /// <summary>A node that was removed still names its last leader, and would keep its readers for good.</summary>
-    bool IsInTouch => node.State is var state && (state.Role == RaftRole.Leader || (state.Leader is not null
-        && context.Now.Monotonic - state.LeaderContact <= context.Settings.ElectionTimeoutMax));
+    bool IsInTouch => node.State.Role == RaftRole.Leader
+        || (node.State.Leader is not null && !node.State.IsLeaderlessAt(context.Now.Monotonic));
 
     public void OnRequest(ChangesRequest request, IActorRef reader)
     {

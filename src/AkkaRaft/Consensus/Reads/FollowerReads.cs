@@ -12,7 +12,7 @@ internal static class FollowerReads
         {
             if (node.PendingReads >= node.Options.MaxPendingReads)
                 effects.Add(new ReadRefused(id, RequestRefusal.Overloaded));
-            else if (IsLeaderless(node)) effects.Add(new ReadRefused(id, RequestRefusal.NoLeader));
+            else if (node.IsLeaderlessAt(node.Now.Monotonic)) effects.Add(new ReadRefused(id, RequestRefusal.NoLeader));
             else node.Reads.Forwarded.Enqueue(new ForwardedRead(id, node.Reads.LastRequest + 1, read.ByLease));
         }
 
@@ -60,7 +60,7 @@ internal static class FollowerReads
     {
         var reads = node.Reads;
         if (node.Leadership is not null || reads.Forwarded.Count + reads.Confirmed.Count == 0) return;
-        if (IsLeaderless(node))
+        if (node.IsLeaderlessAt(node.Now.Monotonic))
         {
             while (reads.Forwarded.TryDequeue(out var read))
                 effects.Add(new ReadRefused(read.ReadId, RequestRefusal.NoLeader));
@@ -75,9 +75,6 @@ internal static class FollowerReads
     }
 
     /// <summary>No leader was heard for the longest wait (Raft 5.2). A node that has just led waits as long.</summary>
-    static bool IsLeaderless(NodeState node) =>
-        node.Now.Monotonic - node.LeaderContact > node.Options.ElectionTimeoutMax;
-
     /// <summary>One request for all waiting reads, with a number that this node never used before (B76).</summary>
     static void Ask(NodeState node, Effects effects)
     {

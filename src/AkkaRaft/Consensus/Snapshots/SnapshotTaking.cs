@@ -9,6 +9,9 @@ internal static class SnapshotTaking
     /// <summary>The least log, in intervals, that is kept for a peer that gets a snapshot slowly.</summary>
     const int IntervalsForSlowPeers = 4;
 
+    /// <summary>Up to this size a snapshot is cheap, and the configured interval applies.</summary>
+    const long SmallSnapshot = 16 * 1024 * 1024;
+
     /// <summary>One snapshot answers all requests that it covers, and the next one the others.</summary>
     public static void OnRequest(NodeState node, RequestSnapshot request, Effects effects)
     {
@@ -147,9 +150,16 @@ internal static class SnapshotTaking
     static bool IsDue(NodeState node)
     {
         // Random: if all nodes took theirs at once, the whole group would be slow.
-        return MayTake(node) && (IsAskedFor(node) || HaveGone(node, 0.5 + (node.SnapshotShare / 2)))
+        var share = 0.5 + (node.SnapshotShare / 2);
+        return MayTake(node) && (IsAskedFor(node) || (HaveGone(node, share) && IsWorthWriting(node, share)))
             && Kept(node).Count < MaxKept;
     }
+
+    /// <summary>Snapshots write about as many bytes as the log does, however large the state (thesis 5.1.2).</summary>
+    static bool IsWorthWriting(NodeState node, double share) =>
+        node.Snapshot is not { Length: > SmallSnapshot and var length }
+        || node.BytesSinceSnapshot >= length * (share + 0.5)
+        || HaveGone(node, share * node.Options.SnapshotMaxIntervals);
 
     static bool IsAskedFor(NodeState node) => node.Now.Monotonic >= node.ReplaceSnapshotAt
         || (node.Applying > LogIndex.Zero && node.SnapshotRequests.Exists(request => !IsEnough(node, request)));

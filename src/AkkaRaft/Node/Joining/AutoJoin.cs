@@ -48,7 +48,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
             // Before format 5 no configuration remembers that such a node was removed.
             if (state.LastMoment.Format < Formats.AutoJoin && node.Admission.HasData
                 && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
-            return !IsMember || context.Now.Monotonic - state.LeaderContact > context.Settings.ElectionTimeoutMax;
+            return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);
         }
     }
 

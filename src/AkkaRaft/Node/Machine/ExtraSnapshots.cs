@@ -17,11 +17,15 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
     LogIndex _wanted;
     LogIndex _lastRun;
     long? _bytes;
+    Actions.ActionView? _actions;
     TimeSpan? _askedAt;
     bool _isStopping;
 
-    public void OnApplied(EntriesApplied applied) =>
-        (_bytes, _lastRun) = (applied.StateBytes, LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero));
+    public void OnApplied(EntriesApplied applied)
+    {
+        (_bytes, _actions) = (applied.StateBytes, applied.Actions);
+        _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
+    }
 
     /// <summary>A later build must not have to replay this entry.</summary>
     public void Cover(LogIndex entry) => _wanted = LogIndex.Max(_wanted, entry);
@@ -37,7 +41,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
     public bool TryDelayStop()
     {
         var wanted = LogIndex.Max(_wanted, node.Failures.LastUnconfirmed);
-        if (_bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
+        if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
             wanted = LogIndex.Max(wanted, _lastRun);
         if (_isStopping || !IsMissing(wanted)) return false;
         _isStopping = true;
