@@ -4,7 +4,7 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Three clusters take turns: one that does not act, one with a million timers, and one with a feed.</summary>
+/// <summary>Three clusters: one that does not act, one with a million timers, and one with a feed.</summary>
 internal static class ActionsBar
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -20,21 +20,21 @@ internal static class ActionsBar
         });
         await using var feed = await Start(run, "feed", client => client.Propose(new PublishWrites(true), Patience));
 
-        List<(double Plain, double Timers, double Published, double Read, long Behind)> rounds = [];
+        var pending = await CpuComparison.Measure(run, timers, plain);
+        List<(double Plain, double Published, double Read, long Behind)> rounds = [];
         for (var round = 1; round <= run.Rounds; round++)
         {
-            var (without, pending, published) = (await Rate(run, plain), await Rate(run, timers),
-                await Rate(run, feed));
+            var (without, published) = (await Rate(run, plain), await Rate(run, feed));
             var (read, behind) = await RateWithReader(run, feed);
-            rounds.Add((without, pending, published, read, behind));
-            run.Say($"round {round}, writes/s: {without:0}; timers {pending:0}; feed {published:0}; read {read:0}");
+            rounds.Add((without, published, read, behind));
+            run.Say($"round {round}, writes/s: {without:0}; feed {published:0}; read {read:0}");
         }
 
         var (stalledBytes, unread) = await StalledReader(run, feed);
         var late = await Lateness(plain);
         return
         [
-            Ratio("with a million pending timers", "without", rounds.Select(one => one.Timers / one.Plain), 0.9),
+            Ratio("per CPU second, with a million pending timers", "without", pending, 0.9),
             Ratio("each published to a feed", "without", rounds.Select(one => one.Published / one.Plain), null),
             Ratio("with a reader of that feed", "without a reader", rounds.Select(one => one.Read / one.Published),
                 0.85),

@@ -7,7 +7,7 @@ internal static class BarCommands
 {
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
-            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Idle(), Groups(), Allocations(), Process() };
+            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Builds(), Idle(), Groups(), Allocations(), Process() };
 
     static Command Recovery()
     {
@@ -37,6 +37,15 @@ internal static class BarCommands
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));
+
+    static Command Builds()
+    {
+        var other = new Option<FileInfo>("--other") { Description = "AkkaRaft.Benchmarks.dll of the other build." };
+        var settings = Settings();
+        return New(OwnBar.Builds, "Plain writes of this build beside another one.",
+            [other.AcceptExistingOnly(), settings],
+            (run, parsed) => BuildsBar.Measure(run, parsed.GetValue(other), parsed.GetValue(settings)!));
+    }
 
     static Command Idle() => New(OwnBar.Idle, "Three nodes to which nobody says anything: what they use.", [], (run, _) => IdleBar.Measure(run));
 

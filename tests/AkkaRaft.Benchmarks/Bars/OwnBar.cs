@@ -19,7 +19,10 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Tables { get; } = new("tables", 7, 3, TablesBar.Measure);
 
-    public static OwnBar Actions { get; } = new("actions", 5, 3, ActionsBar.Measure);
+    /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
+    public static OwnBar Builds { get; } = new("builds", 5, 3, run => BuildsBar.Measure(run, null, ""));
+
+    public static OwnBar Actions { get; } = new("actions", 5, 5, ActionsBar.Measure);
 
     public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
 

@@ -11,11 +11,15 @@ internal static class ThisProgram
 
     public static string Runtime => string.Join(" and ", s_runtime.Select(setting => $"{setting.Name}={setting.Value}"));
 
+    /// <summary>The benchmark assembly of another build, for the processes that this async flow starts.</summary>
+    public static AsyncLocal<string?> OtherBuild { get; } = new();
+
     public static ProcessStartInfo WithArguments(params IEnumerable<string> arguments)
     {
         // Under "dotnet run" this is the program itself, else dotnet.
-        var start = new ProcessStartInfo(Environment.ProcessPath!);
-        if (Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet") start.ArgumentList.Add(typeof(ThisProgram).Assembly.Location);
+        var start = new ProcessStartInfo(OtherBuild.Value is null ? Environment.ProcessPath! : "dotnet");
+        if (Path.GetFileNameWithoutExtension(start.FileName) == "dotnet")
+            start.ArgumentList.Add(OtherBuild.Value ?? typeof(ThisProgram).Assembly.Location);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         foreach (var (name, value) in s_runtime) start.Environment.TryAdd(name, value);
         return start;
