@@ -61,7 +61,7 @@ internal sealed record CoreOptions
     public long SnapshotBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>A large snapshot postpones the next one by at most this factor.</summary>
-    public int SnapshotMaxIntervals { get; init; } = 8;
+    public int SnapshotMaxIntervals { get; init; } = 12;
 
     /// <summary>So many entries stay although a snapshot covers them, for followers that lag a little.</summary>
     public int TrailingEntries { get; init; } = 10_000;

@@ -266,8 +266,8 @@ public sealed partial class RaftSettings
     public long SnapshotBytes { get; private set; }
 
     /// <summary>
-    /// After a snapshot of more than 16 MiB, the next waits until the log is as large, but for at most this many
-    /// intervals. Default 8.
+    /// After a snapshot of more than 16 MiB, the next waits until the log is one to two times as large, but for at
+    /// most this many intervals. Default 12.
     /// </summary>
     public int SnapshotMaxIntervals { get; private set; }
 

@@ -71,7 +71,7 @@ internal static class SnapshotLayout
 
     public static byte[] Framed(IMessage message)
     {
-        var bytes = new byte[LengthBytes + message.CalculateSize()];
+        var bytes = GC.AllocateUninitializedArray<byte>(LengthBytes + message.CalculateSize());
         BinaryPrimitives.WriteInt32LittleEndian(bytes, bytes.Length - LengthBytes);
         message.WriteTo(bytes.AsSpan(LengthBytes));
         return bytes;

@@ -39,7 +39,7 @@ public sealed class SnapshotRequestTests
     }
 
     [Fact]
-    public void A_large_one_is_followed_by_the_next_when_the_log_is_as_large()
+    public void A_large_one_is_followed_by_the_next_when_the_log_is_twice_as_large()
     {
         var options = Seldom with { SnapshotEntries = 1 };
         var node = Core.FollowerWithSnapshot(term: 3, log: "1 1 3", snapshot: 3, options: options);
@@ -48,7 +48,7 @@ public sealed class SnapshotRequestTests
         node.LogDurable(4);
         node.State.Taking.ShouldBeNull();
 
-        node.State.BytesSinceSnapshot = 30 << 20;
+        node.State.BytesSinceSnapshot = 40 << 20;
 
         node.Waits(50).Effects.OfType<TakeSnapshot>().ShouldHaveSingleItem();
     }

@@ -16,4 +16,19 @@ public sealed class TimerSectionTests
 
         timers.View.ByClock.Count.ShouldBe(1);
     }
+
+    [Fact]
+    public void The_checksum_depends_on_the_timers_and_not_on_their_history()
+    {
+        Checksum(("a", 1), ("b", 2), ("a", 3), ("c", 4), ("c", null)).ShouldBe(Checksum(("b", 2), ("a", 3)));
+        new[] { Checksum(), Checksum(("a", 1)), Checksum(("a", 2)), Checksum(("b", 1)) }.ShouldBeUnique();
+
+        static ulong Checksum(params (string Name, long? Due)[] changes)
+        {
+            var timers = new TimerSection();
+            foreach (var (name, due) in changes)
+                timers.Set(System.Text.Encoding.UTF8.GetBytes(name), due is { } at ? new() { Due = at } : null);
+            return timers.View.Checksum;
+        }
+    }
 }

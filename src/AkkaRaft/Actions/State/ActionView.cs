@@ -12,7 +12,7 @@ internal sealed record ActionView(
 {
     public static readonly ActionView Empty = new ReplicatedState().View;
 
-    public long Count => Timers.All.Count + Outbox.Rows.Count + Changes;
+    public long Count => Math.Min(Timers.All.Count, 1) + Outbox.Rows.Count + Changes;
 
     public long Bytes => Timers.All.Bytes + Outbox.Rows.Bytes
         + (Feeds.IsEmpty ? 0 : Feeds.Values.Sum(feed => feed.Rows.Bytes));
@@ -33,14 +33,9 @@ internal sealed record ActionView(
     };
 
     /// <summary>There are <see cref="Count"/> of them.</summary>
-    public IEnumerable<ComparedRow> Compared(IPayloadCodec codec) => Timers.All.Scan()
-        .Select(row => ActionRows.Compared("(timers)", Encoding.UTF8.GetString(row.Key), codec, () =>
-        {
-            var timer = ActionRows.TimerIn(row);
-            // Its type may differ by build. A command that differs shows in the state when the timer fires.
-            timer.Command = null;
-            return (timer, null);
-        }))
+    public IEnumerable<ComparedRow> Compared(IPayloadCodec codec) => Timers.All.Scan().Take(1)
+        .Select(_ => ActionRows.Compared("(timers)", "all", codec,
+            () => (new Google.Protobuf.WellKnownTypes.UInt64Value { Value = Timers.Checksum }, null)))
         .Concat(Outbox.Rows.Scan().Select(row => ActionRows.Compared("(outbox)", IndexOf(row), codec, () =>
         {
             var message = ActionRows.MessageIn(row);
@@ -61,7 +56,8 @@ internal sealed record ActionView(
 /// <param name="All">By name.</param>
 /// <param name="ByClock">The pending ones that wait for the group clock, by <see cref="TimerSection.DueKey"/>.</param>
 /// <param name="ByWall">The pending ones that wait for a time of day.</param>
-internal sealed record TimerView(RowTree.Frozen All, RowTree.Frozen ByClock, RowTree.Frozen ByWall)
+/// <param name="Checksum">Kept up to date with each change, so that a state check need not read the timers.</param>
+internal sealed record TimerView(RowTree.Frozen All, RowTree.Frozen ByClock, RowTree.Frozen ByWall, ulong Checksum)
 {
     public bool NeedsClock => ByClock.Count > 0;
 }

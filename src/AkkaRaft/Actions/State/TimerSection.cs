@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Tables;
@@ -12,11 +14,12 @@ internal sealed class TimerSection : IStateSection
     RowTree _all = new();
     RowTree _byClock = new();
     RowTree _byWall = new();
+    ulong _checksum;
     TimerView? _view;
 
     public string Name => "timers";
 
-    public TimerView View => _view ??= new TimerView(_all.Freeze(), _byClock.Freeze(), _byWall.Freeze());
+    public TimerView View => _view ??= new TimerView(_all.Freeze(), _byClock.Freeze(), _byWall.Freeze(), _checksum);
 
     /// <summary>One command of each type that the last snapshot had.</summary>
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
@@ -43,7 +46,12 @@ internal sealed class TimerSection : IStateSection
     {
         _view = null;
         var old = timer is null ? _all.Remove(name) : _all.Put(ActionRows.Of(name, timer));
-        if (old.Exists && ActionRows.TimerIn(old) is var replaced) IndexOf(replaced).Remove(DueKey(name, replaced));
+        if (old.Exists && ActionRows.TimerIn(old) is var replaced)
+        {
+            IndexOf(replaced).Remove(DueKey(name, replaced));
+            _checksum ^= HashOf(name, replaced);
+        }
+
         if (timer is not null) Index(name, timer);
     }
 
@@ -98,7 +106,7 @@ internal sealed class TimerSection : IStateSection
 
     public void Reset(ReplicatedState state)
     {
-        (_all, _byClock, _byWall, _view) = (new(), new(), new(), null);
+        (_all, _byClock, _byWall, _checksum, _view) = (new(), new(), new(), 0, null);
         Restored.Clear();
     }
 
@@ -114,10 +122,17 @@ internal sealed class TimerSection : IStateSection
         }
     }
 
+    // Without the command, whose type may differ by build. One that differs shows in the state when the timer fires.
+    static ulong HashOf(ReadOnlySpan<byte> name, Proto.Timer timer) => XxHash3.HashToUInt64(
+        MemoryMarshal.AsBytes<long>(
+            [timer.SetAt, timer.Due, timer.Period, (long)timer.State, timer.IsWall ? 1 : 0, timer.IsNeverHeld ? 1 : 0]),
+        (long)XxHash3.HashToUInt64(name));
+
     RowTree IndexOf(Proto.Timer timer) => timer.IsWall ? _byWall : _byClock;
 
     void Index(ReadOnlySpan<byte> name, Proto.Timer timer)
     {
+        _checksum ^= HashOf(name, timer);
         if (timer.State == Proto.ActionState.Pending) IndexOf(timer).Put(Row.Of(DueKey(name, timer), Row.NoValue, []));
     }
 }

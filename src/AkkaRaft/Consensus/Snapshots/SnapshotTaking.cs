@@ -155,10 +155,10 @@ internal static class SnapshotTaking
             && Kept(node).Count < MaxKept;
     }
 
-    /// <summary>Snapshots write about as many bytes as the log does, however large the state (thesis 5.1.2).</summary>
+    /// <summary>The snapshots of a large state write no more bytes than the log does (thesis 5.1.2).</summary>
     static bool IsWorthWriting(NodeState node, double share) =>
         node.Snapshot is not { Length: > SmallSnapshot and var length }
-        || node.BytesSinceSnapshot >= length * (share + 0.5)
+        || node.BytesSinceSnapshot >= length * 2 * share
         || HaveGone(node, share * node.Options.SnapshotMaxIntervals);
 
     static bool IsAskedFor(NodeState node) => node.Now.Monotonic >= node.ReplaceSnapshotAt
