@@ -15,6 +15,8 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
     {
         CommandRejectedException { IsTooLarge: true } or QueryFailedException { IsTooLarge: true } =>
             new(StatusCodes.Status413PayloadTooLarge, "The request is too large. Nothing was changed. Send less."),
+        ChangesUnavailableException => new(StatusCodes.Status410Gone,
+            "The changes after this position are not available. Read the state again, and continue from its position."),
         QueryFailedException { AwaitsUpgrade: true } => NotNow(ShortestWait),
         CommandFailedException { Outcome: RaftOutcome.Unknown } => new(StatusCodes.Status500InternalServerError,
             "The request failed, and may have been partly applied. Check the state before you retry."),

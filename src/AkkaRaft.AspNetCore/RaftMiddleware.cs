@@ -40,11 +40,12 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
     async Task Answer(HttpContext context)
     {
         await using var end = new StreamEnd(context, drain.Over);
+        var feeds = FeedsOfRequest.Current.Value = new FeedsOfRequest(drain.Over);
         try
         {
             await next(context);
         }
-        catch (OperationCanceledException cancelled) when (end.HasCome)
+        catch (OperationCanceledException cancelled) when (end.HasCome || feeds.AreEnded)
         {
             // A stream ends here, whole. So does one without an event so far: a browser comes back only after status
             // 200. Whatever else was asked for may have been done, or not.

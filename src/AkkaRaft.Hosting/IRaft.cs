@@ -73,10 +73,13 @@ public interface IRaft<T>
     Task<RaftGroup> GetGroup(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="RaftClient.Changes" />
+    /// <remarks>In an HTTP request behind <c>UseRaft</c>, it is canceled when the host has drained.</remarks>
     async IAsyncEnumerable<Change<TChange>> Changes<TChange>(string feed, ChangePosition after = default,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var client = await GetClient(Timeout.InfiniteTimeSpan, cancellationToken);
-        await foreach (var change in client.Changes<TChange>(feed, after, cancellationToken)) yield return change;
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(
+            cancellationToken, Stopping.FeedsOfRequest.Current.Value?.BeginReading() ?? default);
+        var client = await GetClient(Timeout.InfiniteTimeSpan, end.Token);
+        await foreach (var change in client.Changes<TChange>(feed, after, end.Token)) yield return change;
     }
 }

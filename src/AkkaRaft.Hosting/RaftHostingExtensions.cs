@@ -24,6 +24,7 @@ public static class RaftHostingExtensions
         configure?.Invoke(options);
         services.TryAddSingleton(options);
         services.TryAddSingleton<NodeFailures>();
+        services.AddHealthChecks();
         if (services.All(service => service.ServiceType != typeof(HostDrain)))
         {
             SettingsCheck.AddTo(services);

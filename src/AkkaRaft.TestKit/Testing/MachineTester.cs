@@ -117,6 +117,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <param name="handler">Returns a command or null. If it throws, the message has used up its attempts.</param>
     /// <returns>How many messages it was given.</returns>
     /// <exception cref="CommandFailedException">The handler of a result has thrown.</exception>
+    /// <exception cref="InvalidOperationException">A result is not a command.</exception>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a failed delivery.")]
     public int Deliver<TMessage>(Func<TMessage, object?> handler)
     {
@@ -137,6 +138,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 error = $"{cause.GetType()}: {cause.Message}";
             }
 
+            if (result is not null && Machine.Definition.Commands.Find(result) is null)
+                throw OutboxDelivery.NoCommand(result);
             var ended = new DeliveryEnded(place, result is null ? null : _codec.Encode(result, Formats.Newest), error);
             Append(id => new NoteEntry(id, Time, ended));
         }
@@ -145,11 +148,13 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     }
 
     /// <summary>All that was published to a feed, in order.</summary>
-    /// <exception cref="ArgumentException">The machine declares no such feed.</exception>
-    public IReadOnlyList<TChange> Changes<TChange>(string feed) => Machine.Definition.Actions.Feeds.ContainsKey(feed)
-        ? [.. (View.Feeds.GetValueOrDefault(feed)?.Rows.Scan() ?? [])
-            .Select(row => (TChange)_codec.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))]
-        : throw new ArgumentException($"{typeof(T)} declares no feed \"{feed}\".", nameof(feed));
+    /// <exception cref="ArgumentException">The machine declares no such feed of this type.</exception>
+    public IReadOnlyList<TChange> Changes<TChange>(string feed) =>
+        Machine.Definition.Actions.Feeds.TryGetValue(feed, out var type) && typeof(TChange).IsAssignableFrom(type)
+            ? [.. (View.Feeds.GetValueOrDefault(feed)?.Rows.Scan() ?? [])
+                .Select(row => (TChange)_codec.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))]
+            : throw new ArgumentException($"{typeof(T)} declares no feed \"{feed}\" of {typeof(TChange)}.",
+                nameof(feed));
 
     /// <summary>Runs the <c>Version</c> steps, as a group does once all its nodes have them.</summary>
     /// <param name="version">Up to this one; null for the machine's newest.</param>

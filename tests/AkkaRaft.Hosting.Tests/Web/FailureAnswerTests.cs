@@ -19,6 +19,7 @@ public sealed class FailureAnswerTests
         { new CommandRejectedException("17 MiB"), 500, null },
         { new QueryFailedException("it threw"), 500, null },
         { new QueryFailedException("a new member") { AwaitsUpgrade = true }, 503, 1 },
+        { new ChangesUnavailableException("trimmed", isOtherHistory: false), 410, null },
         { new QueryFailedException("17 MiB") { IsTooLarge = true }, 413, null },
         { new CommandRejectedException("17 MiB") { IsTooLarge = true }, 413, null },
         { new CommandFailedException(RaftOutcome.NotApplied, "it threw", new LogIndex(1), "T", "why"), 500, null },

@@ -2,8 +2,11 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
+using Akka.Hosting;
+using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting.Stopping;
 using AkkaRaft.Hosting.Tests.Groups;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Time.Testing;
 
@@ -71,6 +74,35 @@ public sealed class WebTests : HostedTest
         await app.StopAsync().WaitAsync(Soon);
 
         (await events.Content.ReadAsStringAsync()).ShouldBe("data: first\n\n");
+    }
+
+    [Fact]
+    public async Task A_request_that_reads_a_feed_ends_too_although_it_passes_no_token()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls(Url);
+        builder.Services.AddRoutingCore().AddRaft().AddAkka("news", akka => akka.WithRaft<News>()).UseInMemoryRaft();
+        await using var app = builder.Build();
+        app.UseRaft();
+        app.MapHealthChecks("/health");
+        var began = new TaskCompletionSource();
+        app.MapGet("/", async (IRaft<News> news) =>
+        {
+            await news.Propose("first", Soon);
+            await foreach (var _ in news.Changes<string>("news")) began.SetResult();
+        });
+        await app.StartAsync();
+        var answer = _http.GetAsync(Url);
+        await began.Task.WaitAsync(Soon);
+
+        await app.StopAsync().WaitAsync(Soon);
+
+        (await answer).StatusCode.ShouldBe(HttpStatusCode.OK);
+    }
+
+    public sealed class News : TableStateMachine
+    {
+        public News() => Command<string>(ChangeFeed<string>("news").Publish);
     }
 
     [Theory]

@@ -91,6 +91,18 @@ public sealed class ActionStateTests
     }
 
     [Fact]
+    public void The_tester_names_a_result_that_is_no_command_and_a_feed_of_another_type()
+    {
+        using var tester = new MachineTester<Actor>();
+        tester.Apply(new Do("keyed"));
+
+        Should.Throw<InvalidOperationException>(() => tester.Deliver<Do>(_ => true)).Message
+            .ShouldContain("not a command");
+        Should.Throw<ArgumentException>(
+            () => tester.Changes<Uri>(tester.Machine.Definition.Actions.Feeds.Keys.First()));
+    }
+
+    [Fact]
     public void A_position_survives_JSON()
     {
         var position = ChangePosition.Parse("00000000000000ab-7-2");

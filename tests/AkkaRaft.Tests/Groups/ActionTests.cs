@@ -178,6 +178,18 @@ public sealed class ActionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_delivery_that_returns_no_command_is_not_repeated()
+    {
+        await using var cluster = new LocalCluster(1, more: Patient);
+        var group = Start(cluster, 1);
+
+        await group.Propose(new Mail("ann", "nonsense"));
+
+        (await Log(group, 1))[0].ShouldContain("not a command");
+        _postman.Calls.ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public async Task A_node_without_a_handler_for_its_outbox_refuses_to_start()
     {
         await using var cluster = new LocalCluster(1);

@@ -69,6 +69,9 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
 
     public void CancelAll() => _running.ForEach(running => _ = running.Cancellation.CancelAsync());
 
+    public static InvalidOperationException NoCommand(object result) => new("The handler has returned a "
+        + $"{result.GetType()}, which is not a command of the state machine. Return a command, or null.");
+
     void Learn(OutboxView view)
     {
         var hasOrders = view.Orders != _view.Orders;
@@ -166,7 +169,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         catch (Exception cause) when (cause is PayloadUnwritableException or PayloadUnreadableException
             or InvalidOperationException)
         {
-            Fail(delivery, cause);
+            // The receiver has acted, and a retry would only repeat that and this mistake.
+            Fail(delivery, cause, mayRetry: false);
         }
     }
 
@@ -187,8 +191,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     (Payload? Command, string? WhyNot) Encode(object result)
     {
         if (!types.IsCommand(result.GetType()) || types.IsRetired(result.GetType()))
-            throw new InvalidOperationException($"The handler has returned a {result.GetType()}, which is not a "
-                + "command of the state machine. Return a command, or null.");
+            throw NoCommand(result);
         var codec = context.Options.Codec;
         var written = codec.Encode(result, Formats.Actions);
         if (written.Bytes.Length > Settings.MaxCommandSize)
@@ -207,14 +210,14 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         return true;
     }
 
-    void Fail(Delivery delivery, Exception cause)
+    void Fail(Delivery delivery, Exception cause, bool mayRetry = true)
     {
-        var (now, isLast) = (context.Now.Monotonic, delivery.Attempts >= Settings.OutboxMaxAttempts);
+        var (now, isLast) = (context.Now.Monotonic, !mayRetry || delivery.Attempts >= Settings.OutboxMaxAttempts);
         context.Metrics.DeliveryFailed();
-        if (MayWarn())
+        if (isLast || MayWarn())
         {
-            context.Log.Warning(cause, "node {0}: attempt {1} of {2} to deliver outbox message {3} has failed: {4} {5}",
-                context.Id, delivery.Attempts, Settings.OutboxMaxAttempts, delivery.Id, cause.Message,
+            context.Log.Warning(cause, "node {0}: attempt {1} of {2} to deliver outbox message {3} has failed: {4}. {5}",
+                context.Id, delivery.Attempts, Settings.OutboxMaxAttempts, delivery.Id, cause.Message.TrimEnd('.'),
                 isLast ? "It is kept for akkaraft outbox retry." : "It will be retried.");
         }
 
