@@ -216,7 +216,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         context.Metrics.DeliveryFailed();
         if (isLast || MayWarn())
         {
-            context.Log.Warning(cause, "node {0}: attempt {1} of {2} to deliver outbox message {3} has failed: {4}. {5}",
+            context.Log.Warning(cause,
+                "node {0}: attempt {1} of {2} to deliver outbox message {3} has failed: {4}. {5}",
                 context.Id, delivery.Attempts, Settings.OutboxMaxAttempts, delivery.Id, cause.Message.TrimEnd('.'),
                 isLast ? "It is kept for akkaraft outbox retry." : "It will be retried.");
         }
