@@ -13,6 +13,10 @@ public abstract partial class RaftStateMachine
         ? new ChangePosition(Replicated.History, new ActionPlace(Replicated.Applied.Value, int.MaxValue))
         : throw new InvalidOperationException("FeedPosition was read in a command handler. Read it in a query.");
 
+    /// <summary>Revisions that survive a restore, and when the last restore or recovery was.</summary>
+    protected GroupHistory GroupHistory =>
+        new(Replicated.History, Replicated.HistoryStart, Scope.Entry?.Index ?? Replicated.Applied);
+
     /// <summary>Declares a change feed, in the constructor (docs/change-feeds.md).</summary>
     /// <typeparam name="T">The type of the changes, or their abstract base type.</typeparam>
     /// <param name="name">The name under which it is stored and read.</param>

@@ -38,6 +38,8 @@ internal sealed class ReplicatedState
     /// </summary>
     public ulong History { get; set; }
 
+    public HistoryStart HistoryStart { get; set; }
+
     /// <summary>In their order in snapshots; the sessions come first.</summary>
     public IReadOnlyList<IStateSection> Sections => _sections;
 
@@ -95,6 +97,9 @@ internal sealed class ReplicatedState
         // A group that was never restored has only switched its format.
         var isFirst = Origin == 0 && entry.Id.Term.Value < Consensus.ManualRecovery.TermsAhead;
         (Origin, History) = (origin, ShortSeed);
+        var (index, microseconds) = (entry.Id.Index.Value, entry.Time.ToUnixTimeMilliseconds() * 1000);
+        HistoryStart = new HistoryStart(
+            index, Math.Max(HistoryStart.Offset, microseconds - index), isFirst ? null : entry.Moment.Clock);
         if (isFirst) return;
         Timers.Hold();
         Outbox.Hold();

@@ -34,6 +34,8 @@ internal static class SnapshotLayout
         if (group.Format >= Formats.GroupClock) saved.WallMs = group.WallClock.ToUnixTimeMilliseconds();
         if (group.Agreed is { } agreed) saved.Agreed = EntryFormat.Write(agreed);
         (saved.Seed, saved.Origin, saved.History) = (EntryFormat.Write(group.Seed), group.Origin, group.History);
+        (saved.HistoryIndex, saved.RevisionOffset, var restoredAt) = group.HistoryStart;
+        if (restoredAt is { } clock) saved.RestoredAt = clock.Ticks;
         // An empty section is left out, so that releases without it read the snapshots of their formats.
         saved.Sections.Add(group.Sections
             .Select((section, i) => new Proto.SavedSection { Name = section.Name, Messages = images[i].Count })
@@ -58,6 +60,8 @@ internal static class SnapshotLayout
         group.WallClock = EntryFormat.Time(saved.Version < Formats.GroupClock ? saved.ClockMs : saved.WallMs);
         group.Agreed = saved.Agreed is { } agreed ? EntryFormat.Read(agreed) : null;
         (group.Seed, group.Origin, group.History) = (EntryFormat.Seed(saved.Seed), saved.Origin, saved.History);
+        group.HistoryStart = new HistoryStart(
+            saved.HistoryIndex, saved.RevisionOffset, saved.HasRestoredAt ? new TimeSpan(saved.RestoredAt) : null);
         foreach (var section in group.Sections) section.Reset(group);
         foreach (var (name, count) in saved.Sections.Select(section => (section.Name, section.Messages))
             .Prepend((group.Sessions.Name, saved.Sessions)))

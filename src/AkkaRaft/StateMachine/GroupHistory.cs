@@ -1,0 +1,40 @@
+namespace AkkaRaft;
+
+/// <summary>
+/// Where a state machine is in its group's history, the same on every node. A restore or a recovery begins a new
+/// history, in which log indexes can repeat. Revisions do not, so they can serve as fencing tokens and versions.
+/// </summary>
+/// <remarks>
+/// A revision is the log index plus an offset, which makes the first revision of a history at least its Unix time in
+/// microseconds. So it exceeds the revisions that were lost, unless the wall clock has gone back. Before format 5 the
+/// offset is 0.
+/// </remarks>
+public readonly struct GroupHistory
+{
+    readonly ulong _id;
+    readonly HistoryStart _start;
+
+    internal GroupHistory(ulong id, HistoryStart start, LogIndex index) =>
+        (_id, _start, Revision) = (id, start, start.Offset + index.Value);
+
+    /// <summary>That of the running command; in a query, that of the last applied entry.</summary>
+    public long Revision { get; }
+
+    /// <summary>The first revision of this history.</summary>
+    public long FirstRevision => _start.Offset + _start.Index;
+
+    /// <summary>
+    /// The <see cref="EntryContext.GroupClock"/> at which this history began; null if the group was never restored or
+    /// recovered. What it had acknowledged before that may be lost.
+    /// </summary>
+    public TimeSpan? RestoredAt => _start.RestoredAt;
+
+    /// <summary>The position from which change feeds continue with the changes after a revision.</summary>
+    /// <returns>Null if the revision is not of this history, or is in the future.</returns>
+    public ChangePosition? PositionAfter(long revision) => revision < FirstRevision || revision > Revision
+        ? null
+        : new ChangePosition(_id, new ActionPlace(revision - _start.Offset, int.MaxValue));
+}
+
+/// <summary>What the first entry of a history has fixed.</summary>
+internal readonly record struct HistoryStart(long Index, long Offset, TimeSpan? RestoredAt);
