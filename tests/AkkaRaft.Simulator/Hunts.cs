@@ -14,7 +14,8 @@ public static class Hunts
 
     static readonly Faults LongJoins = Joins.Plus(Everywhere);
 
-    public static readonly IReadOnlyList<string> Machines = ["map", "register", "counter", "tables", "actions"];
+    public static readonly IReadOnlyList<string> Machines =
+        ["map", "register", "counter", "tables", "actions", "coordination"];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
@@ -46,7 +47,7 @@ public static class Hunts
     public static Action<Scenario> Of(string machine, Faults faults) =>
         Define(machine, faults) + (cluster =>
         {
-            cluster.HasOldFormats = machine is not ("tables" or "actions");
+            cluster.HasOldFormats = machine is not ("tables" or "actions" or "coordination");
             if (faults == Joins || faults == LongJoins) cluster.AutoJoin();
         });
 
@@ -80,6 +81,7 @@ public static class Hunts
                 .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
             .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
             .Clients(3, Reminders.Input),
+        "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine, $"There is no such machine. There are: {string.Join(", ", Machines)}."),
     };
 

@@ -8,5 +8,7 @@ public sealed partial class SimulatedCluster
     internal void RunAsClient(int client, Action<RaftClient> call) =>
         Kernel.RunAs(_clients[client - 1].Host, () => call(_clients[client - 1].Client));
 
+    internal Cluster.ISimulatedApplication? Application { get; set; }
+
     internal ActorSystem SystemOfClient(int client) => _clients[client - 1].Host.System!;
 }

@@ -55,6 +55,7 @@ public sealed partial class SimulatedCluster : IDisposable
         Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
             { OnOversize = OnOversize, OnDoubled = OnDoubled, Arrivals = _history.View.Arrivals };
         _history.View.Clients.AsCounted = command => _counted.GetValueOrDefault(command, command);
+        _history.View.Clients.IsOfApplication = command => Application?.Proposes(command.Manifest) == true;
         foreach (var node in _nodes) node.History = _history;
         _settings = options.Settings(BaseSettings());
         foreach (var node in _nodes) node.Disk.Owner = LogMark.OwnerOf(_settings.ClusterId, GroupId, node.Id);
@@ -238,6 +239,7 @@ public sealed partial class SimulatedCluster : IDisposable
     {
         RequireDuration(duration);
         Actions.KeepReading();
+        Application?.KeepRunning();
         _ranUntil += duration;
         ThrowIfFailed();
         while (Kernel.Step(_ranUntil)) ThrowIfFailed();
@@ -251,6 +253,7 @@ public sealed partial class SimulatedCluster : IDisposable
     {
         ArgumentNullException.ThrowIfNull(condition);
         Actions.KeepReading();
+        Application?.KeepRunning();
         // Negative if a longer wait is over.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(patience ?? DefaultPatience, LongestWait, nameof(patience));
         var until = Now + (patience ?? DefaultPatience);

@@ -14,6 +14,9 @@ internal sealed class ClientBook
     /// <summary>The form in which a command is counted: nodes log it in the group's format.</summary>
     public Func<Payload, Payload> AsCounted { get; set; } = command => command;
 
+    /// <summary>Commands that no operation has sent, and that are not counted.</summary>
+    public Func<Payload, bool> IsOfApplication { get; set; } = _ => false;
+
     /// <summary>In the order of their ends.</summary>
     public IReadOnlyList<Operation> Ended => _ended;
 

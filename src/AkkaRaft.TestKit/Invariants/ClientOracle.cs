@@ -59,6 +59,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
     /// <summary>Counts copies within a session once; <see cref="AppliedAtMostOnce"/> checks that one runs.</summary>
     void Count(CommandEntry entry, ClusterView cluster)
     {
+        if (cluster.Clients.IsOfApplication(entry.Command)) return;
         if (entry.Stamp is { } stamp && !_copies.Add((stamp.Session, stamp.Sequence))) return;
         ref var found = ref CollectionsMarshal.GetValueRefOrAddDefault(_commands,
             cluster.Clients.AsCounted(entry.Command), out _);

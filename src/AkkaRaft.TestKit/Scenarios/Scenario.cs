@@ -38,6 +38,8 @@ public sealed class Scenario
     /// </summary>
     internal bool HasOldFormats { get; set; }
 
+    internal Func<SimulatedCluster, Cluster.ISimulatedApplication>? Application { get; set; }
+
     internal bool HasAutoJoin { get; private set; }
 
     internal double LocalReadShare { get; private set; }

@@ -22,6 +22,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     public RunResult Go()
     {
         using var cluster = new SimulatedCluster(plan.Seed, Options()) { ReplayCommand = ReplayCommand };
+        cluster.Application = scenario.Application?.Invoke(cluster);
         Made?.Invoke(cluster);
         SimulationFailedException? failure = null;
         try
@@ -126,6 +127,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);
         cluster.Actions.Settle(healed);
+        cluster.Application?.Settle(healed);
         cluster.RunUntil(Conditions.Converged, healed - cluster.Now);
         return true;
     }

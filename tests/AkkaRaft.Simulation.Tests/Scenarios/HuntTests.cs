@@ -100,6 +100,9 @@ public sealed class HuntTests(ITestOutputHelper output)
         // A feed reader stayed on a removed node.
         { "actions", nameof(Faults.Members), 1094 },
         { "actions", nameof(Faults.Members), 1103 },
+        // A read from a named node was answered in format 1; a claim lost its result.
+        { "coordination", nameof(Faults.All), 12 },
+        { "coordination", nameof(Faults.All), 13 },
     };
 
     static void HuntFixedSeeds(long count)

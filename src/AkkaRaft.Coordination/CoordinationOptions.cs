@@ -1,0 +1,39 @@
+namespace AkkaRaft.Coordination;
+
+/// <summary>How this process holds locks and leases.</summary>
+public sealed record CoordinationOptions
+{
+    /// <summary>
+    /// How long the locks of a dead process stay taken: 1 second to 1 minute. Default 10 s. A live process loses them
+    /// if it is paused or without a leader for about two thirds of this.
+    /// </summary>
+    public TimeSpan LeaseDuration { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// By how much a node's monotonic clock may run faster than this process's. Default 0.1, which is 10 %.
+    /// </summary>
+    public double ClockDriftBound { get; set; } = 0.1;
+
+    /// <summary>
+    /// How this process appears as a <see cref="LockHolder.Owner"/>. Default: machine and process id.
+    /// </summary>
+    public string Owner { get; set; } =
+        string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
+
+    /// <summary>The monotonic clock by which ownership ends.</summary>
+    public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
+
+    /// <summary>Runs the background work, which must not depend on a caller's actor or UI thread.</summary>
+    internal TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+
+    /// <summary>A copy that the caller cannot change any more.</summary>
+    internal CoordinationOptions Checked()
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(LeaseDuration, TimeSpan.FromSeconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(LeaseDuration, CoordinationMachine.LongestLockLease);
+        if (ClockDriftBound is not (>= 0 and <= 10))
+            throw new ArgumentOutOfRangeException(nameof(ClockDriftBound), ClockDriftBound, "It must be from 0 to 10.");
+        ArgumentNullException.ThrowIfNull(TimeProvider);
+        return this with { Owner = KeyLimits.Checked(Owner) };
+    }
+}

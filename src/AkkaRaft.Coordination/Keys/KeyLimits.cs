@@ -1,0 +1,35 @@
+namespace AkkaRaft.Coordination;
+
+/// <summary>The limits of keys, names and values. Clients check them before they send anything.</summary>
+internal static class KeyLimits
+{
+    public const int MaxKeyBytes = 1024;
+    public const int MaxValueBytes = 1536 * 1024;
+    public const int MaxReadBytes = 32 * 1024;
+    public const int MaxOperations = 128;
+    public const long DefaultQuota = 256 * 1024 * 1024;
+
+    /// <summary>So that many tiny keys fill the quota too.</summary>
+    const int EntryOverhead = 128;
+
+    static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    public static long SizeOf(string key, int valueBytes) => EntryOverhead + Strict.GetByteCount(key) + valueBytes;
+
+    /// <summary>Checks a key, a name, or with <paramref name="mayBeEmpty"/> a prefix or a bound.</summary>
+    public static string Checked(string text, bool mayBeEmpty = false,
+        [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(text))] string name = "")
+    {
+        ArgumentNullException.ThrowIfNull(text, name);
+        if (!mayBeEmpty) ArgumentException.ThrowIfNullOrEmpty(text, name);
+        return Strict.GetByteCount(text) is var bytes && bytes <= MaxKeyBytes ? text : throw new ArgumentException(
+            $"The {name} has {bytes} bytes in UTF-8, and may have {MaxKeyBytes}. Use a shorter one.", name);
+    }
+
+    /// <summary>A copy, so that the caller may reuse its buffer.</summary>
+    public static byte[] Checked(ReadOnlySpan<byte> value) => value.Length <= MaxValueBytes ? value.ToArray()
+        : throw new ArgumentException($"The value has {value.Length} bytes, and may have {MaxValueBytes}. Store it "
+            + "elsewhere, and keep a reference to it here.", nameof(value));
+
+    public static byte[] BytesOf(string value) => Strict.GetBytes(value);
+}

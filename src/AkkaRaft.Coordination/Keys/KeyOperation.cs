@@ -1,0 +1,44 @@
+namespace AkkaRaft.Coordination;
+
+/// <summary>A step of a <see cref="KeyValueStore.Transact">transaction</see>. It sees the steps before it.</summary>
+public sealed class KeyOperation
+{
+    KeyOperation(KeyOperationKind kind, string key, byte[]? value = null, long lease = 0) =>
+        (Kind, Key, Value, Lease) = (kind, KeyLimits.Checked(key), value, lease);
+
+    /// <summary>The key, or the prefix.</summary>
+    public string Key { get; }
+
+    internal KeyOperationKind Kind { get; }
+
+    internal byte[]? Value { get; }
+
+    internal long Lease { get; }
+
+    /// <summary>Reads a key into <see cref="TransactionResult.Read"/>. One transaction reads at most 32 KiB.</summary>
+    public static KeyOperation Get(string key) => new(KeyOperationKind.Get, key);
+
+    /// <summary>Writes a value. With a lease, the key is deleted when that ends; without one, it stays.</summary>
+    public static KeyOperation Put(string key, ReadOnlySpan<byte> value, KeyLease? lease = null) =>
+        new(KeyOperationKind.Put, key, KeyLimits.Checked(value), lease?.Id ?? 0);
+
+    /// <summary>Writes text, in UTF-8.</summary>
+    public static KeyOperation Put(string key, string value, KeyLease? lease = null) =>
+        Put(key, KeyLimits.BytesOf(value), lease);
+
+    /// <summary>Deletes a key, if it exists.</summary>
+    public static KeyOperation Delete(string key) => new(KeyOperationKind.Delete, key);
+
+    /// <summary>Deletes all keys that start with a prefix, which must not be empty.</summary>
+    public static KeyOperation DeletePrefix(string prefix) => new(KeyOperationKind.DeletePrefix, prefix);
+
+    internal KeyOperation BoundTo(long lease) => new(Kind, Key, Value, lease);
+}
+
+internal enum KeyOperationKind
+{
+    Get,
+    Put,
+    Delete,
+    DeletePrefix,
+}

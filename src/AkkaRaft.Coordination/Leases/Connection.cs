@@ -1,0 +1,76 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaRaft.Coordination.Leases;
+
+/// <summary>The way to the group, which may start later than its users.</summary>
+/// <remarks>Awaits in this package stay on the current scheduler, so that a simulation can run it.</remarks>
+internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftClient>> find,
+    CoordinationOptions? options)
+{
+    static readonly TimeSpan BetweenRetries = TimeSpan.FromMilliseconds(100);
+
+    RaftClient? _client;
+
+    public Connection(RaftClient client, CoordinationOptions? options)
+        : this((_, _) => Task.FromResult(client), options) =>
+        ArgumentNullException.ThrowIfNull(client);
+
+    public CoordinationOptions Options { get; } = (options ?? new CoordinationOptions()).Checked();
+
+    public TimeProvider Time => Options.TimeProvider;
+
+    /// <summary>Whether an idempotent call may succeed later.</summary>
+    public static bool IsTransient(Exception error) => error is NotLeaderException or OverloadedException
+        or OutcomeUnknownException or CommandNotAgreedException or GroupNotRunningException
+        or ResultUnavailableException { IsQuery: false };
+
+    public async Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
+
+    public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
+
+    public async Task<T> Query<T>(IRaftQuery<T> query, CancellationToken cancellationToken,
+        ReadConsistency consistency = ReadConsistency.Linearizable) =>
+        await (await Client(null, cancellationToken)).Query(query, consistency, null, cancellationToken);
+
+    /// <summary>Retries through outages until it is canceled.</summary>
+    public async Task<T> QueryPatiently<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await Query(query, cancellationToken);
+            }
+            catch (Exception error) when (IsTransient(error))
+            {
+                await Pause(cancellationToken);
+            }
+        }
+    }
+
+    public async IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var client = await Client(Timeout.InfiniteTimeSpan, cancellationToken);
+        await foreach (var change in client.Changes<T>(feed, after, cancellationToken)) yield return change;
+    }
+
+    public Task Pause(CancellationToken cancellationToken) => Task.Delay(BetweenRetries, Time, cancellationToken);
+
+    /// <summary>Runs work that outlives the call, without the caller's scheduler and async-local state.</summary>
+    public Task<T> Detach<T>(Func<Task<T>> work) => Start(work).Unwrap();
+
+    /// <inheritdoc cref="Detach{T}" />
+    public Task Detach(Func<Task> work) => Start(work).Unwrap();
+
+    Task<T> Start<T>(Func<T> work)
+    {
+        using var _ = ExecutionContext.SuppressFlow();
+        return Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, Options.Scheduler);
+    }
+
+    async ValueTask<RaftClient> Client(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _client ??= await find(timeout, cancellationToken);
+}

@@ -1,0 +1,156 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Coordination.Machine;
+
+namespace AkkaRaft.Coordination.Leases;
+
+/// <summary>
+/// A lease as its owner sees it: renewed in the background, and valid until a time on the local clock.
+/// </summary>
+/// <remarks>
+/// The group ends the lease a full duration after it appended the last grant or renewal, which was after this process
+/// sent it. Counting from the send, and allowing for drift, the owner's deadline comes first. Once the deadline has
+/// passed the lease is lost for good, even if a late renewal succeeds: the application may already have been told.
+/// </remarks>
+internal sealed class RenewedLease
+{
+    /// <summary>The rest is left for a late timer, so that the application is told before the lease ends.</summary>
+    const double UsedShare = 0.95;
+
+    const int RenewalsPerValidity = 5;
+
+    readonly Lock _gate = new();
+    readonly Connection _group;
+    readonly TimeSpan _validity;
+    long _sentAt;
+    bool _isLost;
+    ITimer? _deadline;
+    Action? _onLost;
+
+    RenewedLease(Connection group, long id, TimeSpan duration, long sentAt) =>
+        (_group, Id, _validity, _sentAt) = (group, id, duration * UsedShare / (1 + group.Options.ClockDriftBound),
+            sentAt);
+
+    public long Id { get; }
+
+    /// <summary>It reads the clock, so it is false after a pause even if no timer has run yet.</summary>
+    public bool IsValid => Remaining > TimeSpan.Zero;
+
+    TimeSpan Remaining
+    {
+        get
+        {
+            lock (_gate) return _isLost ? TimeSpan.Zero : _validity - _group.Time.GetElapsedTime(_sentAt);
+        }
+    }
+
+    public static async Task<RenewedLease> Grant(Connection group, TimeSpan duration,
+        CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            var sentAt = group.Time.GetTimestamp();
+            var lease = new RenewedLease(
+                group, await group.Propose(new GrantLease(duration), null, cancellationToken), duration, sentAt);
+            // A grant that waited for an election has too little time left.
+            if (lease.Remaining > lease._validity / 2) return lease;
+        }
+
+        throw new OverloadedException($"The group takes too long to grant a lease of {duration}, so none is held. "
+            + "Retry, or use a longer duration.");
+    }
+
+    /// <summary>Starts the renewals.</summary>
+    /// <param name="onLost">Called once; it must not block.</param>
+    /// <param name="isUnused">Asked before each renewal. True ends the lease.</param>
+    public void Keep(Action onLost, Func<bool> isUnused)
+    {
+        lock (_gate)
+        {
+            _onLost = onLost;
+            _deadline = _group.Time.CreateTimer(_ => Lose(), null, Clamped(Remaining), Timeout.InfiniteTimeSpan);
+        }
+
+        _ = _group.Detach(() => Renew(isUnused));
+    }
+
+    public void Lose()
+    {
+        lock (_gate)
+        {
+            if (_isLost) return;
+            _isLost = true;
+            _deadline?.Dispose();
+        }
+
+        _onLost?.Invoke();
+    }
+
+    /// <summary>Gives the lease up, and tries once to tell the group. Otherwise it expires.</summary>
+    public async Task End()
+    {
+        Lose();
+        try
+        {
+            await _group.Propose(new EndLease(Id), null, CancellationToken.None);
+        }
+        catch (Exception error) when (error is IRaftFailure)
+        {
+            // It expires.
+        }
+    }
+
+    /// <summary>Sends an idempotent command until it is applied, or the lease is lost.</summary>
+    /// <returns>Whether it was applied.</returns>
+    [SuppressMessage("Design", "CA1031", Justification = "Any other failure gives up the lease, which is always safe.")]
+    public async Task<bool> TrySend(Func<TimeSpan, Task> send)
+    {
+        while (Remaining is { Ticks: > 0 } remaining)
+        {
+            try
+            {
+                await send(remaining);
+                return true;
+            }
+            catch (Exception error) when (Connection.IsTransient(error))
+            {
+                await _group.Pause(CancellationToken.None);
+            }
+            catch (Exception)
+            {
+                break;
+            }
+        }
+
+        Lose();
+        return false;
+    }
+
+    static TimeSpan Clamped(TimeSpan time) => time > TimeSpan.Zero ? time : TimeSpan.Zero;
+
+    async Task Renew(Func<bool> isUnused)
+    {
+        do
+        {
+            await Task.Delay(Clamped(Remaining - _validity + (_validity / RenewalsPerValidity)), _group.Time);
+            if (IsValid && isUnused()) await End();
+        }
+        while (await TrySend(RenewOnce));
+    }
+
+    async Task RenewOnce(TimeSpan timeout)
+    {
+        var sentAt = _group.Time.GetTimestamp();
+        var isRenewed = await _group.Propose(new RenewLease(Id), timeout, CancellationToken.None);
+        lock (_gate)
+        {
+            if (isRenewed && IsValid)
+            {
+                _sentAt = sentAt;
+                _deadline!.Change(Clamped(Remaining), Timeout.InfiniteTimeSpan);
+                return;
+            }
+        }
+
+        Lose();
+    }
+}

@@ -1,0 +1,42 @@
+using Microsoft.Extensions.Hosting;
+
+namespace AkkaRaft.Coordination;
+
+/// <summary>
+/// A hosted service that works on only one process at a time: the one that holds the election's lock. Register it with
+/// <c>AddHostedService</c> in every process.
+/// </summary>
+/// <param name="locks">The locks of this process.</param>
+/// <param name="election">The name of the lock. <see cref="RaftLocks.Observe"/> shows the leader.</param>
+public abstract class LeaderService(RaftLocks locks, string election) : BackgroundService
+{
+    /// <summary>What observers see of this process, such as its address. Null for the options' owner.</summary>
+    protected virtual string? Owner => null;
+
+    /// <summary>
+    /// Runs each time this process is elected. If it returns early, the process stays the leader. If it throws, the
+    /// process resigns and the service fails like any <see cref="BackgroundService"/>.
+    /// </summary>
+    /// <param name="leadership">Has the fencing token.</param>
+    /// <param name="cancellationToken">Canceled when the leadership is lost, or the host stops.</param>
+    protected abstract Task Lead(RaftLock leadership, CancellationToken cancellationToken);
+
+    /// <inheritdoc />
+    protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            await using var leadership = await locks.Acquire(election, null, Owner, stoppingToken);
+            using var term = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.Lost);
+            try
+            {
+                await Lead(leadership, term.Token);
+                await new TaskCompletionSource().Task.WaitAsync(term.Token);
+            }
+            catch (OperationCanceledException) when (term.IsCancellationRequested || !leadership.IsHeld)
+            {
+                // Campaign again.
+            }
+        }
+    }
+}

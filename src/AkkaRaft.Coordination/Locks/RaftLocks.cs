@@ -1,0 +1,189 @@
+using System.Runtime.CompilerServices;
+using AkkaRaft.Coordination.Leases;
+using AkkaRaft.Coordination.Locks;
+using AkkaRaft.Coordination.Machine;
+using Medallion.Threading;
+
+namespace AkkaRaft.Coordination;
+
+/// <summary>
+/// Distributed locks and leader election (docs/locks.md). Locks are fair and not reentrant. Use one instance for a
+/// process: it is thread-safe, and renews all its locks together.
+/// </summary>
+public sealed class RaftLocks : IDistributedLockProvider, IDisposable
+{
+    const int HoldersPerPage = 1000;
+
+    readonly Lock _gate = new();
+    readonly Connection _group;
+    Task<LockSession>? _session;
+    bool _isDisposed;
+
+    /// <summary>Uses a group of <see cref="CoordinationMachine"/>. In a host, inject the locks instead.</summary>
+    public RaftLocks(RaftClient client, CoordinationOptions? options = null) : this(new Connection(client, options))
+    {
+    }
+
+    internal RaftLocks(Connection group) => _group = group;
+
+    /// <summary>Waits for a lock, also through failovers and outages.</summary>
+    /// <param name="name">1 to 1,024 bytes in UTF-8.</param>
+    /// <param name="timeout">Default: no limit.</param>
+    /// <param name="owner">What observers see of this holder. Default <see cref="CoordinationOptions.Owner"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Another holder kept it for the whole timeout.</exception>
+    /// <exception cref="RaftException">The group was unavailable at the timeout.</exception>
+    public async Task<RaftLock> Acquire(string name, TimeSpan? timeout = null, string? owner = null,
+        CancellationToken cancellationToken = default) =>
+        await TryAcquire(name, timeout ?? Timeout.InfiniteTimeSpan, owner, cancellationToken)
+        ?? throw new TimeoutException($"The lock \"{name}\" did not become free within {timeout}. It is not held "
+        + "here.");
+
+    /// <summary>Takes a lock if it is free, or becomes free within a timeout.</summary>
+    /// <param name="name">1 to 1,024 bytes in UTF-8.</param>
+    /// <param name="timeout">Default: it does not wait for another holder. It always waits for the group's
+    /// answer.</param>
+    /// <param name="owner">What observers see of this holder. Default <see cref="CoordinationOptions.Owner"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, and leaves the queue.</param>
+    /// <returns>Null if the lock is taken.</returns>
+    /// <exception cref="RaftException">The group was unavailable at the timeout.</exception>
+    public async Task<RaftLock?> TryAcquire(string name, TimeSpan timeout = default, string? owner = null,
+        CancellationToken cancellationToken = default) =>
+        (await Take(name, timeout, owner, cancellationToken)).Lock;
+
+    /// <summary>The holder of a lock, as the group knows it; null if it is free.</summary>
+    public async Task<LockHolder?> GetHolder(string name, CancellationToken cancellationToken = default) =>
+        HolderIn(await _group.Query(new GetHolders(KeyLimits.Checked(name), 1), cancellationToken), name);
+
+    /// <summary>
+    /// Gives the holder of a lock, such as an elected leader, and then each change; null while it is free. It continues
+    /// through failovers until it is canceled. A reader that is far behind skips to the present holder.
+    /// </summary>
+    public async IAsyncEnumerable<LockHolder?> Observe(string name,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        KeyLimits.Checked(name);
+        while (true)
+        {
+            var present = await _group.QueryPatiently(new GetHolders(name, 1), cancellationToken);
+            yield return HolderIn(present, name);
+            await using var feed = _group
+                .Changes<LockChanged>(CoordinationMachine.LockFeed, present.Position, cancellationToken)
+                .GetAsyncEnumerator(cancellationToken);
+            while (await TryMoveNext(feed))
+            {
+                if (feed.Current.Value.Name == name) yield return feed.Current.Value.Holder;
+            }
+        }
+    }
+
+    /// <summary>Lists the holders of all locks by name, a page at a time.</summary>
+    public async IAsyncEnumerable<LockHolder> ListHolders(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (var from = ""; ;)
+        {
+            var page = (await _group.Query(new GetHolders(from, HoldersPerPage + 1), cancellationToken)).Found;
+            foreach (var holder in page.Take(HoldersPerPage)) yield return holder;
+            if (page.Length <= HoldersPerPage) yield break;
+            from = page[^1].Name;
+        }
+    }
+
+    /// <summary>The lock as DistributedLock's interface, which has no fencing token.</summary>
+    public IDistributedLock CreateLock(string name) =>
+        new DistributedLockAdapter(this, _group, KeyLimits.Checked(name));
+
+    /// <summary>
+    /// Stops the renewals. All locks are lost at once, and are freed when they are disposed or expire.
+    /// </summary>
+    public void Dispose()
+    {
+        Task<LockSession>? session;
+        lock (_gate) (_isDisposed, session) = (true, _session);
+        session?.ContinueWith(opened => opened.Result.Lease.Lose(), CancellationToken.None,
+            TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously,
+            _group.Options.Scheduler);
+    }
+
+    /// <returns>The lock; or else <see cref="ClaimResult.HolderSeen"/>, if the timeout is zero.</returns>
+    internal async Task<(RaftLock? Lock, long HolderSeen)> Take(string name, TimeSpan timeout, string? owner,
+        CancellationToken cancellationToken)
+    {
+        KeyLimits.Checked(name);
+        owner = owner is null ? _group.Options.Owner : KeyLimits.Checked(owner);
+        if (timeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
+        // Beyond the range of a timer, such as TimeSpan.MaxValue.
+        if (timeout.TotalMilliseconds > int.MaxValue) timeout = Timeout.InfiniteTimeSpan;
+        using var deadline = new CancellationTokenSource(timeout, _group.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Claim? claim = null;
+            try
+            {
+                claim = await Open(cancellationToken);
+                var result = await claim.Session.Send(claim, name, owner, !deadline.IsCancellationRequested,
+                    cancellationToken);
+                if (result.State == ClaimState.Busy) return (null, result.HolderSeen);
+                var granted = claim.Granted;
+                using var impatience = patience.Token.Register(() => granted.TrySetCanceled(patience.Token));
+                // After a lost lease it starts again, at the end of the queue.
+                if (await granted.Task is not (not 0 and var token) || !claim.IsValid) continue;
+                var held = new RaftLock(claim, name, token);
+                claim = null;
+                return (held, 0);
+            }
+            catch (OperationCanceledException) when (patience.IsCancellationRequested)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                return (null, 0);
+            }
+            catch (Exception error) when (Connection.IsTransient(error) && !deadline.IsCancellationRequested)
+            {
+                await _group.Pause(cancellationToken);
+            }
+            finally
+            {
+                _ = claim?.Session.Withdraw(claim);
+            }
+        }
+    }
+
+    static LockHolder? HolderIn(Holders holders, string name) => Array.Find(holders.Found, found => found.Name == name);
+
+    static async ValueTask<bool> TryMoveNext(IAsyncEnumerator<Change<LockChanged>> feed)
+    {
+        try
+        {
+            return await feed.MoveNextAsync();
+        }
+        catch (ChangesUnavailableException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Concurrent callers share one grant of a lease.</summary>
+    async Task<Claim> Open(CancellationToken cancellationToken)
+    {
+        for (Task<LockSession>? ended = null; ;)
+        {
+            Task<LockSession> session;
+            lock (_gate)
+            {
+                ObjectDisposedException.ThrowIf(_isDisposed, this);
+                if (_session is null or { Exception: not null } || _session == ended)
+                    _session = _group.Detach(NewSession);
+                session = _session;
+            }
+
+            if ((await session.WaitAsync(cancellationToken)).TryOpen() is { } claim) return claim;
+            ended = session;
+        }
+    }
+
+    async Task<LockSession> NewSession() =>
+        new(_group, await RenewedLease.Grant(_group, _group.Options.LeaseDuration, CancellationToken.None));
+}

@@ -1,0 +1,97 @@
+namespace AkkaRaft.Coordination.Machine;
+
+/// <summary>A queue of claims for each lock, in log order. Only the first claim of a queue can have a token.</summary>
+/// <param name="queues">By the lock's name and the revision of the claim.</param>
+/// <param name="claims">By lease and request.</param>
+/// <param name="changes">Each change of a holder.</param>
+/// <param name="nextToken">Returns 0 while no lock may be granted.</param>
+internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> queues,
+    Table<(long Lease, long Request), ClaimPlace> claims, ChangeFeed<LockChanged> changes, Func<long> nextToken)
+{
+    public ClaimResult Claim(ClaimLock claim, long revision)
+    {
+        if (claims.TryGetValue((claim.Lease, claim.Request), out var known))
+            return known.Name is null ? new ClaimResult(ClaimState.Busy) : ResultOf(queues[(known.Name, known.Ticket)]);
+
+        var token = queues.Prefix(claim.Name).Keys.Any() ? 0 : nextToken();
+        if (token == 0 && !claim.Waits) return new ClaimResult(ClaimState.Busy);
+        var stored = queues[(claim.Name, revision)] = new StoredClaim(claim.Lease, claim.Request, claim.Owner, token);
+        claims[(claim.Lease, claim.Request)] = new ClaimPlace(claim.Name, revision);
+        if (token != 0) changes.Publish(ChangeOf(claim.Name, stored));
+        return ResultOf(stored);
+    }
+
+    public void Withdraw(WithdrawClaim withdraw)
+    {
+        var id = (withdraw.Lease, withdraw.Request);
+        var place = claims.GetValueOrDefault(id);
+        // A copy of the claim that arrives later would hold the lock for as long as the lease is renewed.
+        if (withdraw.MayBeInFlight) claims[id] = new ClaimPlace(null, 0);
+        else claims.Remove(id);
+        if (place is not null && Dequeue(place)) HandOver(place.Name!);
+    }
+
+    public void WithdrawAll(long lease)
+    {
+        // All leave first, so that none of them is granted a lock that another one frees.
+        List<string> freed = [];
+        foreach (var (id, place) in claims.Prefix(lease))
+        {
+            claims.Remove(id);
+            if (Dequeue(place)) freed.Add(place.Name!);
+        }
+
+        freed.ForEach(HandOver);
+    }
+
+    public void GrantAll()
+    {
+        foreach (var (place, first) in Firsts(""))
+        {
+            if (first.Token == 0) TryGrant(place.Name);
+        }
+    }
+
+    public StoredClaim? HolderOf(string name) =>
+        queues.Prefix(name).Values.FirstOrDefault() is { Token: not 0 } holder ? holder : null;
+
+    public IEnumerable<LockHolder> Holders(string from) => Firsts(from)
+        .Where(first => first.Value.Token != 0).Select(first => ChangeOf(first.Key.Name, first.Value).Holder!);
+
+    public LockChanged[] HeldUnder(long lease) =>
+    [
+        .. claims.Prefix(lease).Values.Where(place => place.Name is not null)
+            .Select(place => (Name: place.Name!, Claim: queues[(place.Name!, place.Ticket)]))
+            .Where(queued => queued.Claim.Token != 0).Select(held => ChangeOf(held.Name, held.Claim)),
+    ];
+
+    static ClaimResult ResultOf(StoredClaim claim) =>
+        new(claim.Token == 0 ? ClaimState.Queued : ClaimState.Granted, claim.Token);
+
+    static LockChanged ChangeOf(string name, StoredClaim holder) =>
+        new(name, holder.Lease, holder.Request, new LockHolder(name, holder.Owner, holder.Token));
+
+    IEnumerable<KeyValuePair<(string Name, long Ticket), StoredClaim>> Firsts(string from)
+    {
+        for (var rest = queues.From((from, 0)); rest.FirstOrDefault() is { Value: not null } first;
+            rest = queues.After((first.Key.Name, long.MaxValue)))
+            yield return first;
+    }
+
+    /// <returns>Whether the claim held its lock.</returns>
+    bool Dequeue(ClaimPlace place) =>
+        place.Name is not null && queues.Remove((place.Name, place.Ticket), out var claim) && claim.Token != 0;
+
+    void HandOver(string name)
+    {
+        if (!TryGrant(name)) changes.Publish(new LockChanged(name, 0, 0, null));
+    }
+
+    bool TryGrant(string name)
+    {
+        if (queues.Prefix(name).FirstOrDefault() is not { Value: { } next } first
+            || nextToken() is not (not 0 and var token)) return false;
+        changes.Publish(ChangeOf(name, queues[first.Key] = next with { Token = token }));
+        return true;
+    }
+}

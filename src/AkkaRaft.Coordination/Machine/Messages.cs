@@ -1,0 +1,98 @@
+namespace AkkaRaft.Coordination.Machine;
+
+// The names of these types and of their members are stored in logs and snapshots.
+
+/// <summary>Returns the id of the lease.</summary>
+internal sealed record GrantLease(TimeSpan Duration) : IRaftCommand<long>;
+
+/// <summary>Returns false if the lease has ended, or is from before a restore.</summary>
+internal sealed record RenewLease(long Id) : IRaftCommand<bool>;
+
+/// <summary>From its owner, or from its timer. It frees the lease's locks and deletes its keys.</summary>
+internal sealed record EndLease(long Id);
+
+/// <summary>Idempotent: a lease numbers its requests.</summary>
+internal sealed record ClaimLock(long Lease, long Request, string Name, string Owner, bool Waits)
+    : IRaftCommand<ClaimResult>;
+
+/// <summary>Releases the lock, or leaves its queue.</summary>
+/// <param name="Lease">The lease of the claim.</param>
+/// <param name="Request">The number of the claim.</param>
+/// <param name="MayBeInFlight">The claim was never answered, so it may still arrive.</param>
+internal sealed record WithdrawClaim(long Lease, long Request, bool MayBeInFlight);
+
+/// <summary>From a timer: the wait after a restore is over.</summary>
+internal sealed record ResumeGrants;
+
+internal enum ClaimState
+{
+    Granted,
+    Queued,
+    Busy,
+    LeaseEnded,
+}
+
+/// <param name="State">What became of the claim.</param>
+/// <param name="Token">The fencing token, if granted.</param>
+/// <param name="HolderSeen">If busy: the revision of the holder's last grant or renewal; 0 without a holder.</param>
+internal sealed record ClaimResult(ClaimState State, long Token = 0, long HolderSeen = 0);
+
+/// <summary>In the feed of locks. A null holder means that the lock is free.</summary>
+internal sealed record LockChanged(string Name, long Lease, long Request, LockHolder? Holder);
+
+internal sealed record GetGrants(long Lease) : IRaftQuery<Grants>;
+
+internal sealed record Grants(LockChanged[] Held, ChangePosition Position);
+
+/// <summary>The holders of the locks from this name on.</summary>
+internal sealed record GetHolders(string From, int Limit) : IRaftQuery<Holders>;
+
+internal sealed record Holders(LockHolder[] Found, ChangePosition Position);
+
+internal sealed record Transact(KeyCondition[] If, KeyOperation[] Then, KeyOperation[] Else)
+    : IRaftCommand<TransactOutcome>;
+
+/// <summary>Either the result, or why nothing was changed.</summary>
+internal sealed record TransactOutcome(
+    TransactionResult? Result, long EndedLease = 0, KeyQuota? Exceeded = null, bool ReadsTooMuch = false);
+
+internal sealed record SetQuota(long Bytes);
+
+internal sealed record GetQuota : IRaftQuery<KeyQuota>;
+
+internal sealed record GetKey(string Key) : IRaftQuery<KeyEntry?>;
+
+internal sealed record GetKeys(string Prefix, string From, string? Before, int Limit) : IRaftQuery<KeyPage>;
+
+internal sealed record GetWatchStart(long After) : IRaftQuery<WatchStart>;
+
+/// <summary>Without a position, the revision is of an earlier history, or in the future.</summary>
+internal sealed record WatchStart(ChangePosition? Position, long Revision);
+
+/// <summary>
+/// In the feed of keys. A change is limited to 64 KiB, so a large value is published in several parts.
+/// </summary>
+/// <param name="Key">The key that has changed.</param>
+/// <param name="Revision">The revision of the change.</param>
+/// <param name="Part">The entry with the next part of its value; null if the key was deleted.</param>
+/// <param name="Continues">Whether another part of the value follows.</param>
+/// <param name="EndsRevision">Whether this is the last change of its command.</param>
+internal sealed record KeyChanged(string Key, long Revision, StoredKey? Part, bool Continues, bool EndsRevision);
+
+internal sealed record StoredKey(byte[] Value, long Created, long Revision, long Version, long Lease)
+{
+    public KeyEntry At(string key) => new(key, Value, Revision, Created, Version, Lease);
+}
+
+/// <param name="Duration">From a renewal to the expiry.</param>
+/// <param name="Renewed">The revision of the grant or the last renewal.</param>
+internal sealed record StoredLease(TimeSpan Duration, long Renewed);
+
+/// <param name="Lease">The lease of the claim.</param>
+/// <param name="Request">The number of the claim.</param>
+/// <param name="Owner">The claimant's description of itself.</param>
+/// <param name="Token">0 while it waits.</param>
+internal sealed record StoredClaim(long Lease, long Request, string Owner, long Token);
+
+/// <summary>Where a claim is queued. One without a name was withdrawn before it arrived.</summary>
+internal sealed record ClaimPlace(string? Name, long Ticket);

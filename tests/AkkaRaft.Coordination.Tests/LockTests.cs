@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Time.Testing;
+
+namespace AkkaRaft.Coordination.Tests;
+
+public sealed class LockTests(CoordinationHost host) : IClassFixture<CoordinationHost>
+{
+    static readonly TimeSpan Patience = CoordinationHost.Patience;
+
+    [Fact]
+    public async Task An_observer_sees_each_holder_and_tokens_grow()
+    {
+        using var first = host.NewLocks();
+        using var second = host.NewLocks();
+        using var limit = new CancellationTokenSource(Patience);
+        await using var observer = first.Observe("observed").GetAsyncEnumerator(limit.Token);
+        (await Next()).ShouldBeNull();
+
+        var ann = await first.Acquire("observed", owner: "ann");
+        var waiting = second.Acquire("observed", Patience, "bob");
+        (await first.ListHolders().ToListAsync()).ShouldContain(new LockHolder("observed", "ann", ann.FencingToken));
+        await ann.DisposeAsync();
+        await using var bob = await waiting;
+
+        (ann.IsHeld, ann.Lost.IsCancellationRequested, bob.IsHeld).ShouldBe((false, true, true));
+        bob.FencingToken.ShouldBeGreaterThan(ann.FencingToken);
+        (await Next())?.Owner.ShouldBe("ann");
+        // The lock was free in between if the release overtook the claim.
+        (await Next() ?? await Next()).ShouldBe(await second.GetHolder("observed"));
+
+        async Task<LockHolder?> Next() => await observer.MoveNextAsync() ? observer.Current : throw new IOException();
+    }
+
+    [Fact]
+    public async Task A_paused_owner_knows_at_once_that_it_has_lost_the_lock()
+    {
+        var time = new PausedTime();
+        using var paused = host.NewLocks(time, TimeSpan.FromSeconds(1));
+        using var other = host.NewLocks();
+        var lost = await paused.Acquire("paused");
+
+        await using var taken = await other.Acquire("paused", Patience);
+        time.Passed = TimeSpan.FromSeconds(1);
+
+        lost.IsHeld.ShouldBeFalse();
+        await lost.DisposeAsync();
+        (await other.GetHolder("paused"))?.FencingToken.ShouldBe(taken.FencingToken);
+    }
+
+    [Fact]
+    public async Task The_token_fires_before_the_lease_can_have_expired()
+    {
+        var time = new FakeTimeProvider();
+        using var locks = host.NewLocks(time);
+        await using var held = await locks.Acquire("unrenewed");
+
+        time.Advance(Patience / 1.1);
+
+        (held.IsHeld, held.Lost.IsCancellationRequested).ShouldBe((false, true));
+    }
+
+    [Fact]
+    public async Task A_service_runs_on_one_process_and_moves_when_that_stops()
+    {
+        using var firstLocks = host.NewLocks();
+        using var secondLocks = host.NewLocks();
+        using var first = new Leader(firstLocks);
+        using var second = new Leader(secondLocks);
+        await first.StartAsync(default);
+        await Eventually.Holds("the first leads", () => first.Token > 0);
+        await second.StartAsync(default);
+        second.Token.ShouldBe(0);
+
+        await first.StopAsync(default);
+
+        await Eventually.Holds("the second leads", () => second.Token > first.Token);
+        await second.StopAsync(default);
+    }
+
+    sealed class Leader(RaftLocks locks) : LeaderService(locks, "service")
+    {
+        public long Token { get; private set; }
+
+        protected override Task Lead(RaftLock leadership, CancellationToken cancellationToken)
+        {
+            Token = leadership.FencingToken;
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Its timers never fire.</summary>
+    sealed class PausedTime : FakeTimeProvider
+    {
+        public TimeSpan Passed { get; set; }
+
+        public override long GetTimestamp() => Passed.Ticks;
+    }
+}
