@@ -78,7 +78,7 @@ public sealed class SnapshotTests
     public void A_node_that_dies_in_the_middle_of_an_install_gets_the_snapshot_again()
     {
         var begunAgain = 0;
-        for (var messages = 1; messages <= 241; messages += 6)
+        for (var messages = 1; messages <= 321; messages += 8)
         {
             using var cluster = Elected(seed: 1);
             var away = Follower(cluster);
