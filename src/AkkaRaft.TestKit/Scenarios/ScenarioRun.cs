@@ -127,8 +127,10 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);
         cluster.Actions.Settle(healed);
+        // The application has its own deadline, which may be later.
+        var left = healed - cluster.Now;
         cluster.Application?.Settle(healed);
-        cluster.RunUntil(Conditions.Converged, healed - cluster.Now);
+        cluster.RunUntil(Conditions.Converged, left);
         return true;
     }
 
