@@ -59,8 +59,10 @@ internal sealed record Handler(
             return null;
 
         // An outbox message is no command: onFailure has no result, whatever the message declares.
-        var message = method.Name == "Outbox" ? null : method.TypeArguments.FirstOrDefault();
-        var name = message is null ? method.Name == "Outbox" ? "an outbox's onFailure" : "an upgrade step"
+        var isOutbox = method.Name == "Outbox";
+        var message = isOutbox ? null : method.TypeArguments.FirstOrDefault();
+        var name = isOutbox ? "an outbox's onFailure"
+            : message is null ? "an upgrade step"
             : message is ITypeParameterSymbol ? "a handler"
             : $"the handler of {message.Name}";
         var kind = method.Name == "Query" ? HandlerKind.Query : HandlerKind.Command;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Coordination;
 using Akka.DependencyInjection;
 using AkkaRaft.Coordination.Leases;
@@ -10,6 +11,8 @@ namespace AkkaRaft.Coordination.AkkaLeases;
 /// <summary>What the leases of one ActorSystem share, so that one entry renews them all.</summary>
 internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
 {
+    static readonly Config Defaults = RaftLease.DefaultConfig().GetConfig(RaftLease.ConfigPath);
+
     readonly ConcurrentDictionary<(string Group, TimeSpan Duration, double Drift), RaftLocks> _locks = [];
     readonly Lazy<RaftClient> _client = new(() => RaftClient.Create(system, RaftClientSettings.Create(system)));
 
@@ -20,7 +23,7 @@ internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
 
     public RaftLocks LocksFor(LeaseSettings settings)
     {
-        var config = settings.LeaseConfig.WithFallback(RaftLease.DefaultConfig().GetConfig(RaftLease.ConfigPath));
+        var config = settings.LeaseConfig.WithFallback(Defaults);
         var key = (config.GetString("group"), settings.TimeoutSettings.HeartbeatTimeout,
             config.GetDouble("clock-drift-bound"));
         return _locks.GetOrAdd(key, wanted =>

@@ -13,7 +13,7 @@ namespace AkkaRaft.Coordination.Leases;
 /// </remarks>
 internal sealed class RenewedLease
 {
-    /// <summary>The rest is left for a late timer, so that the application is told before the lease ends.</summary>
+    /// <summary>A safety margin for a late timer: the owner must be notified before the lease expires.</summary>
     const double UsedShare = 0.95;
 
     const int RenewalsPerValidity = 5;

@@ -126,7 +126,7 @@ internal sealed class NodeState
     /// <summary>When a leader was last heard, or this node last led; the start if never.</summary>
     public TimeSpan LeaderContact { get; set; }
 
-    /// <summary>Whether no leader has been heard for the longest election timeout.</summary>
+    /// <summary>No leader was heard for the longest wait (Raft 5.2). A node that has just led waits as long.</summary>
     public bool IsLeaderlessAt(TimeSpan now) => now - LeaderContact > Options.ElectionTimeoutMax;
 
     /// <summary>

@@ -13,10 +13,14 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
             operation => RequestOf(operation, numbers.NextRequestId(), settings, format));
         object message = commands
             ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests) { Reads = Formats.Newest }
-            : new QueryBatch(settings.ClusterId, settings.GroupId, requests)
-                { Terms = operations[0].Operation.Terms, Reads = Formats.Newest };
+            : Queries(settings, requests, operations[0].Operation.Terms);
         return new ClientBatch(message, operations);
     }
+
+    /// <summary>The message for queries, to the leader or to any other node.</summary>
+    public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
+        QueryTerms terms) =>
+        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, Reads = Formats.Newest };
 
     /// <summary>As many commands as fit and the session has room for; perhaps none.</summary>
     public static ClientBatch TakeInSession(IEnumerable<CommandOrQuery> waiting, OperationTable numbers,

@@ -165,7 +165,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable numb
     }
 
     QueryBatch Batch(IReadOnlyList<ClientRequest> requests, QueryTerms terms) =>
-        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, Reads = Formats.Newest };
+        ClientBatch.Queries(settings, requests, terms);
 
     // All contact points once without a pause, then one each poll interval.
     void Retry(NodeRead read, TimeSpan now)

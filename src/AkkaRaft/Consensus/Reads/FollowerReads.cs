@@ -74,7 +74,6 @@ internal static class FollowerReads
         }
     }
 
-    /// <summary>No leader was heard for the longest wait (Raft 5.2). A node that has just led waits as long.</summary>
     /// <summary>One request for all waiting reads, with a number that this node never used before (B76).</summary>
     static void Ask(NodeState node, Effects effects)
     {
