@@ -7,7 +7,8 @@ internal static class BarCommands
 {
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
-            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Builds(), Idle(), Groups(), Allocations(), Process() };
+            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Builds(), Idle(), Groups(), Allocations(),
+            Process() };
 
     static Command Recovery()
     {
@@ -37,6 +38,9 @@ internal static class BarCommands
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));
+
+    static Command Coordination() => New(OwnBar.Coordination, "Keys, locks, watches and leases, beside etcd.", [],
+        (run, _) => CoordinationBar.Measure(run));
 
     static Command Builds()
     {

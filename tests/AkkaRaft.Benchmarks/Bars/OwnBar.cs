@@ -24,6 +24,8 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Actions { get; } = new("actions", 5, 5, ActionsBar.Measure);
 
+    public static OwnBar Coordination { get; } = new("coordination", 5, 3, CoordinationBar.Measure);
+
     public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
 
     public static OwnBar Groups { get; } = new("groups", 5, 5, run => GroupsBar.Measure(run, GroupsCount, ""));
@@ -31,7 +33,7 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
     public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
-        Idle, Groups];
+        Coordination, Idle, Groups];
 
     /// <summary>Writes under way; the bar is for the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

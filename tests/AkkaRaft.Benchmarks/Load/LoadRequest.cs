@@ -7,6 +7,12 @@ internal enum LoadKind
     Write,
 
     Read,
+
+    /// <summary>Acquires and releases one lock. Each operation in flight is another owner.</summary>
+    HandOver,
+
+    /// <summary>A put, until all watchers have it.</summary>
+    Notify,
 }
 
 /// <summary>

@@ -80,8 +80,13 @@ internal sealed class LoadRunner
         var key = (int)(Interlocked.Increment(ref _key) % LoadRequest.Keys);
         try
         {
-            if (_request.Kind == LoadKind.Write) await _store.Write(key, _value).ConfigureAwait(false);
-            else await _store.Read(key).ConfigureAwait(false);
+            await (_request.Kind switch
+            {
+                LoadKind.Write => _store.Write(key, _value),
+                LoadKind.Read => _store.Read(key),
+                LoadKind.HandOver => CoordinationLoad.Of(_store).HandOver(),
+                _ => CoordinationLoad.Of(_store).Notify(),
+            }).ConfigureAwait(false);
             Note(begin, Stopwatch.GetTimestamp());
         }
         catch (Exception problem)

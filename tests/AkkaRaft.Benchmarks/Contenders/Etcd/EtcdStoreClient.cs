@@ -9,7 +9,7 @@ using Grpc.Net.Client;
 namespace AkkaRaft.Benchmarks.Contenders.Etcd;
 
 /// <summary>Speaks to the leader: a follower would forward each request, a round trip more.</summary>
-internal sealed class EtcdStoreClient : IStoreClient
+internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
 {
     // Of 1, 2, 4, 8 and 16 the fastest with 100 in flight. etcd does not limit the calls of a connection, so
     // EnableMultipleHttp2Connections would never open a second one.
@@ -23,6 +23,7 @@ internal sealed class EtcdStoreClient : IStoreClient
     readonly Node[] _nodes;
     readonly Lock _gate = new();
     Task<int>? _search;
+    EtcdWatches? _watches;
     int _leader;
 
     public EtcdStoreClient(string endpoints) => _nodes = [.. endpoints.Split(',').Select(address => new Node(address))];
@@ -37,6 +38,28 @@ internal sealed class EtcdStoreClient : IStoreClient
     {
         var request = new RangeRequest { Key = s_keys[key] };
         return Insist((node, deadline) => node.Values().RangeAsync(request, deadline: deadline).ResponseAsync);
+    }
+
+    public async Task<Func<Task>> NewOwner()
+    {
+        // It outlasts the run, so etcd is spared the renewals.
+        var lease = await new Lease.LeaseClient(_nodes[await Leader()].Channel())
+            .LeaseGrantAsync(new LeaseGrantRequest { Ttl = 3600 });
+        var request = new Locking.LockRequest { Name = ByteString.CopyFromUtf8("lock"), Lease = lease.Id };
+        return () => Insist(async (node, deadline) =>
+        {
+            var locks = new Locking.Lock.LockClient(node.Channel());
+            var held = await locks.LockAsync(request, deadline: deadline);
+            await locks.UnlockAsync(new Locking.UnlockRequest { Key = held.Key }, deadline: deadline);
+        });
+    }
+
+    /// <summary>All watches share one stream, as in etcd's own client.</summary>
+    public async Task Watch(int key, Action<ReadOnlyMemory<byte>> onValue)
+    {
+        var leader = await Leader();
+        lock (_gate) _watches ??= new EtcdWatches(_nodes[leader].Channel());
+        await _watches.Add(s_keys[key], onValue);
     }
 
     public async Task<int> Leader()
@@ -68,6 +91,7 @@ internal sealed class EtcdStoreClient : IStoreClient
 
     public ValueTask DisposeAsync()
     {
+        _watches?.Dispose();
         foreach (var node in _nodes) node.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -126,6 +150,8 @@ internal sealed class EtcdStoreClient : IStoreClient
             _values = [.. _channels.Skip(1).Select(channel => new KV.KVClient(channel))];
             _maintenance = new Maintenance.MaintenanceClient(_channels[0]);
         }
+
+        public GrpcChannel Channel() => _channels[1 + ((uint)Interlocked.Increment(ref _next) % ConnectionsPerNode)];
 
         public KV.KVClient Values() => _values[(uint)Interlocked.Increment(ref _next) % _values.Length];
 

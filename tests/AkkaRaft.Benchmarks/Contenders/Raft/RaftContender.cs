@@ -28,8 +28,10 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
             .WithClusterId(RaftHocon.Cluster)
             .WithSystemName(RaftHocon.SystemName)
             .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse)));
-        return Task.FromResult<IStoreClient>(new RaftStoreClient(client, system)
-            { ExpectsFailures = system.Settings.Config.GetString("bench.machine") == TableMachine.Throwing });
+        var machine = system.Settings.Config.GetString("bench.machine");
+        return Task.FromResult<IStoreClient>(machine == CoordinationClient.Machine
+            ? new CoordinationClient(client, system)
+            : new RaftStoreClient(client, system) { ExpectsFailures = machine == TableMachine.Throwing });
     }
 }
 
@@ -63,7 +65,7 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
         WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"), ["node", $"{node + 1}", Endpoints, DataFolder(node), _settings]);
 }
 
-internal sealed class RaftStoreClient(RaftClient client, ActorSystem? system = null) : IStoreClient
+internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : IStoreClient
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
@@ -72,10 +74,11 @@ internal sealed class RaftStoreClient(RaftClient client, ActorSystem? system = n
     /// <summary>A failed command counts as done, once its exception is caught as an application would.</summary>
     public bool ExpectsFailures { get; init; }
 
-    public Task Write(int key, ReadOnlyMemory<byte> value) =>
+    public virtual Task Write(int key, ReadOnlyMemory<byte> value) =>
         ExpectsFailures ? WriteOrFail(key, value) : client.Propose(new PutValue(key, value), s_patience);
 
-    public Task Read(int key) => client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, s_patience);
+    public virtual Task Read(int key) =>
+        client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, s_patience);
 
     public async ValueTask DisposeAsync()
     {

@@ -20,6 +20,7 @@ internal static class RaftNodeProgram
             TableMachine.Name => Props.Create(() => new TableMachine(false)),
             TableMachine.Throwing => Props.Create(() => new TableMachine(true)),
             ActingMachine.Name => Props.Create(() => new ActingMachine()),
+            CoordinationClient.Machine => Props.Create(() => new Coordination.CoordinationMachine()),
             _ => Props.Create(() => new ValueMachine()),
         };
         var own = RaftSettings.Create(system);
