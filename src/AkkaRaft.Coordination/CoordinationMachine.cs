@@ -33,8 +33,8 @@ public sealed class CoordinationMachine : TableStateMachine
         _leases = Table<long, StoredLease>("leases");
         _locks = new LockQueues(Table<(string, long), StoredClaim>("lock queues"),
             Table<(long, long), ClaimPlace>("claims"), ChangeFeed<LockChanged>(LockFeed), NextToken);
-        _keys = new KeySpace(Table<string, StoredKey>("keys"), Table<(long, string), bool>("leased keys"),
-            Cell("used bytes", 0L), Cell("quota", KeyLimits.DefaultQuota), ChangeFeed<KeyChanged>(KeyFeed));
+        _keys = new KeySpace(Table<string, byte[]>("keys"), Table<(long, string), bool>("leased keys"),
+            Cell("used bytes", 0L), Cell("quota", KeyLimits.DefaultQuota), ChangeFeed<byte[]>(KeyFeed));
 
         Command((GrantLease grant) => Renew(GroupHistory.Revision, grant.Duration));
         Command((RenewLease renew) => Live(renew.Id) is { } lease && Renew(renew.Id, lease.Duration) != 0);
@@ -45,12 +45,13 @@ public sealed class CoordinationMachine : TableStateMachine
             if (_leases.ContainsKey(withdraw.Lease)) _locks.Withdraw(withdraw);
         });
         Command<ResumeGrants>(_ => _locks.GrantAll());
+        Command((byte[] put) => PutKey.Result(_keys.Put(new PutKey(put), GroupHistory.Revision)));
         Command((Transact transact) => _keys.Apply(transact, GroupHistory.Revision, lease => Live(lease) is not null));
         Command<SetQuota>(quota => _keys.SetQuota(quota.Bytes));
 
         Query((GetGrants get) => new Grants(_locks.HeldUnder(get.Lease), FeedPosition));
         Query((GetHolders get) => new Holders([.. _locks.Holders(get.From).Take(get.Limit)], FeedPosition));
-        Query((GetKey get) => _keys.Find(get.Key));
+        Query((GetKey get) => _keys.Find(get.Key)?.Bytes);
         Query((GetKeys get) => _keys.Page(get, GroupHistory.Revision));
         Query((GetQuota _) => _keys.Quota);
         Query((GetWatchStart get) => new WatchStart(GroupHistory.PositionAfter(get.After), GroupHistory.Revision));

@@ -62,6 +62,31 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
     }
 
     [Fact]
+    public async Task Watches_that_start_anywhere_or_stall_get_each_revision_once()
+    {
+        var keys = new KeyValueStore(host.Client, new CoordinationOptions { MaxWatchBacklog = 1000 });
+        using var limit = new CancellationTokenSource(CoordinationHost.Patience);
+        List<long> revisions = [await keys.Put("m/start", "")];
+        await using var stalled = keys.Watch("m/", revisions[0], limit.Token).GetAsyncEnumerator();
+        var first = stalled.MoveNextAsync();
+        List<(int Skipped, Task<List<long>> Seen)> watches = [];
+
+        for (var put = 1; put <= 60; put++)
+        {
+            var skipped = put % 2 == 0 ? put / 2 : put;
+            watches.Add((skipped, keys.Watch("m/", revisions[skipped - 1], limit.Token).Take(61 - skipped)
+                .Select(changes => changes.Revision).ToListAsync().AsTask()));
+            revisions.Add(await keys.Put($"m/{put % 3}", new byte[100]));
+            await keys.Put("unwatched", "");
+        }
+
+        foreach (var (skipped, seen) in watches) (await seen).ShouldBe(revisions.Skip(skipped));
+        (await first, stalled.Current.Revision).ShouldBe((true, revisions[1]));
+        foreach (var revision in revisions.Skip(2))
+            (await stalled.MoveNextAsync(), stalled.Current.Revision).ShouldBe((true, revision));
+    }
+
+    [Fact]
     public async Task A_lease_takes_its_keys_with_it()
     {
         var lease = await _keys.GrantLease(TimeSpan.FromMinutes(5));
@@ -84,6 +109,7 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
         await Should.ThrowAsync<QuotaExceededException>(
             _keys.Transact([], [KeyOperation.Delete("quota"), KeyOperation.Put("quota", new byte[1000])]));
         (await _keys.Get("quota"))!.Text.ShouldBe("long value");
+        await Should.ThrowAsync<QuotaExceededException>(_keys.Put("quota", "a longer value"));
         await _keys.Put("quota", "long");
 
         await _keys.SetQuota(before.LimitBytes);

@@ -1,3 +1,4 @@
+using AkkaRaft.Coordination.Machine;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Coordination.Tests;
@@ -74,6 +75,57 @@ public sealed class LockTests(CoordinationHost host) : IClassFixture<Coordinatio
 
         await Eventually.Holds("the second leads", () => second.Token > first.Token);
         await second.StopAsync(default);
+    }
+
+    [Fact]
+    public async Task A_callback_that_blocks_does_not_delay_the_end_of_a_leadership()
+    {
+        using var locks = host.NewLocks();
+        using var leader = new BlockingLeader(locks);
+        await leader.StartAsync(default);
+        await leader.Started.Task.WaitAsync(Patience);
+
+        locks.Dispose();
+
+        await leader.Stopped.Task.WaitAsync(Patience / 2);
+        leader.Stopped.Task.IsCompletedSuccessfully.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_claim_that_is_canceled_in_flight_is_withdrawn_without_a_tombstone()
+    {
+        using var locks = host.NewLocks();
+        await (await locks.Acquire("canceled")).DisposeAsync();
+        var grant = await host.Client.Changes<LockChanged>(CoordinationMachine.LockFeed)
+            .FirstAsync(change => change.Value.Name == "canceled");
+        using var cancel = new CancellationTokenSource();
+
+        var claim = locks.Acquire("canceled", cancellationToken: cancel.Token);
+        cancel.Cancel();
+        await ((Task)claim).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (claim.IsCompletedSuccessfully) await (await claim).DisposeAsync();
+
+        await host.Client.Changes<LockChanged>(CoordinationMachine.LockFeed, grant.Position)
+            .Where(change => change.Value is { Name: "canceled", Holder: null }).Take(2).ToListAsync().AsTask()
+            .WaitAsync(Patience);
+        var again = new ClaimLock(grant.Value.Lease, grant.Value.Request + 1, "canceled", "me", Waits: false);
+        (await host.Client.Propose(again)).State.ShouldBe(ClaimState.Granted);
+    }
+
+    sealed class BlockingLeader(RaftLocks locks) : LeaderService(locks, "blocking")
+    {
+        public TaskCompletionSource Started { get; } = new();
+
+        public TaskCompletionSource Stopped { get; } = new();
+
+        protected override Task Lead(RaftLock leadership, CancellationToken cancellationToken)
+        {
+            leadership.Lost.Register(() => Stopped.Task.Wait(Patience, CancellationToken.None));
+            cancellationToken.Register(Stopped.SetResult);
+            Started.SetResult();
+            return Task.CompletedTask;
+        }
     }
 
     sealed class Leader(RaftLocks locks) : LeaderService(locks, "service")

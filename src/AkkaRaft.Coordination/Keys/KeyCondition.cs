@@ -23,7 +23,7 @@ public sealed class KeyCondition
 
     /// <summary>The key has this value.</summary>
     public static KeyCondition ValueIs(string key, ReadOnlySpan<byte> value) =>
-        new(key, KeyLimits.Checked(value), null);
+        new(key, KeyLimits.Checked(value).ToArray(), null);
 
     /// <summary>The key has this text as its value, in UTF-8.</summary>
     public static KeyCondition ValueIs(string key, string value) => ValueIs(key, KeyLimits.BytesOf(value));

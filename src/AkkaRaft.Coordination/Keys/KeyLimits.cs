@@ -26,8 +26,7 @@ internal static class KeyLimits
             $"The {name} has {bytes} bytes in UTF-8, and may have {MaxKeyBytes}. Use a shorter one.", name);
     }
 
-    /// <summary>A copy, so that the caller may reuse its buffer.</summary>
-    public static byte[] Checked(ReadOnlySpan<byte> value) => value.Length <= MaxValueBytes ? value.ToArray()
+    public static ReadOnlySpan<byte> Checked(ReadOnlySpan<byte> value) => value.Length <= MaxValueBytes ? value
         : throw new ArgumentException($"The value has {value.Length} bytes, and may have {MaxValueBytes}. Store it "
             + "elsewhere, and keep a reference to it here.", nameof(value));
 

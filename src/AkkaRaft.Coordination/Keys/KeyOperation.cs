@@ -20,7 +20,7 @@ public sealed class KeyOperation
 
     /// <summary>Writes a value. With a lease, the key is deleted when that ends; without one, it stays.</summary>
     public static KeyOperation Put(string key, ReadOnlySpan<byte> value, KeyLease? lease = null) =>
-        new(KeyOperationKind.Put, key, KeyLimits.Checked(value), lease?.Id ?? 0);
+        new(KeyOperationKind.Put, key, KeyLimits.Checked(value).ToArray(), lease?.Id ?? 0);
 
     /// <summary>Writes text, in UTF-8.</summary>
     public static KeyOperation Put(string key, string value, KeyLease? lease = null) =>

@@ -1,5 +1,6 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
+using AkkaRaft.Coordination.Keys;
 using AkkaRaft.Coordination.Leases;
 using AkkaRaft.Coordination.Machine;
 
@@ -13,18 +14,19 @@ namespace AkkaRaft.Coordination;
 public sealed class KeyValueStore
 {
     readonly Connection _group;
+    readonly WatchReaders _watches;
 
     /// <summary>Uses a group of <see cref="CoordinationMachine"/>. In a host, inject the store instead.</summary>
     public KeyValueStore(RaftClient client, CoordinationOptions? options = null) : this(new Connection(client, options))
     {
     }
 
-    internal KeyValueStore(Connection group) => _group = group;
+    internal KeyValueStore(Connection group) => (_group, _watches) = (group, new WatchReaders(group));
 
     /// <summary>Reads a key; null if it is missing.</summary>
-    public Task<KeyEntry?> Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable,
+    public async Task<KeyEntry?> Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default) =>
-        _group.Query(new GetKey(KeyLimits.Checked(key)), cancellationToken, consistency);
+        StoredKey.In(await _group.Query(new GetKey(KeyLimits.Checked(key)), cancellationToken, consistency))?.At(key);
 
     /// <summary>Reads a page of the keys that start with a prefix. Each page is linearizable by itself.</summary>
     /// <param name="prefix">Empty for all keys.</param>
@@ -45,8 +47,19 @@ public sealed class KeyValueStore
     /// <summary>Writes a value, and returns its revision. With a lease, the key is deleted when that ends.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />
     public async Task<long> Put(string key, ReadOnlyMemory<byte> value, KeyLease? lease = null,
-        CancellationToken cancellationToken = default) =>
-        (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken)).Revision;
+        CancellationToken cancellationToken = default)
+    {
+        if (lease is null)
+        {
+            var command = PutKey.Command(key, value.Span);
+            var revision = PutKey.RevisionIn(await _group.Propose<byte[]>(command, cancellationToken));
+            if (revision != 0) return revision;
+            // It is tried again as a transaction, which says why it does not fit. The caller's buffer may have changed.
+            value = command.AsMemory(^value.Length);
+        }
+
+        return (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken)).Revision;
+    }
 
     /// <summary>Writes text, in UTF-8, and returns its revision.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />
@@ -115,41 +128,20 @@ public sealed class KeyValueStore
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         KeyLimits.Checked(prefix, mayBeEmpty: true);
-        var start = await _group.QueryPatiently(new GetWatchStart(afterRevision), cancellationToken);
-        var position = start.Position ?? throw new RevisionCompactedException(afterRevision);
-        await using var feed = _group.Changes<KeyChanged>(CoordinationMachine.KeyFeed, position, cancellationToken)
-            .GetAsyncEnumerator(cancellationToken);
-        List<KeyChange> changes = [];
-        ArrayBufferWriter<byte>? parts = null;
-        while (await MoveNext())
+        while (true)
         {
-            var (key, revision, part, continues, endsRevision) = feed.Current.Value;
-            if (key.StartsWith(prefix, StringComparison.Ordinal))
-            {
-                if (continues || parts is not null) (parts ??= new()).Write(part!.Value);
-                if (continues) continue;
-                changes.Add(new KeyChange(key, parts is null ? part?.At(key)
-                    : part!.At(key) with { Value = parts.WrittenMemory }));
-                parts = null;
-            }
-
-            if (!endsRevision) continue;
-            afterRevision = revision;
-            if (changes.Count == 0) continue;
-            yield return new KeyChanges(revision, changes);
-            changes = [];
-        }
-
-        async ValueTask<bool> MoveNext()
-        {
+            var watcher = await _watches.Join(prefix, afterRevision, cancellationToken);
             try
             {
-                return await feed.MoveNextAsync();
+                while (await watcher.Next(cancellationToken) is { } changes) yield return changes;
             }
-            catch (ChangesUnavailableException gone)
+            finally
             {
-                throw new RevisionCompactedException(afterRevision, gone);
+                _watches.Leave(watcher);
             }
+
+            if (watcher.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
+            afterRevision = watcher.Reached;
         }
     }
 

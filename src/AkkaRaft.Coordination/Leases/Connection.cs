@@ -19,6 +19,9 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
 
     public TimeProvider Time => Options.TimeProvider;
 
+    /// <summary>The timestamp from which the periods of renewals are counted.</summary>
+    public long Origin { get; } = (options?.TimeProvider ?? TimeProvider.System).GetTimestamp();
+
     /// <summary>Whether an idempotent call may succeed later.</summary>
     public static bool IsTransient(Exception error) => error is NotLeaderException or OverloadedException
         or OutcomeUnknownException or CommandNotAgreedException or GroupNotRunningException
@@ -26,6 +29,14 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
 
     public async Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
         await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
+
+    public Task<T> Propose<T>(byte[] command, CancellationToken cancellationToken)
+    {
+        return _client?.Propose<T>(command, null, cancellationToken) ?? Later();
+
+        async Task<T> Later() =>
+            await (await Client(null, cancellationToken)).Propose<T>(command, null, cancellationToken);
+    }
 
     public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellationToken) =>
         await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);

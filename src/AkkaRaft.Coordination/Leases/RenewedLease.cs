@@ -131,10 +131,20 @@ internal sealed class RenewedLease
     {
         do
         {
-            await Task.Delay(Clamped(Remaining - _validity + (_validity / RenewalsPerValidity)), _group.Time);
+            await Task.Delay(UntilRenewal(), _group.Time);
             if (IsValid && isUnused()) await End();
         }
         while (await TrySend(RenewOnce));
+    }
+
+    /// <summary>Renewals fall on multiples of their period, so that those of one process share a round.</summary>
+    TimeSpan UntilRenewal()
+    {
+        var period = _validity.Ticks / RenewalsPerValidity;
+        var sent = _group.Time.GetElapsedTime(_group.Origin, _sentAt).Ticks;
+        // The tenth is for a timer that has fired just before its multiple.
+        var due = (sent + period + (period / 10)) / period * period;
+        return Clamped(new TimeSpan(due) - _group.Time.GetElapsedTime(_group.Origin));
     }
 
     async Task RenewOnce(TimeSpan timeout)

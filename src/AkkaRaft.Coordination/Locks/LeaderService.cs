@@ -27,7 +27,7 @@ public abstract class LeaderService(RaftLocks locks, string election) : Backgrou
         while (!stoppingToken.IsCancellationRequested)
         {
             await using var leadership = await locks.Acquire(election, null, Owner, stoppingToken);
-            using var term = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.Lost);
+            using var term = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.PrivatelyLost);
             try
             {
                 await Lead(leadership, term.Token);

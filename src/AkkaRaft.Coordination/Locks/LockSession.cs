@@ -40,28 +40,11 @@ internal sealed class LockSession
     }
 
     /// <summary>Sends a claim. A grant may also come later, by <see cref="Claim.Granted"/>.</summary>
-    public async Task<ClaimResult> Send(Claim claim, string name, string owner, bool waits,
-        CancellationToken cancellationToken)
-    {
-        ClaimResult result;
-        try
-        {
-            result = await _group.Propose(
-                new ClaimLock(Lease.Id, claim.Request, name, owner, waits), null, cancellationToken);
-        }
-        catch (Exception error)
-        {
-            claim.MayBeInFlight = error is not IRaftFailure { IsSurelyNotApplied: true };
-            throw;
-        }
-
-        claim.IsStored = result.State is ClaimState.Granted or ClaimState.Queued;
-        if (result.State == ClaimState.LeaseEnded) Lease.Lose();
-        if (result.State == ClaimState.Granted) claim.Granted.TrySetResult(result.Token);
-        if (result.State == ClaimState.Queued && !Interlocked.Exchange(ref _isFollowing, true))
-            _ = _group.Detach(FollowGrants);
-        return result;
-    }
+    /// <remarks>
+    /// It takes no cancellation: withdrawing a claim that is still in flight leaves a row until the lease ends.
+    /// </remarks>
+    public Task<ClaimResult> Send(Claim claim, string name, string owner, bool waits) =>
+        claim.Sent = _group.Detach(() => Propose(claim, new ClaimLock(Lease.Id, claim.Request, name, owner, waits)));
 
     /// <summary>Gives up a claim here first, and then in the group. It never fails: else the lease expires.</summary>
     public Task Withdraw(Claim claim)
@@ -76,9 +59,35 @@ internal sealed class LockSession
 
         // A lost lease is not ended early while a holder may still be stopping its work.
         if (!Lease.IsValid) return isLast ? _group.Detach(Lease.End) : Task.CompletedTask;
-        if (claim is { IsStored: false, MayBeInFlight: false }) return Task.CompletedTask;
-        var withdraw = new WithdrawClaim(Lease.Id, claim.Request, claim.MayBeInFlight);
-        return _group.Detach(() => Lease.TrySend(timeout => _group.Propose(withdraw, timeout, CancellationToken.None)));
+        return claim.Sent is { } sent ? _group.Detach(() => WithdrawSent(claim, sent)) : Task.CompletedTask;
+    }
+
+    async Task<ClaimResult> Propose(Claim claim, ClaimLock command)
+    {
+        var result = await _group.Propose(command, null, CancellationToken.None);
+        if (result.State == ClaimState.LeaseEnded) Lease.Lose();
+        if (result.State == ClaimState.Granted) claim.Granted.TrySetResult(result.Token);
+        if (result.State == ClaimState.Queued && !Interlocked.Exchange(ref _isFollowing, true))
+            _ = _group.Detach(FollowGrants);
+        return result;
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "The claimant gets the error, if it still waits.")]
+    async Task WithdrawSent(Claim claim, Task<ClaimResult> sent)
+    {
+        var mayBeInFlight = false;
+        try
+        {
+            if ((await sent).State is not (ClaimState.Granted or ClaimState.Queued)) return;
+        }
+        catch (Exception error)
+        {
+            if (error is IRaftFailure { IsSurelyNotApplied: true }) return;
+            mayBeInFlight = true;
+        }
+
+        var withdraw = new WithdrawClaim(Lease.Id, claim.Request, mayBeInFlight);
+        await Lease.TrySend(timeout => _group.Propose(withdraw, timeout, CancellationToken.None));
     }
 
     bool CloseIfIdle()
@@ -140,15 +149,17 @@ internal sealed class Claim(LockSession session, long request)
 
     public LossSignal Loss { get; } = new();
 
-    public bool MayBeInFlight { get; set; }
+    /// <summary>For this package alone, so that no callback of the application can delay it.</summary>
+    public LossSignal PrivateLoss { get; } = new();
 
-    public bool IsStored { get; set; }
+    public Task<ClaimResult>? Sent { get; set; }
 
     public bool IsValid => !Loss.Token.IsCancellationRequested && session.Lease.IsValid;
 
     public void End()
     {
         Loss.Set();
+        PrivateLoss.Set();
         Granted.TrySetResult(0);
     }
 }

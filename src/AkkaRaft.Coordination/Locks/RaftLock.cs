@@ -28,6 +28,9 @@ public sealed class RaftLock : IAsyncDisposable, IDisposable
     /// <summary>Canceled when the lock is lost or released, before another process can hold it.</summary>
     public CancellationToken Lost => _claim.Loss.Token;
 
+    /// <summary>Like <see cref="Lost"/>, but the application's callbacks cannot delay it.</summary>
+    internal CancellationToken PrivatelyLost => _claim.PrivateLoss.Token;
+
     /// <summary>
     /// Releases the lock, and waits until the group has applied that or the lease is lost. It never throws.
     /// </summary>

@@ -124,8 +124,8 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable
             try
             {
                 claim = await Open(cancellationToken);
-                var result = await claim.Session.Send(claim, name, owner, !deadline.IsCancellationRequested,
-                    cancellationToken);
+                var result = await claim.Session.Send(claim, name, owner, !deadline.IsCancellationRequested)
+                    .WaitAsync(cancellationToken);
                 if (result.State == ClaimState.Busy) return (null, result.HolderSeen);
                 var granted = claim.Granted;
                 using var impatience = patience.Token.Register(() => granted.TrySetCanceled(patience.Token));

@@ -1,12 +1,9 @@
 namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>The keys and their values. Each command that changes some publishes them as one revision.</summary>
-internal sealed class KeySpace(Table<string, StoredKey> keys, Table<(long Lease, string Key), bool> leased,
-    Cell<long> used, Cell<long> quota, ChangeFeed<KeyChanged> changes)
+internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, string Key), bool> leased,
+    Cell<long> used, Cell<long> quota, ChangeFeed<byte[]> changes)
 {
-    /// <summary>In Base64 and with the longest key, a part stays below the 64 KiB of a change.</summary>
-    const int PartBytes = 32 * 1024;
-
     /// <summary>A page ends with the entry that reaches this size.</summary>
     const int PageBytes = 1024 * 1024;
 
@@ -14,26 +11,34 @@ internal sealed class KeySpace(Table<string, StoredKey> keys, Table<(long Lease,
 
     public void SetQuota(long bytes) => quota.Value = bytes;
 
-    public KeyEntry? Find(string key) => keys.GetValueOrDefault(key)?.At(key);
+    public StoredKey? Find(string key) => StoredKey.In(keys.GetValueOrDefault(key));
 
     public KeyPage Page(GetKeys get, long revision)
     {
         var range = WithPrefix(get.Prefix).From(get.From);
         List<KeyEntry> entries = [];
         var bytes = 0L;
-        foreach (var (key, stored) in get.Before is null ? range : range.Before(get.Before))
+        foreach (var (key, row) in get.Before is null ? range : range.Before(get.Before))
         {
             if (entries.Count == get.Limit || bytes >= PageBytes) return new KeyPage(entries, revision, key);
-            entries.Add(stored.At(key));
-            bytes += KeyLimits.SizeOf(key, stored.Value.Length);
+            entries.Add(new StoredKey(row).At(key));
+            bytes += SizeOf(key, new StoredKey(row));
         }
 
         return new KeyPage(entries, revision, null);
     }
 
+    public long Put(PutKey put, long revision)
+    {
+        var key = put.Key;
+        var old = Find(key);
+        var write = new Write(key, old, StoredKey.After(old, put.Value, revision, lease: 0));
+        return TryWrite([write], revision) ? revision : 0;
+    }
+
     public TransactOutcome Apply(Transact transact, long revision, Func<long, bool> isLive)
     {
-        var succeeded = transact.If.All(condition => condition.HoldsFor(Find(condition.Key)));
+        var succeeded = transact.If.All(condition => condition.HoldsFor(Find(condition.Key)?.At(condition.Key)));
         var operations = succeeded ? transact.Then : transact.Else;
         if (Array.Find(operations, operation => operation.Lease != 0 && !isLive(operation.Lease)) is { } orphan)
             return new TransactOutcome(null, EndedLease: orphan.Lease);
@@ -52,9 +57,8 @@ internal sealed class KeySpace(Table<string, StoredKey> keys, Table<(long Lease,
                         return new TransactOutcome(null, ReadsTooMuch: true);
                     break;
                 case KeyOperationKind.Put:
-                    var old = Current(operation.Key);
-                    writes[operation.Key] = new StoredKey(operation.Value!, old?.Created ?? revision, revision,
-                        (old?.Version ?? 0) + 1, operation.Lease);
+                    writes[operation.Key] =
+                        StoredKey.After(Current(operation.Key), operation.Value, revision, operation.Lease);
                     break;
                 case KeyOperationKind.Delete:
                     Delete(operation.Key);
@@ -67,11 +71,13 @@ internal sealed class KeySpace(Table<string, StoredKey> keys, Table<(long Lease,
             }
         }
 
-        return TryWrite(writes, revision)
+        var changed = writes.Select(write => new Write(write.Key, Find(write.Key), write.Value))
+            .Where(write => (write.Old ?? write.New) is not null);
+        return TryWrite([.. changed], revision)
             ? new TransactOutcome(new TransactionResult(succeeded, revision, read, deleted))
             : new TransactOutcome(null, Exceeded: Quota);
 
-        StoredKey? Current(string key) => writes.TryGetValue(key, out var own) ? own : keys.GetValueOrDefault(key);
+        StoredKey? Current(string key) => writes.TryGetValue(key, out var own) ? own : Find(key);
 
         void Delete(string key)
         {
@@ -82,44 +88,33 @@ internal sealed class KeySpace(Table<string, StoredKey> keys, Table<(long Lease,
     }
 
     public void DeleteLeased(long lease, long revision) => TryWrite(
-        leased.Prefix(lease).Keys.Select(bound => KeyValuePair.Create(bound.Key, (StoredKey?)null)), revision);
+        [.. leased.Prefix(lease).Keys.Select(bound => new Write(bound.Key, Find(bound.Key), null))], revision);
 
     static long SizeOf(string key, StoredKey? stored) =>
-        stored is null ? 0 : KeyLimits.SizeOf(key, stored.Value.Length);
+        stored is null ? 0 : KeyLimits.SizeOf(key, stored.Value.Value.Length);
 
-    TableRange<string, StoredKey> WithPrefix(string prefix) => prefix.Length == 0 ? keys : keys.Prefix(prefix);
+    TableRange<string, byte[]> WithPrefix(string prefix) => prefix.Length == 0 ? keys : keys.Prefix(prefix);
 
     /// <returns>False if the writes would grow the store beyond its quota. Shrinking it is always allowed.</returns>
-    bool TryWrite(IEnumerable<KeyValuePair<string, StoredKey?>> writes, long revision)
+    bool TryWrite(ReadOnlySpan<Write> writes, long revision)
     {
-        var all = writes.Select(write => (write.Key, Old: keys.GetValueOrDefault(write.Key), New: write.Value))
-            .Where(write => (write.Old ?? write.New) is not null).ToList();
-        var growth = all.Sum(write => SizeOf(write.Key, write.New) - SizeOf(write.Key, write.Old));
+        var growth = 0L;
+        foreach (var write in writes) growth += SizeOf(write.Key, write.New) - SizeOf(write.Key, write.Old);
         if (growth > 0 && used.Value + growth > quota.Value) return false;
         if (growth != 0) used.Value += growth;
 
-        foreach (var (index, (key, old, stored)) in all.Index())
+        for (var place = 0; place < writes.Length; place++)
         {
-            if (old is { Lease: not 0 }) leased.Remove((old.Lease, key));
-            if (stored is { Lease: not 0 }) leased[(stored.Lease, key)] = true;
-            if (stored is null) keys.Remove(key);
-            else keys[key] = stored;
-            Publish(key, stored, revision, isLast: index == all.Count - 1);
+            var (key, old, stored) = writes[place];
+            if (old is { Lease: not 0 and var former }) leased.Remove((former, key));
+            if (stored is { Lease: not 0 and var lease }) leased[(lease, key)] = true;
+            if (stored is { Bytes: var row }) keys[key] = row;
+            else keys.Remove(key);
+            KeyChanged.Publish(changes, key, stored?.Bytes, revision, isLast: place == writes.Length - 1);
         }
 
         return true;
     }
 
-    void Publish(string key, StoredKey? stored, long revision, bool isLast)
-    {
-        var start = 0;
-        for (; stored is not null && stored.Value.Length - start > PartBytes; start += PartBytes)
-        {
-            var part = stored with { Value = stored.Value[start..(start + PartBytes)] };
-            changes.Publish(new KeyChanged(key, revision, part, Continues: true, EndsRevision: false));
-        }
-
-        var rest = start == 0 ? stored : stored! with { Value = stored.Value[start..] };
-        changes.Publish(new KeyChanged(key, revision, rest, Continues: false, isLast));
-    }
+    readonly record struct Write(string Key, StoredKey? Old, StoredKey? New);
 }

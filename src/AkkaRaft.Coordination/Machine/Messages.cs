@@ -60,7 +60,8 @@ internal sealed record SetQuota(long Bytes);
 
 internal sealed record GetQuota : IRaftQuery<KeyQuota>;
 
-internal sealed record GetKey(string Key) : IRaftQuery<KeyEntry?>;
+/// <summary>Returns the <see cref="StoredKey"/>.</summary>
+internal sealed record GetKey(string Key) : IRaftQuery<byte[]?>;
 
 internal sealed record GetKeys(string Prefix, string From, string? Before, int Limit) : IRaftQuery<KeyPage>;
 
@@ -68,21 +69,6 @@ internal sealed record GetWatchStart(long After) : IRaftQuery<WatchStart>;
 
 /// <summary>Without a position, the revision is of an earlier history, or in the future.</summary>
 internal sealed record WatchStart(ChangePosition? Position, long Revision);
-
-/// <summary>
-/// In the feed of keys. A change is limited to 64 KiB, so a large value is published in several parts.
-/// </summary>
-/// <param name="Key">The key that has changed.</param>
-/// <param name="Revision">The revision of the change.</param>
-/// <param name="Part">The entry with the next part of its value; null if the key was deleted.</param>
-/// <param name="Continues">Whether another part of the value follows.</param>
-/// <param name="EndsRevision">Whether this is the last change of its command.</param>
-internal sealed record KeyChanged(string Key, long Revision, StoredKey? Part, bool Continues, bool EndsRevision);
-
-internal sealed record StoredKey(byte[] Value, long Created, long Revision, long Version, long Lease)
-{
-    public KeyEntry At(string key) => new(key, Value, Revision, Created, Version, Lease);
-}
 
 /// <param name="Duration">From a renewal to the expiry.</param>
 /// <param name="Renewed">The revision of the grant or the last renewal.</param>

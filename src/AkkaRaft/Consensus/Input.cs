@@ -151,3 +151,9 @@ internal sealed record Campaign : Input
 {
     public static readonly Campaign Instance = new();
 }
+
+/// <summary>Readers may wait at the followers for what is committed, and no append is left to tell them.</summary>
+internal sealed record AnnounceCommit : Input
+{
+    public static readonly AnnounceCommit Instance = new();
+}

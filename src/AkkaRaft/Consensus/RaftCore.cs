@@ -103,6 +103,9 @@ internal sealed class RaftCore
             case PeerSpoke spoke:
                 Resting.OnSpoke(_node, spoke.Node);
                 break;
+            case AnnounceCommit:
+                if (_node.Role == RaftRole.Leader) LeaderReplication.SendReadRound(_node, effects);
+                break;
             case CheckLeadership:
                 break;
             default:

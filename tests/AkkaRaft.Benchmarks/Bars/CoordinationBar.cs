@@ -24,16 +24,18 @@ internal static class CoordinationBar
     ];
 
     // Measured last, since from then on the watchers would read each put of the other rows.
-    static readonly Row Watched =
-        new($"p99 ms from a put to the last of {CoordinationLoad.Watchers} watchers", LoadKind.Notify, 1, 0.5);
+    static readonly Row[] Watched =
+    [
+        new("p99 ms from a put to the last of 100 watchers, one put at a time", LoadKind.Notify, 1, 0.5),
+        new("p99 ms from a put to the last of 100 watchers, 1000 puts/s", LoadKind.Notify, 1000, 0.5, Rate: 1000),
+    ];
 
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
         var peer = new EtcdContender();
         if (await peer.WhyMissing() is { } why) return [new BarResult("coordination beside etcd", "", why, null)];
         await using var etcd = await Start(run, peer);
-        await using var ours = await Start(run,
-            new RaftContender(settings: $"bench.machine = {CoordinationClient.Machine}"));
+        await using var ours = await Start(run, AllContenders.Coordination);
 
         List<BarResult> results = [.. await Compare(run, ours, etcd, Rows), .. await Compare(run, ours, etcd, Watched)];
         await ours.Resume();
@@ -50,7 +52,7 @@ internal static class CoordinationBar
     }
 
     static async Task<IEnumerable<BarResult>> Compare(BarRun run, RunningContender ours, RunningContender etcd,
-        params Row[] rows)
+        Row[] rows)
     {
         List<(double[] Ours, double[] Etcd)> rounds = [];
         for (var round = 1; round <= run.Rounds; round++)
@@ -72,9 +74,10 @@ internal static class CoordinationBar
         var figures = new double[rows.Length];
         foreach (var (place, row) in rows.Index())
         {
-            var warmUp = round == 1 ? run.Measured : run.Measured / 4;
-            var report = await running.Client.Run(new LoadRequest(row.Kind, row.InFlight, 0, warmUp, run.Measured));
-            if (report.Failed > 0)
+            var warmUp = round == 1 ? run.Measured * 2 : run.Measured / 4;
+            var report = await running.Client.Run(
+                new LoadRequest(row.Kind, row.InFlight, row.Rate, warmUp, run.Measured));
+            if (report.Failed > 0 || report.Done == 0)
                 throw new InvalidOperationException($"{running.Contender.Title} failed: {report.FirstFailure}");
             figures[place] = row.IsLatency ? Histograms.Decode(report.Histogram).Percentile(99) : report.PerSecond;
             run.Say($"round {round}, {running.Contender.Title}, {row.Name}: {figures[place]:0.#}");
@@ -126,7 +129,8 @@ internal static class CoordinationBar
     {
         List<(IAsyncDisposable Lease, CancellationToken Lost)> held = [];
         foreach (var client in clients) held.AddRange(await take(client.Raft));
-        await Task.Delay(run.Measured * 3);
+        // Until the JIT has ended, which takes long at so few calls.
+        await Task.Delay(run.Measured * 5);
         var leader = ((RaftCluster)ours.Cluster).Nodes[await ours.Cluster.Leader()];
         var (before, time) = (await leader.Cost(), run.Measured * run.Rounds);
         await Task.Delay(time);
@@ -137,7 +141,7 @@ internal static class CoordinationBar
             "under 5 % of a core", BarRun.Text($"{share * 100:0.0} %; {lost} lost"), share < 0.05 && lost == 0);
     }
 
-    sealed record Row(string Name, LoadKind Kind, int InFlight, double Goal)
+    sealed record Row(string Name, LoadKind Kind, int InFlight, double Goal, double Rate = 0)
     {
         public bool IsLatency => Kind == LoadKind.Notify;
     }

@@ -10,6 +10,11 @@ internal static class AllContenders
 {
     public static IReadOnlyList<IContender> InOrder { get; } = [new RaftContender(), new EtcdContender(), new DotNextContender(followersFlush: false), new DotNextContender(followersFlush: true), new NatsContender(), new SingletonContender(), new DistributedDataContender()];
 
-    public static IContender Named(string name) => InOrder.FirstOrDefault(contender => contender.Name == name)
+    /// <summary>Not in the comparison of all; it has its own bar.</summary>
+    public static IContender Coordination { get; } =
+        new RaftContender(CoordinationClient.Machine, $"bench.machine = {CoordinationClient.Machine}");
+
+    public static IContender Named(string name) => InOrder.Append(Coordination)
+        .FirstOrDefault(contender => contender.Name == name)
         ?? throw new ArgumentException($"There is no contender \"{name}\"; there are {string.Join(", ", InOrder.Select(contender => contender.Name))}.");
 }

@@ -7,7 +7,7 @@ namespace AkkaRaft.Benchmarks.Load;
 /// <summary>The operations on locks and watches. Owners and watchers stay from one load to the next.</summary>
 internal sealed class CoordinationLoad
 {
-    public const int Watchers = 100;
+    const int Watchers = 100;
 
     static readonly ConditionalWeakTable<IStoreClient, CoordinationLoad> OfStore = [];
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using AkkaRaft.Coordination;
 using AkkaRaft.Coordination.Machine;
 using AkkaRaft.TestKit;
@@ -16,8 +17,9 @@ internal static class CoordinationHunt
 
     static object Input(SimulationRandom random)
     {
+        if (random.Chance(0.3)) return new GetKey(Key());
         return random.Chance(0.3)
-            ? new GetKey(Key())
+            ? PutKey.Command(Key(), KeyLimits.BytesOf(Value()))
             : new Transact(Some(0, Condition), Some(1, Operation), Some(0, Operation));
 
         T[] Some<T>(int fewest, Func<T> make) =>
@@ -43,6 +45,8 @@ internal static class CoordinationHunt
         public override (ImmutableSortedDictionary<string, string> State, object? Output) Apply(
             ImmutableSortedDictionary<string, string> state, object input)
         {
+            if (input is byte[] bytes && new PutKey(bytes) is var put)
+                return (state.SetItem(put.Key, Encoding.UTF8.GetString(put.Value)), true);
             if (input is not Transact transact) return (state, state.GetValueOrDefault(((GetKey)input).Key));
             var succeeded = transact.If.All(condition => condition.HoldsFor(
                 state.TryGetValue(condition.Key, out var text)
@@ -54,7 +58,7 @@ internal static class CoordinationHunt
             {
                 if (step.Kind == KeyOperationKind.Get) read.Add(state.GetValueOrDefault(step.Key));
                 if (step.Kind == KeyOperationKind.Put)
-                    state = state.SetItem(step.Key, System.Text.Encoding.UTF8.GetString(step.Value!));
+                    state = state.SetItem(step.Key, Encoding.UTF8.GetString(step.Value!));
                 var gone = state.Keys.Where(key => step.Kind == KeyOperationKind.Delete ? key == step.Key
                     : step.Kind == KeyOperationKind.DeletePrefix && key[0] == step.Key[0]).ToList();
                 (state, deleted) = (state.RemoveRange(gone), deleted + gone.Count);
@@ -64,9 +68,14 @@ internal static class CoordinationHunt
         }
 
         public override bool SameOutput(object input, object? expected, object? recorded) =>
-            Equals(expected, recorded is TransactOutcome { Result: { } result }
-                ? Text(result.Succeeded, result.Read.Select(entry => entry?.Text), result.Deleted)
-                : (recorded as KeyEntry)?.Text);
+            Equals(expected, recorded switch
+            {
+                TransactOutcome { Result: { } result } =>
+                    Text(result.Succeeded, result.Read.Select(entry => entry?.Text), result.Deleted),
+                byte[] row when input is GetKey => new StoredKey(row).At("").Text,
+                byte[] result => PutKey.RevisionIn(result) > 0,
+                _ => recorded,
+            });
 
         static string Text(bool succeeded, IEnumerable<string?> read, long deleted) =>
             $"{succeeded}, read [{string.Join(", ", read)}], deleted {deleted}";

@@ -7,7 +7,8 @@ using AkkaRaft.TestKit.Kernel;
 namespace AkkaRaft.Simulator.Coordinating;
 
 /// <summary>
-/// In each node's process, with that process's clock, pauses and crashes: a contender for one lock, and a watcher.
+/// In each node's process, with that process's clock, pauses and crashes: a contender for one lock, and watchers.
+/// One of them is slow, so that the readers of the feed split and merge.
 /// </summary>
 /// <remarks>
 /// Ownership begins only when an acquire returns. So if no other owner is valid at each such instant, by its own clock,
@@ -37,20 +38,22 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
                 Owner = host.Name,
                 TimeProvider = host.Time,
                 Scheduler = host.Tasks,
+                MaxWatchBacklog = 500,
             };
             var process = new Process(node, host, new(group.Client, options), new(group.Client, options));
             _processes.Add(process);
             cluster.Kernel.Ready(host, host.NextTaskKey(), () =>
             {
                 _ = Guarded(Contend(process));
-                _ = Guarded(Watch(process));
+                foreach (var watch in process.Watches) _ = Guarded(Follow(process, watch));
             });
         }
     }
 
-    public bool Proposes(string manifest) => !manifest.Contains(".Transact", StringComparison.Ordinal);
+    public bool Proposes(string manifest) =>
+        manifest.Length > 0 && !manifest.Contains(".Transact", StringComparison.Ordinal);
 
-    /// <summary>The lock can be taken again, and the leader's watcher has all changes.</summary>
+    /// <summary>The lock can be taken again, and the leader's watchers have all changes.</summary>
     public void Settle(TimeSpan until)
     {
         // No lock is granted for a minute after a recovery.
@@ -60,18 +63,20 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         var process = _processes.FindLast(known => known.Node == cluster.AllNodes[cluster.Leader!.Value - 1])!;
         Task<KeyPage>? last = null;
         cluster.Kernel.Ready(process.Host, process.Host.NextTaskKey(), () => last = LockAndRead(process));
-        cluster.RunUntil(new Condition("the lock is granted, and the watcher has all changes", _ =>
-            last is { IsCompletedSuccessfully: true } && last.Result.Entries.Select(Identity)
-                .SequenceEqual(process.Watched.Values.Select(Identity))), until - cluster.Now);
+        cluster.RunUntil(new Condition("the lock is granted, and the watchers have all changes", _ =>
+            last is { IsCompletedSuccessfully: true } && process.Watches.All(watch => last.Result.Entries
+                .Where(entry => entry.Key.StartsWith(watch.Prefix, StringComparison.Ordinal)).Select(Identity)
+                .SequenceEqual(watch.Seen.Values.Select(Identity)))), until - cluster.Now);
 
         static (string, long, string) Identity(KeyEntry entry) => (entry.Key, entry.Revision, entry.Text);
     }
 
     async Task<KeyPage> LockAndRead(Process process)
     {
+        process.Settling.TrySetResult();
         await using var held = await process.Locks.Acquire("lock");
         OnAcquired(process.Host, held);
-        return await Read(process);
+        return await Read(process, "");
     }
 
     async Task Contend(Process process)
@@ -108,45 +113,69 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         _owners.Add((host, held));
     }
 
-    async Task Watch(Process process)
+    /// <summary>Most watches are canceled after a while, and resume from their revision when the run ends.</summary>
+    async Task Follow(Process process, Watch watch)
+    {
+        using var limit = new CancellationTokenSource(
+            _random.Chance(0.02) ? Timeout.InfiniteTimeSpan : _random.Pick(2, 10, 20).Seconds(), process.Host.Time);
+        try
+        {
+            await Follow(process, watch, limit.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            await process.Settling.Task;
+            await Follow(process, watch, CancellationToken.None);
+        }
+    }
+
+    async Task Follow(Process process, Watch watch, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var page = await Read(process);
-            process.Watched = new(page.Entries.ToDictionary(entry => entry.Key), StringComparer.Ordinal);
+            if (watch.Revision is null)
+            {
+                var page = await Read(process, watch.Prefix);
+                watch.Seen = new(page.Entries.ToDictionary(entry => entry.Key), StringComparer.Ordinal);
+                watch.Revision = page.Revision;
+            }
+
             try
             {
-                await foreach (var (_, changes) in process.Keys.Watch("", page.Revision))
+                await foreach (var (revision, changes) in
+                    process.Keys.Watch(watch.Prefix, watch.Revision.Value, cancellationToken))
                 {
-                    foreach (var change in changes) OnWatched(process, change);
+                    foreach (var change in changes) OnWatched(process, watch, change);
+                    watch.Revision = revision;
+                    if (watch.IsSlow && _random.Chance(0.2)) await Wait(process, 300);
                 }
             }
             catch (RevisionCompactedException)
             {
-                // Read the keys again.
+                watch.Revision = null;
             }
         }
     }
 
     // A transaction has at most two puts, so a version grows by one or two. A key that is created anew starts again.
-    void OnWatched(Process process, KeyChange change)
+    void OnWatched(Process process, Watch watch, KeyChange change)
     {
-        var old = process.Watched.GetValueOrDefault(change.Key);
+        var old = watch.Seen.GetValueOrDefault(change.Key);
         var follows = change.Entry is not { } entry ? old is not null
             : entry.Revision > (old?.Revision ?? 0) && (entry.CreatedRevision == entry.Revision
                 || (entry.CreatedRevision == old?.CreatedRevision && entry.Version - old.Version is 1 or 2));
         if (!follows) cluster.Fail("watches miss nothing", $"{process.Host.Name} got {change} after {old}");
-        if (change.Entry is null) process.Watched.Remove(change.Key);
-        else process.Watched[change.Key] = change.Entry;
+        if (change.Entry is null) watch.Seen.Remove(change.Key);
+        else watch.Seen[change.Key] = change.Entry;
     }
 
-    static async Task<KeyPage> Read(Process process)
+    static async Task<KeyPage> Read(Process process, string prefix)
     {
         for (var pause = 100; ; pause = Math.Min(2 * pause, 4000))
         {
             try
             {
-                return await process.Keys.Prefix("");
+                return await process.Keys.Prefix(prefix);
             }
             catch (RaftException error) when (Coordination.Leases.Connection.IsTransient(error))
             {
@@ -176,6 +205,15 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
 
     sealed record Process(SimulatedNode Node, SimulatedHost Host, RaftLocks Locks, KeyValueStore Keys)
     {
-        public SortedDictionary<string, KeyEntry> Watched { get; set; } = [];
+        public TaskCompletionSource Settling { get; } = new();
+
+        public Watch[] Watches { get; } = [new("", IsSlow: false), new("b", IsSlow: true)];
+    }
+
+    sealed record Watch(string Prefix, bool IsSlow)
+    {
+        public long? Revision { get; set; }
+
+        public SortedDictionary<string, KeyEntry> Seen { get; set; } = [];
     }
 }

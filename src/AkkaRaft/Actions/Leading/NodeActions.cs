@@ -25,6 +25,7 @@ internal sealed class NodeActions
     (TimerFiring Timers, OutboxDelivery Outbox, FeedRetention Feeds)? _leading;
     TimeSpan _wakeAt = TimeSpan.MaxValue;
     bool _mustLook;
+    bool _hasPublished;
 
     public NodeActions(NodeContext context, ActiveNode node, MachineTypes types)
     {
@@ -74,6 +75,7 @@ internal sealed class NodeActions
         _context.Machine.Actions = view;
         if (output is { Orders.IsEmpty: false }) _requests.OnApplied(output.Orders);
         if (!ReferenceEquals(before, view)) _readers.OnChanged();
+        _hasPublished |= !ReferenceEquals(before.Feeds, view.Feeds);
         // Also without a change: an obsolete firing has ended, or a new leader has applied its first entry.
         _mustLook |= _leading is not null || !view.IsEmpty;
     }
@@ -89,6 +91,14 @@ internal sealed class NodeActions
     {
         if (!_mustLook || !_node.MayPropose) return;
         _mustLook = false;
+        // Otherwise the readers at followers would wait for the next heartbeat.
+        if (_hasPublished && _node.State.Applied == _node.State.Log.Last.Index)
+        {
+            _hasPublished = false;
+            _node.Step(AnnounceCommit.Instance);
+            if (!_node.MayPropose) return;
+        }
+
         var (timers, outbox, feeds) = _leading ??= (new TimerFiring(_context, _node),
             new OutboxDelivery(_context, _node, _types), new FeedRetention(_context, _node));
         // Each of them may step the core, which may end the leadership.

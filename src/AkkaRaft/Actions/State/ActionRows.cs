@@ -11,7 +11,12 @@ internal static class ActionRows
 {
     const int RowsPerMessage = 64;
 
-    public static Row Of(ReadOnlySpan<byte> key, IMessage value) => Row.Of(key, Row.NoValue, value.ToByteArray());
+    public static Row Of(ReadOnlySpan<byte> key, IMessage value)
+    {
+        var row = Row.Of(key, Row.NoValue, value.CalculateSize(), out var room);
+        value.WriteTo(room);
+        return row;
+    }
 
     public static Proto.Timer TimerIn(Row row) => Proto.Timer.Parser.ParseFrom(row.Value.Span);
 

@@ -70,7 +70,8 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var entry = RunningInFormat("A change was published");
         var row = ActionRows.Of(new ActionPlace(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
-            Change_ = Encode(change),
+            // The row copies it at once.
+            Change_ = Encode(change, borrows: true),
             Clock = entry.GroupClock.Ticks,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         });
@@ -128,15 +129,15 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 
-    Proto.Payload Encode(object value)
+    Proto.Payload Encode(object value, bool borrows = false)
     {
         ArgumentNullException.ThrowIfNull(value);
-        var payload = Codec!.Encode(value, Formats.Actions);
+        var payload = borrows ? Codec!.EncodeBorrowed(value, Formats.Actions) : Codec!.Encode(value, Formats.Actions);
         if (payload.Bytes.Length > MaxBytes)
             throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
                 + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");
         // What cannot be read back fails this command, instead of stopping every node or reader later.
-        Codec.Decode(payload);
+        if (value is not byte[]) Codec.Decode(payload);
         return EntryFormat.Write(payload);
     }
 }

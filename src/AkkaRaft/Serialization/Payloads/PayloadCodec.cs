@@ -20,6 +20,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     readonly ConditionalWeakTable<Abilities, JsonReaders> _readers = [];
     AdmittedSerializers _admitted = new(null, FrozenDictionary<int, Serializer>.Empty);
 
+    // Akka's serializer for byte[] changes nothing, so the lookups on the way to it can be skipped.
+    readonly Lazy<int?> _plainBytesId =
+        new(() => (bindings.BoundTo(typeof(byte[])) as ByteArraySerializer)?.Identifier);
+
     // A leader asks for each command.
     Alike? _lastAlike;
 
@@ -49,6 +53,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false)
     {
+        ArgumentNullException.ThrowIfNull(value);
+        if (readers is null && value.GetType() == typeof(byte[]) && _plainBytesId.Value is { } id)
+            return new Payload(id, "", borrows ? (byte[])value : ((byte[])value).AsSpan().ToArray());
         var type = Admitted(value);
         var own = types.Admits(type) ? BoundTo(type) : null;
         var serializer = own ?? (format >= Formats.Upgrades ? _json : _hyperion);
@@ -246,6 +253,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     DecodedPayload Read(Payload payload)
     {
         if (payload.SerializerId == JsonPayloadSerializer.Id) return _json.Read(payload.Bytes, payload.Manifest);
+        if (payload.SerializerId == _plainBytesId.Value) return new(payload.Bytes.ToArray());
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
             return new(_hyperion.Read(payload.Bytes, payload.Manifest));
         if (!Admitted().TryGetValue(payload.SerializerId, out var serializer))

@@ -33,11 +33,19 @@ internal readonly struct Row(byte[] bytes)
 
     public static Row Of(ReadOnlySpan<byte> key, int form, ReadOnlySpan<byte> value)
     {
-        var bytes = new byte[(2 * NumberBytes) + key.Length + value.Length];
+        var row = Of(key, form, value.Length, out var room);
+        value.CopyTo(room);
+        return row;
+    }
+
+    /// <summary>A row whose value the caller writes, before anything else sees it.</summary>
+    public static Row Of(ReadOnlySpan<byte> key, int form, int valueLength, out Span<byte> value)
+    {
+        var bytes = new byte[(2 * NumberBytes) + key.Length + valueLength];
         BinaryPrimitives.WriteUInt16LittleEndian(bytes, (ushort)key.Length);
         key.CopyTo(bytes.AsSpan(NumberBytes));
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(NumberBytes + key.Length), checked((ushort)form));
-        value.CopyTo(bytes.AsSpan((2 * NumberBytes) + key.Length));
+        value = bytes.AsSpan((2 * NumberBytes) + key.Length);
         return new Row(bytes);
     }
 }
