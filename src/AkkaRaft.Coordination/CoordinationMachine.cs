@@ -45,11 +45,11 @@ public sealed class CoordinationMachine : TableStateMachine
             if (_leases.ContainsKey(withdraw.Lease)) _locks.Withdraw(withdraw);
         });
         Command<ResumeGrants>(_ => _locks.GrantAll());
-        Command((byte[] put) => PutKey.Result(_keys.Put(new PutKey(put), GroupHistory.Revision)));
+        Command((byte[] put) => _keys.Put(new PutKey(put), GroupHistory.Revision));
         Command((Transact transact) => _keys.Apply(transact, GroupHistory.Revision, lease => Live(lease) is not null));
         Command<SetQuota>(quota => _keys.SetQuota(quota.Bytes));
 
-        Query((GetGrants get) => new Grants(_locks.HeldUnder(get.Lease), FeedPosition));
+        Query((GetGrants get) => new Grants(_locks.GrantedAfterWait(get.Lease), FeedPosition));
         Query((GetHolders get) => new Holders([.. _locks.Holders(get.From).Take(get.Limit)], FeedPosition));
         Query((GetKey get) => _keys.Find(get.Key)?.Bytes);
         Query((GetKeys get) => _keys.Page(get, GroupHistory.Revision));

@@ -1,4 +1,5 @@
 using AkkaRaft.Coordination.Machine;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Coordination.Tests;
@@ -111,6 +112,40 @@ public sealed class LockTests(CoordinationHost host) : IClassFixture<Coordinatio
             .WaitAsync(Patience);
         var again = new ClaimLock(grant.Value.Lease, grant.Value.Request + 1, "canceled", "me", Waits: false);
         (await host.Client.Propose(again)).State.ShouldBe(ClaimState.Granted);
+    }
+
+    [Fact]
+    public async Task A_lock_that_is_granted_to_a_stopped_actor_becomes_free()
+    {
+        using var holder = host.NewLocks();
+        using var actors = host.NewLocks(duration: TimeSpan.FromSeconds(5));
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var held = await holder.Acquire("stopped");
+        var waiter = system.ActorOf(Props.Create(() => new Waiter(actors)));
+        await waiter.Ask<string>("stopped", Patience);
+        system.Stop(waiter);
+        await waiter.WatchAsync();
+        using var limit = new CancellationTokenSource(Patience);
+        var granted = holder.Observe("stopped", limit.Token).FirstAsync(next => next?.Owner == "actor").AsTask();
+        await holder.GetHolder("stopped");
+
+        await held.DisposeAsync();
+        await granted;
+
+        await using var next = await holder.Acquire("stopped", Patience);
+        next.IsHeld.ShouldBeTrue();
+    }
+
+    sealed class Waiter : ReceiveActor
+    {
+        public Waiter(RaftLocks locks) => ReceiveAsync<string>(async name =>
+        {
+            // The lease is granted first, so that the claim is sent at once.
+            await (await locks.Acquire($"{name} before")).DisposeAsync();
+            var acquiring = locks.Acquire(name, owner: "actor");
+            Sender.Tell("waiting");
+            await using var held = await acquiring;
+        });
     }
 
     sealed class BlockingLeader(RaftLocks locks) : LeaderService(locks, "blocking")

@@ -44,16 +44,48 @@ public sealed class MachineTests : IDisposable
     }
 
     [Fact]
+    public void Only_grants_after_a_wait_are_listed_for_a_lease()
+    {
+        var lease = Grant();
+        _machine.Apply(new ClaimLock(lease, 1, "other", "me", Waits: true));
+        Claim(lease, 2);
+        Claim(lease, 3);
+        Claim(lease, 4);
+
+        _machine.Apply(new WithdrawClaim(lease, 2, MayBeInFlight: false));
+
+        _machine.Query(new GetGrants(lease)).Held.ShouldHaveSingleItem().Request.ShouldBe(3);
+    }
+
+    [Fact]
     public void Keys_end_with_their_lease_unless_they_were_overwritten()
     {
         var lease = Grant();
-        var bound = new[] { "gone", "kept" }.Select(key => KeyOperation.Put(key, "1").BoundTo(lease));
+        var bound = new[] { "gone", "kept" }.Select(key => new KeyOperation(KeyOperationKind.Put, key, [1], lease));
         _machine.Apply(new Transact([], [.. bound, KeyOperation.Put("kept", "2")], []));
 
         _machine.AdvanceTime(Duration);
 
         _machine.Query(new GetKeys("", "", null, 10)).Entries.Select(entry => entry.Key).ShouldBe(["kept"]);
         _machine.Query(new GetQuota()).UsedBytes.ShouldBe(128 + 4 + 1);
+    }
+
+    [Fact]
+    public void After_a_restore_old_leases_end_and_no_lock_is_granted_for_a_minute()
+    {
+        var old = Grant();
+        var backup = _machine.Snapshot();
+        var lost = Claim(old, 1).Token;
+
+        _machine.RestoreBackup(backup);
+
+        (_machine.Apply(new RenewLease(old)), Claim(old, 2).State).ShouldBe((false, ClaimState.LeaseEnded));
+        _machine.Query(new GetWatchStart(old)).Position.ShouldBeNull();
+        _machine.AdvanceTime(TimeSpan.FromSeconds(59));
+        var lease = Grant();
+        Claim(lease, 1).State.ShouldBe(ClaimState.Queued);
+        _machine.AdvanceTime(TimeSpan.FromSeconds(1));
+        _machine.Query(new GetGrants(lease)).Held.ShouldHaveSingleItem().Token.ShouldBeGreaterThan(lost);
     }
 
     long Grant() => _machine.Apply(new GrantLease(Duration));

@@ -3,7 +3,7 @@ namespace AkkaRaft.Coordination;
 /// <summary>A step of a <see cref="KeyValueStore.Transact">transaction</see>. It sees the steps before it.</summary>
 public sealed class KeyOperation
 {
-    KeyOperation(KeyOperationKind kind, string key, byte[]? value = null, long lease = 0) =>
+    internal KeyOperation(KeyOperationKind kind, string key, byte[]? value = null, long lease = 0) =>
         (Kind, Key, Value, Lease) = (kind, KeyLimits.Checked(key), value, lease);
 
     /// <summary>The key, or the prefix.</summary>
@@ -31,8 +31,6 @@ public sealed class KeyOperation
 
     /// <summary>Deletes all keys that start with a prefix, which must not be empty.</summary>
     public static KeyOperation DeletePrefix(string prefix) => new(KeyOperationKind.DeletePrefix, prefix);
-
-    internal KeyOperation BoundTo(long lease) => new(Kind, Key, Value, lease);
 }
 
 internal enum KeyOperationKind

@@ -47,19 +47,9 @@ public sealed class KeyValueStore
     /// <summary>Writes a value, and returns its revision. With a lease, the key is deleted when that ends.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />
     public async Task<long> Put(string key, ReadOnlyMemory<byte> value, KeyLease? lease = null,
-        CancellationToken cancellationToken = default)
-    {
-        if (lease is null)
-        {
-            var command = PutKey.Command(key, value.Span);
-            var revision = PutKey.RevisionIn(await _group.Propose<byte[]>(command, cancellationToken));
-            if (revision != 0) return revision;
-            // It is tried again as a transaction, which says why it does not fit. The caller's buffer may have changed.
-            value = command.AsMemory(^value.Length);
-        }
-
-        return (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken)).Revision;
-    }
+        CancellationToken cancellationToken = default) => lease is null
+        ? PutKey.RevisionIn(await _group.Propose<byte[]>(PutKey.Command(key, value.Span), cancellationToken))
+        : (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken)).Revision;
 
     /// <summary>Writes text, in UTF-8, and returns its revision.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />

@@ -27,6 +27,15 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         or OutcomeUnknownException or CommandNotAgreedException or GroupNotRunningException
         or ResultUnavailableException { IsQuery: false };
 
+    /// <summary>For a task that nobody may await any more when it fails.</summary>
+    public static TTask Observed<TTask>(TTask task) where TTask : Task
+    {
+        _ = task.ContinueWith(static failed => failed.Exception, CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+        return task;
+    }
+
     public async Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
         await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
 
@@ -71,10 +80,10 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     public Task Pause(CancellationToken cancellationToken) => Task.Delay(BetweenRetries, Time, cancellationToken);
 
     /// <summary>Runs work that outlives the call, without the caller's scheduler and async-local state.</summary>
-    public Task<T> Detach<T>(Func<Task<T>> work) => Start(work).Unwrap();
+    public Task<T> Detach<T>(Func<Task<T>> work) => Observed(Start(work).Unwrap());
 
     /// <inheritdoc cref="Detach{T}" />
-    public Task Detach(Func<Task> work) => Start(work).Unwrap();
+    public Task Detach(Func<Task> work) => Observed(Start(work).Unwrap());
 
     Task<T> Start<T>(Func<T> work)
     {

@@ -13,5 +13,5 @@ internal sealed class LossSignal
     public CancellationToken Token => _source.Token;
 
     /// <summary>The token is canceled at once; its callbacks run on the thread pool.</summary>
-    public void Set() => _ = _source.CancelAsync();
+    public void Set() => Connection.Observed(_source.CancelAsync());
 }

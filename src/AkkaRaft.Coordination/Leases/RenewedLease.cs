@@ -11,6 +11,7 @@ namespace AkkaRaft.Coordination.Leases;
 /// sent it. Counting from the send, and allowing for drift, the owner's deadline comes first. Once the deadline has
 /// passed the lease is lost for good, even if a late renewal succeeds: the application may already have been told.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and is canceled with the lease.")]
 internal sealed class RenewedLease
 {
     /// <summary>A safety margin for a late timer: the owner must be notified before the lease expires.</summary>
@@ -19,6 +20,7 @@ internal sealed class RenewedLease
     const int RenewalsPerValidity = 5;
 
     readonly Lock _gate = new();
+    readonly CancellationTokenSource _ended = new();
     readonly Connection _group;
     readonly TimeSpan _validity;
     long _sentAt;
@@ -31,6 +33,9 @@ internal sealed class RenewedLease
             sentAt);
 
     public long Id { get; }
+
+    /// <summary>For this package's own background work, whose callbacks do not block.</summary>
+    public CancellationToken Ended => _ended.Token;
 
     /// <summary>It reads the clock, so it is false after a pause even if no timer has run yet.</summary>
     public bool IsValid => Remaining > TimeSpan.Zero;
@@ -83,6 +88,7 @@ internal sealed class RenewedLease
         }
 
         _onLost?.Invoke();
+        _ended.Cancel();
     }
 
     /// <summary>Gives the lease up, and tries once to tell the group. Otherwise it expires.</summary>
@@ -131,7 +137,7 @@ internal sealed class RenewedLease
     {
         do
         {
-            await Task.Delay(UntilRenewal(), _group.Time);
+            await Task.Delay(UntilRenewal(), _group.Time, Ended);
             if (IsValid && isUnused()) await End();
         }
         while (await TrySend(RenewOnce));

@@ -5,15 +5,16 @@ using AkkaRaft.Coordination.Machine;
 namespace AkkaRaft.Coordination.Locks;
 
 /// <summary>One lease with all the claims of a process, so that one entry renews them all.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and is canceled with the lease.")]
 internal sealed class LockSession
 {
-    /// <summary>After so many renewals without a claim the lease ends, and the group can become quiescent.</summary>
+    /// <summary>
+    /// After so many renewals without a claim the lease ends, and the group can become quiescent. After as many, an
+    /// answer that its claimant has not taken is withdrawn: the awaits of a stopped actor never continue.
+    /// </summary>
     const int IdleRenewals = 3;
 
     readonly Lock _gate = new();
     readonly Dictionary<long, Claim> _claims = [];
-    readonly CancellationTokenSource _ended = new();
     readonly Connection _group;
     long _lastRequest;
     int _idleRenewals;
@@ -23,7 +24,7 @@ internal sealed class LockSession
     public LockSession(Connection group, RenewedLease lease)
     {
         (_group, Lease) = (group, lease);
-        lease.Keep(OnLost, CloseIfIdle);
+        lease.Keep(OnLost, DropUnused);
     }
 
     public RenewedLease Lease { get; }
@@ -46,6 +47,13 @@ internal sealed class LockSession
     public Task<ClaimResult> Send(Claim claim, string name, string owner, bool waits) =>
         claim.Sent = _group.Detach(() => Propose(claim, new ClaimLock(Lease.Id, claim.Request, name, owner, waits)));
 
+    /// <summary>Makes a granted claim the caller's to release.</summary>
+    /// <returns>False if it has ended.</returns>
+    public bool TryTake(Claim claim)
+    {
+        lock (_gate) return claim.IsTaken = claim.IsValid && claim.UntakenRenewals < IdleRenewals;
+    }
+
     /// <summary>Gives up a claim here first, and then in the group. It never fails: else the lease expires.</summary>
     public Task Withdraw(Claim claim)
     {
@@ -58,8 +66,10 @@ internal sealed class LockSession
         }
 
         // A lost lease is not ended early while a holder may still be stopping its work.
-        if (!Lease.IsValid) return isLast ? _group.Detach(Lease.End) : Task.CompletedTask;
-        return claim.Sent is { } sent ? _group.Detach(() => WithdrawSent(claim, sent)) : Task.CompletedTask;
+        if (!Lease.IsValid && isLast) _ = _group.Detach(Lease.End);
+        return Lease.IsValid && claim.Sent is { } sent
+            ? _group.Detach(() => WithdrawSent(claim, sent))
+            : Task.CompletedTask;
     }
 
     async Task<ClaimResult> Propose(Claim claim, ClaimLock command)
@@ -90,9 +100,19 @@ internal sealed class LockSession
         await Lease.TrySend(timeout => _group.Propose(withdraw, timeout, CancellationToken.None));
     }
 
-    bool CloseIfIdle()
+    /// <returns>Whether the lease is unused too.</returns>
+    bool DropUnused()
     {
-        lock (_gate) return _isClosed |= _claims.Count == 0 && ++_idleRenewals >= IdleRenewals;
+        List<Claim> abandoned;
+        lock (_gate)
+        {
+            if (_claims.Count == 0) return _isClosed |= ++_idleRenewals >= IdleRenewals;
+            abandoned = [.. _claims.Values.Where(claim => claim is { IsTaken: false, IsAnswered: true }
+                && ++claim.UntakenRenewals >= IdleRenewals)];
+        }
+
+        abandoned.ForEach(claim => _ = Withdraw(claim));
+        return false;
     }
 
     void OnLost()
@@ -100,7 +120,6 @@ internal sealed class LockSession
         List<Claim> claims;
         lock (_gate) (_isClosed, claims) = (true, [.. _claims.Values]);
         claims.ForEach(claim => claim.End());
-        _ended.Cancel();
     }
 
     [SuppressMessage("Design", "CA1031",
@@ -111,11 +130,14 @@ internal sealed class LockSession
         {
             try
             {
-                var grants = await _group.QueryPatiently(new GetGrants(Lease.Id), _ended.Token);
-                Array.ForEach(grants.Held, OnChanged);
+                var grants = await _group.QueryPatiently(new GetGrants(Lease.Id), Lease.Ended);
+                foreach (var (request, token) in grants.Held) OnGranted(request, token);
                 await foreach (var change in
-                    _group.Changes<LockChanged>(CoordinationMachine.LockFeed, grants.Position, _ended.Token))
-                    OnChanged(change.Value);
+                    _group.Changes<LockChanged>(CoordinationMachine.LockFeed, grants.Position, Lease.Ended))
+                {
+                    if (change.Value is { Holder: { } holder } grant && grant.Lease == Lease.Id)
+                        OnGranted(grant.Request, holder.FencingToken);
+                }
             }
             catch (ChangesUnavailableException)
             {
@@ -128,38 +150,10 @@ internal sealed class LockSession
         }
     }
 
-    void OnChanged(LockChanged change)
+    void OnGranted(long request, long token)
     {
-        if (change.Lease != Lease.Id) return;
         Claim? claim;
-        lock (_gate) claim = _claims.GetValueOrDefault(change.Request);
-        claim?.Granted.TrySetResult(change.Holder!.FencingToken);
-    }
-}
-
-/// <summary>One attempt to get a lock, and then its ownership.</summary>
-internal sealed class Claim(LockSession session, long request)
-{
-    public LockSession Session => session;
-
-    public long Request => request;
-
-    /// <summary>The fencing token; 0 if the claim ended first.</summary>
-    public TaskCompletionSource<long> Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public LossSignal Loss { get; } = new();
-
-    /// <summary>For this package alone, so that no callback of the application can delay it.</summary>
-    public LossSignal PrivateLoss { get; } = new();
-
-    public Task<ClaimResult>? Sent { get; set; }
-
-    public bool IsValid => !Loss.Token.IsCancellationRequested && session.Lease.IsValid;
-
-    public void End()
-    {
-        Loss.Set();
-        PrivateLoss.Set();
-        Granted.TrySetResult(0);
+        lock (_gate) claim = _claims.GetValueOrDefault(request);
+        claim?.Granted.TrySetResult(token);
     }
 }

@@ -130,7 +130,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable
                 var granted = claim.Granted;
                 using var impatience = patience.Token.Register(() => granted.TrySetCanceled(patience.Token));
                 // After a lost lease it starts again, at the end of the queue.
-                if (await granted.Task is not (not 0 and var token) || !claim.IsValid) continue;
+                if (await granted.Task is not (not 0 and var token) || !claim.Session.TryTake(claim)) continue;
                 var held = new RaftLock(claim, name, token);
                 claim = null;
                 return (held, 0);

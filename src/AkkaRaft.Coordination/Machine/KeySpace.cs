@@ -28,12 +28,12 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
         return new KeyPage(entries, revision, null);
     }
 
-    public long Put(PutKey put, long revision)
+    public byte[] Put(PutKey put, long revision)
     {
         var key = put.Key;
         var old = Find(key);
         var write = new Write(key, old, StoredKey.After(old, put.Value, revision, lease: 0));
-        return TryWrite([write], revision) ? revision : 0;
+        return TryWrite([write], revision) ? PutKey.Result(revision) : PutKey.Result(used.Value, quota.Value);
     }
 
     public TransactOutcome Apply(Transact transact, long revision, Func<long, bool> isLive)

@@ -58,11 +58,13 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
     public IEnumerable<LockHolder> Holders(string from) => Firsts(from)
         .Where(first => first.Value.Token != 0).Select(first => ChangeOf(first.Key.Name, first.Value).Holder!);
 
-    public LockChanged[] HeldUnder(long lease) =>
+    public (long Request, long Token)[] GrantedAfterWait(long lease) =>
     [
-        .. claims.Prefix(lease).Values.Where(place => place.Name is not null)
-            .Select(place => (Name: place.Name!, Claim: queues[(place.Name!, place.Ticket)]))
-            .Where(queued => queued.Claim.Token != 0).Select(held => ChangeOf(held.Name, held.Claim)),
+        .. from place in claims.Prefix(lease).Values
+           where place.Name is not null
+           let claim = queues[(place.Name!, place.Ticket)]
+           where claim.Token > place.Ticket
+           select (claim.Request, claim.Token),
     ];
 
     static ClaimResult ResultOf(StoredClaim claim) =>

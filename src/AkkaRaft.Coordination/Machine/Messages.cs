@@ -42,7 +42,8 @@ internal sealed record LockChanged(string Name, long Lease, long Request, LockHo
 
 internal sealed record GetGrants(long Lease) : IRaftQuery<Grants>;
 
-internal sealed record Grants(LockChanged[] Held, ChangePosition Position);
+/// <summary>The claims of a lease that were granted after a wait; the others got their token as a result.</summary>
+internal sealed record Grants((long Request, long Token)[] Held, ChangePosition Position);
 
 /// <summary>The holders of the locks from this name on.</summary>
 internal sealed record GetHolders(string From, int Limit) : IRaftQuery<Holders>;

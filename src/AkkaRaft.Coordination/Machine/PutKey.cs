@@ -4,7 +4,7 @@ namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>
 /// A put without a lease, which is the most frequent command, as plain bytes: the key's length in 2, the key in UTF-8,
-/// and the value. The result is its revision in 8 bytes; 0 if it does not fit into the quota.
+/// and the value. The result has numbers of 8 bytes: the revision, or if it does not fit, the size and the quota.
 /// </summary>
 internal readonly struct PutKey(byte[] bytes)
 {
@@ -16,12 +16,17 @@ internal readonly struct PutKey(byte[] bytes)
 
     int KeyBytes => BinaryPrimitives.ReadUInt16LittleEndian(bytes);
 
-    public static long RevisionIn(byte[] result) => BinaryPrimitives.ReadInt64LittleEndian(result);
+    /// <exception cref="QuotaExceededException">The put was refused.</exception>
+    public static long RevisionIn(byte[] result) => result.Length == sizeof(long)
+        ? BinaryPrimitives.ReadInt64LittleEndian(result)
+        : throw new QuotaExceededException(new KeyQuota(BinaryPrimitives.ReadInt64LittleEndian(result),
+            BinaryPrimitives.ReadInt64LittleEndian(result.AsSpan(sizeof(long)))));
 
-    public static byte[] Result(long revision)
+    public static byte[] Result(params ReadOnlySpan<long> numbers)
     {
-        var result = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(result, revision);
+        var result = new byte[numbers.Length * sizeof(long)];
+        for (var place = 0; place < numbers.Length; place++)
+            BinaryPrimitives.WriteInt64LittleEndian(result.AsSpan(place * sizeof(long)), numbers[place]);
         return result;
     }
 

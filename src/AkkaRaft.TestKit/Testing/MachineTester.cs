@@ -15,12 +15,13 @@ namespace AkkaRaft.TestKit;
 /// <typeparam name="T">The state machine.</typeparam>
 public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 {
-    static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
     static readonly Term Term = new(1);
 
     readonly Func<T> _make;
     readonly PayloadCodec _codec;
     HostedMachine _hosted;
+    DateTimeOffset _start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    ulong _origin = 1;
 
     /// <summary>Starts a machine with an empty state.</summary>
     /// <param name="make">Makes the machine; null for its constructor without parameters.</param>
@@ -42,7 +43,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public T Machine => (T)_hosted.Machine;
 
     /// <summary>The <c>Entry.Time</c> of the next command. It starts at 2030-01-01T00:00:00Z.</summary>
-    public DateTimeOffset Time => Start + GroupClock;
+    public DateTimeOffset Time => _start + GroupClock;
 
     /// <summary>The <c>Entry.GroupClock</c> of the next command. It starts at zero.</summary>
     public TimeSpan GroupClock { get; private set; }
@@ -192,6 +193,20 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         (_hosted, GroupClock) = (next, snapshot.GroupClock);
     }
 
+    /// <summary>
+    /// Like <see cref="Restore"/>, but as an operator restores a backup: a new <see cref="GroupHistory"/> begins, and
+    /// timers and outbox messages are held.
+    /// </summary>
+    /// <param name="snapshot">The backup. What was applied after it is lost.</param>
+    public void RestoreBackup(MachineSnapshot snapshot)
+    {
+        // The wall clock does not go back with the state, and revisions depend on that.
+        var now = Time.AddSeconds(1);
+        Restore(snapshot);
+        (_start, _origin) = (now - GroupClock, _origin + 1);
+        Append(id => new NoOpEntry(id, Time) { Seed = _origin, Origin = _origin });
+    }
+
     /// <summary>Stops the machine's actor.</summary>
     public void Dispose() => _hosted.Dispose();
 
@@ -214,7 +229,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     (TimerFired Firing, TimeSpan Due)? NextTimer() =>
         View.Timers.ByClock.Scan().Take(1).Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row)))
             .Concat(View.Timers.ByWall.Scan().Take(1)
-                .Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row) - Start.UtcTicks)))
+                .Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row) - _start.UtcTicks)))
             .OrderBy(next => next.Item2).ToList() is [var (firing, due), ..] ? (firing, new TimeSpan(due)) : null;
 
     IEnumerable<(ActionPlace Place, TMessage Message)> Pending<TMessage>()

@@ -22,7 +22,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     // Akka's serializer for byte[] changes nothing, so the lookups on the way to it can be skipped.
     readonly Lazy<int?> _plainBytesId =
-        new(() => (bindings.BoundTo(typeof(byte[])) as ByteArraySerializer)?.Identifier);
+        new(() => bindings.BoundTo(typeof(byte[])) is { } bound && bound.GetType() == typeof(ByteArraySerializer)
+            ? bound.Identifier : null);
 
     // A leader asks for each command.
     Alike? _lastAlike;
