@@ -1,0 +1,110 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Event;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>Runs one node until a signal or a failure.</summary>
+/// <param name="node">Its id.</param>
+/// <param name="listen">Where it listens.</param>
+/// <param name="file">The file of <c>--config</c>; null for none.</param>
+/// <param name="log">The log level.</param>
+public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLevel log)
+{
+    /// <summary>Then the log is shown: the start waits for its storage.</summary>
+    static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(3);
+
+    // The node ends within 5 s, whatever its disk does.
+    static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(4);
+
+    /// <summary>Returns 0 after a signal, <see cref="ExitCodes.Failure"/> after an error.</summary>
+    /// <param name="systemName">The name of the ActorSystem.</param>
+    /// <param name="config">Reads its configuration.</param>
+    /// <param name="startNode">Starts the node in it.</param>
+    /// <param name="started">Starts whatever else runs in the node's process.</param>
+    public async Task<int> Run(string systemName, Func<Config> config, Func<ActorSystem, RaftGroup> startNode,
+        Action<ActorSystem, RaftGroup>? started = null)
+    {
+        using var signal = new EndSignal();
+
+        StderrLogger.Hold();
+        ActorSystem? system = null;
+        var code = ExitCodes.Done;
+        try
+        {
+            // So that signals work during the start.
+            var start = Task.Run(() => Start(systemName, config(), startNode));
+            await Task.WhenAny(start, signal.Came);
+            if (start.IsCompleted || start.Wait(StopLimit))
+            {
+                (system, var group) = await start;
+                started?.Invoke(system, group);
+                code = await Watch(group, signal.Came);
+            }
+        }
+        catch (Exception problem)
+        {
+            if (log == LogLevel.DebugLevel) StderrLogger.Release();
+            StderrLogger.Say(Sentence(problem));
+            code = ExitCodes.Failure;
+        }
+
+        await Stop(system);
+        return code;
+    }
+
+    static (ActorSystem, RaftGroup) Start(string name, Config config, Func<ActorSystem, RaftGroup> startNode)
+    {
+        var system = ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(config));
+        try
+        {
+            return (system, startNode(system));
+        }
+        catch
+        {
+            system.Terminate().Wait(StopLimit);
+            throw;
+        }
+    }
+
+    static async Task<int> Watch(RaftGroup group, Task told)
+    {
+        var begun = Task.WhenAny(group.WhenReady, group.WhenStopped, told);
+        if (await Task.WhenAny(begun, Task.Delay(QuietStart)) != begun) StderrLogger.Release();
+        await begun;
+        if (told.IsCompleted)
+        {
+            StderrLogger.Release();
+            return ExitCodes.Done;
+        }
+
+        await group.WhenReady;
+        StderrLogger.Release();
+        StderrLogger.Say("ready");
+
+        await Task.WhenAny(group.WhenStopped, told);
+        if (!group.WhenStopped.IsCompleted || (await group.WhenStopped).Cause is not { } cause) return ExitCodes.Done;
+        StderrLogger.Say(cause.Message);
+        return ExitCodes.Failure;
+    }
+
+    static async Task Stop(ActorSystem? system)
+    {
+        if (system is null) return;
+        try
+        {
+            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(StopLimit);
+        }
+        catch (TimeoutException)
+        {
+            // Acknowledged writes are durable.
+        }
+    }
+
+    string Sentence(Exception problem) =>
+        NodeConfig.Causes(problem).OfType<SocketException>().FirstOrDefault() is { } socket
+        ? $"Node \"{node}\" refuses to start: it cannot listen at {listen}: {socket.Message}."
+        : NodeConfig.Sentence(problem, file);
+}
