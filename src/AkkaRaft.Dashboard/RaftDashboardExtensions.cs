@@ -30,7 +30,7 @@ public static class RaftDashboardExtensions
         var services = endpoints.ServiceProvider;
         var groups = new GroupClients(() => options.Clients.Count > 0 ? options.Clients : RaftClient.OfThisProcess);
         var access = new Access(options, services);
-        var lookout = new Lookout(groups, TimeProvider.System);
+        var lookout = new Lookout(groups, TimeProvider.System, [.. options.Tables]);
         if (options.KeepsHistory && services.GetService<IHostApplicationLifetime>() is { } host)
             host.ApplicationStarted.Register(() => _ = lookout.KeepHistory(host.ApplicationStopping));
         var state = new StateAnswers(lookout, access, options, services);

@@ -26,4 +26,7 @@ public sealed class RaftDashboardOptions
 
     /// <summary>What else can be done on the page.</summary>
     public IList<RaftDashboardCommand> Commands { get; } = [];
+
+    /// <summary>What the page shows of the groups' state, such as who holds which lock.</summary>
+    public IList<RaftDashboardTable> Tables { get; } = [];
 }

@@ -10,6 +10,7 @@ import { fit, showNodes } from './nodes.js';
 import { showTraffic, wirePlots } from './plots.js';
 import { reportOf } from './report.js';
 import { follow } from './stream.js';
+import { showTables } from './tables.js';
 import { clock, isKnown, leaderOf, plain, state, time } from './words.js';
 
 const base = document.documentElement.dataset.base;
@@ -41,6 +42,7 @@ function show() {
   showFindings(chosen);
   showNodes(chosen, node => buttonsOf(data, chosen, node));
   showCommands(data, chosen);
+  showTables(chosen);
   showEvents(data, chosen);
   showTraffic(data, chosen);
 }

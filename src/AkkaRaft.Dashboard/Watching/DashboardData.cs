@@ -32,6 +32,21 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 
     /// <summary>In a stream only what is new.</summary>
     public IReadOnlyList<TrafficData> Traffic { get; init; } = [];
+
+    public IReadOnlyList<TableData> Tables { get; init; } = [];
+}
+
+internal sealed record TableData(string Title, IReadOnlyList<string> Columns)
+{
+    public IReadOnlyList<IReadOnlyList<string>> Rows { get; init; } = [];
+
+    public bool HasMore { get; init; }
+
+    /// <summary>Null if the rows were never read.</summary>
+    public DateTime? ReadAt { get; init; }
+
+    /// <summary>Why the last attempt failed; the rows are then older.</summary>
+    public string? Trouble { get; init; }
 }
 
 internal sealed record FindingData(string What, string? Todo, IReadOnlyList<EvidenceData> Evidence);

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>Looks at one group, again and again, and remembers what it has heard.</summary>
-internal sealed class GroupWatch(RaftClient client, TimeProvider time)
+internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerable<RaftDashboardTable> tables)
 {
     // The page goes on without the nodes that need longer.
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -13,8 +13,15 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time)
 
     readonly Roster _roster = new(client.Settings.ContactPoints);
 
+    readonly TableWatch[] _tables =
+    [
+        .. tables.Where(table => table.Group is null || table.Group == client.Settings.GroupId)
+            .Select(table => new TableWatch(table, client, time)),
+    ];
+
     public async Task<GroupData> Look()
     {
+        var reading = Task.WhenAll(_tables.Select(table => table.Look(Patience)));
         var answers = await Task.WhenAll(_roster.ToAsk.Select(Ask));
         var told = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
         var silent = _roster.Hear(told);
@@ -25,6 +32,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time)
             Nodes = _lastAnswers.Add(group.Nodes),
             Events = _timeline.Add(activities),
             Traffic = _traffic.Add(time.GetUtcNow(), activities),
+            Tables = [.. (await reading).OfType<TableData>()],
         };
     }
 

@@ -4,7 +4,7 @@ namespace AkkaRaft.Dashboard.Watching;
 /// Asks all nodes once a second, for all viewers together, and rests when nobody looks, except to
 /// <see cref="KeepHistory"/>. Thread-safe.
 /// </summary>
-internal sealed class Lookout(GroupClients groups, TimeProvider time)
+internal sealed class Lookout(GroupClients groups, TimeProvider time, params RaftDashboardTable[] tables)
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -111,7 +111,7 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time)
         foreach (var gone in _watches.Keys.Except(clients).ToList()) _watches.Remove(gone);
         foreach (var client in clients)
         {
-            if (!_watches.ContainsKey(client)) _watches.Add(client, new GroupWatch(client, time));
+            if (!_watches.ContainsKey(client)) _watches.Add(client, new GroupWatch(client, time, tables));
         }
 
         var all = await Task.WhenAll(_watches.Values.Select(watch => watch.Look()));

@@ -34,12 +34,14 @@ public sealed class PageTests(Chromium chromium)
                 new NodeData("4", "10.0.0.4:4053", Answers: false) { LastTrouble = Hostile },
             ],
             Events = [new EventData(MadeUpState.Now, Hostile, Hostile, Hostile)],
+            Tables = [new TableData(Hostile, [Hostile]) { Rows = [[Hostile]], ReadAt = MadeUpState.Now, Trouble = Hostile }],
         };
         await using var window = await chromium.Open(served, page =>
             MadeUpState.Show(page, group, MadeUpState.Group()));
         await window.Page.GetByRole(AriaRole.Link, new() { Name = Hostile }).ClickAsync();
 
-        foreach (var place in new[] { "#verdict", ".what", ".todo", ".evidence li", ".address", ".events .text" })
+        foreach (var place in new[] { "#verdict", ".what", ".todo", ".evidence li", ".address", ".events .text",
+            "#tables h2", "#tables p", "#tables th", "#tables td" })
             await Expect(window.Page.Locator(place).First).ToContainTextAsync(Hostile);
         await Expect(window.Page.Locator("#nodes")).ToContainTextAsync($"It is repairing {Hostile}");
         (await window.Page.Locator("main :is(img, b:not(.legend b), script), nav :is(img, b, script)").CountAsync()).ShouldBe(0);
@@ -67,6 +69,14 @@ public sealed class PageTests(Chromium chromium)
             ],
             Events = [new EventData(MadeUpState.Now, "1", "election", "Node 1 asks for votes in term 8.")],
             Traffic = [new TrafficData(MadeUpState.Now, 12, 2, 9, 0, 0)],
+            Tables =
+            [
+                new TableData("Locks and leases", ["Name", "Owner", "Fencing token"])
+                {
+                    Rows = [[new string('n', 200), "web-1:4711", "1767323045000000"]], HasMore = true,
+                    ReadAt = MadeUpState.Now, Trouble = "The group did not answer in time.",
+                },
+            ],
         };
         await using var window = await chromium.Open(served, async page =>
         {
@@ -75,6 +85,7 @@ public sealed class PageTests(Chromium chromium)
             await MadeUpState.Show(page, group, MadeUpState.Group("other"));
         });
         await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Unavailable for writes");
+        await Expect(window.Page.Locator("#tables p")).ToHaveTextAsync(new Regex("^Not current: as of .* there are more"));
 
         var found = await window.Page.RunAxe();
 
