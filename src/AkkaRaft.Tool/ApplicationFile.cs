@@ -46,11 +46,22 @@ static class ApplicationFile
         return ours.WithFallback(Parts(config, "persistence", "raft")).WithFallback(Outside(config));
     }
 
+    /// <summary><paramref name="ours"/> wins over the file.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
-    public static RaftClientSettings Client(FileInfo? file) =>
-        file is null || ConfigFile.ReadAny(file).GetConfig("akka.raft") is not { IsEmpty: false } raft
-            ? RaftClientSettings.Default
-            : RaftClientSettings.Create(raft);
+    public static Config ForNode(Config ours, FileInfo? file)
+    {
+        if (file is null) return ours;
+        var remote = Parts(ConfigFile.ReadAny(file), "remote");
+        return Offline(ConfigFile.OwnTls(remote).WithFallback(ours).WithFallback(remote), file);
+    }
+
+    /// <exception cref="FormatException">The file is unusable.</exception>
+    public static RaftClientSettings Client(FileInfo? file, Config? defaults = null)
+    {
+        var raft = (file is null ? null : ConfigFile.ReadAny(file).GetConfig("akka.raft")) ?? Config.Empty;
+        if (defaults is { IsEmpty: false }) raft = raft.IsEmpty ? defaults : raft.WithFallback(defaults);
+        return raft.IsEmpty ? RaftClientSettings.Default : RaftClientSettings.Create(raft);
+    }
 
     /// <summary>Null if the file names no node.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>

@@ -19,6 +19,9 @@ public sealed record ClientOptions(IReadOnlyList<RaftMember> Peers, ClusterId Cl
 
     /// <summary>The nodes' ActorSystem; null for the program's name.</summary>
     public string? SystemName { get; init; }
+
+    /// <summary>The largest request, if it is sent in fragments; 0 for no fragments.</summary>
+    internal int MaxPayloadSize { get; init; }
 }
 
 /// <summary>The options of all client commands.</summary>
@@ -28,14 +31,8 @@ public sealed class ClientOptionSet
     readonly TimeSpan _defaultTimeout;
     readonly Option<IReadOnlyList<RaftMember>> _peers;
     readonly Option<ClusterId> _cluster;
-    readonly Option<GroupId?> _group = CommonOptions.Group();
-    readonly Option<string?> _system = new("--system")
-    {
-        Description = "The name of the nodes' ActorSystem. Nodes ignore requests for any other name. [default: "
-            + "akka.raft.client.system-name of --config, else the cluster name]",
-        HelpName = "NAME",
-    };
-
+    readonly Option<GroupId?> _group;
+    readonly Option<string?> _system = CommonOptions.SystemName();
     readonly Option<TimeSpan> _timeout;
     readonly Option<FileInfo> _config;
     readonly Option<LogLevel> _log;
@@ -51,6 +48,7 @@ public sealed class ClientOptionSet
         var peers = app.Peers?.Description
             ?? (app.ServesAnyGroup
                 ? "akka.raft.client.contact-points of --config, else akka.raft.members"
+                    + (app.Defaults.IsEmpty ? "" : $", else {app.Defaults.GetStringList("members")[0]}")
                 : "1,2,3 on this machine");
         _peers = new Option<IReadOnlyList<RaftMember>>("--peers")
         {
@@ -60,6 +58,7 @@ public sealed class ClientOptionSet
             CustomParser = Parsed.As(text => PeerList.Parse([text], app.BasePort)),
         };
         _cluster = CommonOptions.Cluster(app);
+        _group = CommonOptions.Group(app.Defaults.GetString("group", "default"));
         _timeout = new Option<TimeSpan>("--timeout")
         {
             Description = "The timeout of an operation, such as 500ms or 20s. [default: "
@@ -75,6 +74,9 @@ public sealed class ClientOptionSet
         _log = CommonOptions.Log(LogLevel.WarningLevel);
     }
 
+    /// <summary>For a command that gives <c>--timeout</c> another meaning.</summary>
+    internal Option<TimeSpan> Timeout => _timeout;
+
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="asksNobody">Whether this call needs no cluster; null if each does.</param>
@@ -89,7 +91,7 @@ public sealed class ClientOptionSet
             command.Add(_system);
             command.Validators.Add(result =>
             {
-                if (asksNobody?.Invoke(result) == true) return;
+                if (!_app.Defaults.IsEmpty || asksNobody?.Invoke(result) == true) return;
                 ApplicationFile.Complete(result, FileOf(result), said => Open(result, said));
             });
         }
@@ -126,7 +128,7 @@ public sealed class ClientOptionSet
 
     ClientOptions OfAnyGroup(ParseResult result)
     {
-        var said = ApplicationFile.Client(FileOf(result.CommandResult));
+        var said = ApplicationFile.Client(FileOf(result.CommandResult), _app.Defaults);
         var cluster = result.Or(_cluster, said.ClusterId);
         return new ClientOptions(
             result.Or(_peers, said.ContactPoints),
@@ -136,6 +138,7 @@ public sealed class ClientOptionSet
         {
             Group = result.GetValue(_group) ?? said.GroupId,
             SystemName = result.GetValue(_system) ?? (said.SystemName.Length > 0 ? said.SystemName : cluster.Value),
+            MaxPayloadSize = said.MaxPayloadSize,
         };
     }
 }

@@ -32,6 +32,7 @@ public sealed class ClientSession : IAsyncDisposable
             .WithGroupId(options.Group ?? RaftClientSettings.Default.GroupId)
             .WithSystemName(options.SystemName ?? app.Name)
             .WithContactPoints(options.Peers)
+            .WithMaxPayloadSize(options.MaxPayloadSize)
             .WithRequestTimeout(options.Timeout)));
     }
 

@@ -21,21 +21,33 @@ public static class CommonOptions
     public static Option<ClusterId> Cluster(OperatorProgram app)
     {
         ArgumentNullException.ThrowIfNull(app);
+        var otherwise = !app.ServesAnyGroup ? app.Name
+            : app.Defaults.IsEmpty ? "akka.raft.cluster-id of --config"
+            : $"akka.raft.cluster-id of --config, else {app.Defaults.GetString("cluster-id")}";
         return new Option<ClusterId>("--cluster")
         {
             Description = "The cluster name. Nodes and clients of different clusters do not communicate. [default: "
-                + $"{(app.ServesAnyGroup ? "akka.raft.cluster-id of --config" : app.Name)}]",
+                + $"{otherwise}]",
             HelpName = "NAME",
             CustomParser = Parsed.As(ClusterId.Parse),
         };
     }
 
     /// <summary><c>--group</c>, for a program that serves any group.</summary>
-    public static Option<GroupId?> Group() => new("--group")
+    public static Option<GroupId?> Group(string unlessTold = "default") => new("--group")
     {
-        Description = "The Raft group, if the nodes run several. [default: akka.raft.group of --config, else default]",
+        Description = "The Raft group, if the nodes run several. [default: akka.raft.group of --config, else "
+            + $"{unlessTold}]",
         HelpName = "NAME",
         CustomParser = Parsed.As<GroupId?>(text => GroupId.Parse(text)),
+    };
+
+    /// <summary><c>--system</c>, for a program that serves any group.</summary>
+    public static Option<string?> SystemName() => new("--system")
+    {
+        Description = "The name of the nodes' ActorSystem. Nodes ignore requests for any other name. [default: "
+            + "akka.raft.client.system-name of --config, else the cluster name]",
+        HelpName = "NAME",
     };
 
     /// <summary><c>--log</c></summary>

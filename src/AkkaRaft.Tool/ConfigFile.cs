@@ -50,8 +50,8 @@ public static class ConfigFile
         return theirs.WithFallback(OwnTls(theirs)).WithFallback(ours);
     }
 
-    // Akka.Remote's own TLS needs its own transport.
-    static Config OwnTls(Config file) => file.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false)
+    /// <summary>Akka.Remote's own TLS needs its own transport.</summary>
+    internal static Config OwnTls(Config file) => file.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false)
         ? ConfigurationFactory.ParseString($"{TransportKey} = \"{AkkasTransport}\"")
         : Config.Empty;
 

@@ -19,5 +19,6 @@ public static class OperatorCommands
         RecoverCommand.Create(app),
         BackupCommands.Create(app),
         TransferCommand.Create(app),
+        .. CoordinationGroup.Commands(app),
     ];
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Configuration;
 
 namespace AkkaRaft.Tool;
 
@@ -16,6 +17,9 @@ public record OperatorProgram(string Name, int BasePort)
 
     /// <summary>Finds a node's data folder; null for <c>--data</c>, or <c>./NAME-data/ID</c>.</summary>
     public Func<ParseResult, NodeId, string>? DataOf { get; init; }
+
+    /// <summary>An <c>akka.raft</c> block for what neither the command line nor a file says.</summary>
+    internal Config Defaults { get; init; } = Config.Empty;
 
     internal string Joining => ServesAnyGroup ? "akka.raft.join = on and members = []" : "--join";
 }

@@ -8,7 +8,8 @@ var app = new OperatorProgram("akkaraft", BasePort: 0) { ServesAnyGroup = true }
 var root = new Command(
     app.Name,
     "The AkkaRaft operator tool: inspects, reconfigures, backs up and recovers any group, without the application's "
-    + "types. Select the group with --cluster and --peers, or with --config and the application's configuration file.")
+    + "types. Select the group with --cluster and --peers, or with --config and the application's configuration file. "
+    + "It also runs and uses a coordination group: serve, kv and lock.")
 {
     new HelpOption(), new VersionOption(),
 };

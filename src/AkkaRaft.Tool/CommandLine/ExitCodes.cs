@@ -20,4 +20,7 @@ public static class ExitCodes
 
     /// <summary>The program cannot start or go on (EX_SOFTWARE of sysexits.h).</summary>
     public const int Failure = 70;
+
+    /// <summary>A lock stayed taken (EX_TEMPFAIL of sysexits.h). Not 1, which a command often returns.</summary>
+    public const int Busy = 75;
 }

@@ -79,8 +79,12 @@ public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     static bool IsForPeople(LogEvent e)
     {
         if (e.LogClass?.FullName?.StartsWith("AkkaRaft.", StringComparison.Ordinal) == true) return true;
-        return e.LogLevel() >= LogLevel.WarningLevel && !IsAboutConnections(e);
+        return e.LogLevel() >= LogLevel.WarningLevel && !IsAboutConnections(e) && !IsAboutClosing(e);
     }
+
+    // Akka's own transport says this now and then when a command ends, after the result.
+    static bool IsAboutClosing(LogEvent e) =>
+        $"{e.Message}".StartsWith("Unable to REMOVE channel", StringComparison.Ordinal);
 
     // Akka.Remote warns at each retry, and logs a connection's end as an error.
     static bool IsAboutConnections(LogEvent e) =>

@@ -46,7 +46,8 @@ public static class DashboardCommand
         await using var session = ClientSession.Open(app, said);
         try
         {
-            await using var page = await LocalPage.Start(session.Client, port);
+            await using var page =
+                await LocalPage.Start(session.Client, port, shown => shown.Tables.Add(CoordinationGroup.Holders));
             var code = StandardOutput.WriteLine(page.Address, ExitCodes.Done);
             if (code == ExitCodes.Done) await signal.Came;
             return code;

@@ -34,18 +34,22 @@ public sealed class LocalPage : IAsyncDisposable
     /// <param name="port">The port; 0 for a free one.</param>
     /// <param name="commands">What else can be done on the page.</param>
     /// <exception cref="IOException">Somebody listens at the port already.</exception>
-    public static async Task<LocalPage> Start(RaftClient client, int port,
-        params IEnumerable<RaftDashboardCommand> commands)
+    public static Task<LocalPage> Start(RaftClient client, int port, params IEnumerable<RaftDashboardCommand> commands)
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(commands);
-        RaftDashboardCommand[] all = [.. commands];
-        if (port != 0) return await Serve(client, port, all);
+        List<RaftDashboardCommand> all = [.. commands];
+        return Start(client, port, options => all.ForEach(options.Commands.Add));
+    }
+
+    internal static async Task<LocalPage> Start(RaftClient client, int port, Action<RaftDashboardOptions> configure)
+    {
+        if (port != 0) return await Serve(client, port, configure);
         for (var tried = 1; ; tried++)
         {
             try
             {
-                return await Serve(client, FreePort(), all);
+                return await Serve(client, FreePort(), configure);
             }
             catch (IOException) when (tried < Tries)
             {
@@ -61,7 +65,7 @@ public sealed class LocalPage : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    static async Task<LocalPage> Serve(RaftClient client, int port, IReadOnlyList<RaftDashboardCommand> commands)
+    static async Task<LocalPage> Serve(RaftClient client, int port, Action<RaftDashboardOptions> configure)
     {
         var secret = RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true);
         // Nothing from this machine's environment, such as other addresses to listen at.
@@ -77,7 +81,7 @@ public sealed class LocalPage : IAsyncDisposable
         {
             options.LocalBrowsersMayAct = true;
             options.Clients.Add(client);
-            foreach (var command in commands) options.Commands.Add(command);
+            configure(options);
         });
         try
         {

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Akka.Configuration;
+using AkkaRaft.Coordination;
+using AkkaRaft.Dashboard;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>What the commands for a group of <see cref="CoordinationMachine"/> share.</summary>
+internal static class CoordinationGroup
+{
+    /// <summary>For finding the leader, and for one reply.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    const int BasePort = 4250;
+
+    /// <summary>The group and the payload size are those of <c>WithRaftCoordination</c>.</summary>
+    static readonly string Defaults = $"""
+        cluster-id = coordination
+        group = coordination
+        members = ["{PeerList.Parse(["1"], BasePort)[0]}"]
+        max-payload-size = 4MiB
+        """;
+
+    /// <summary>For the dashboard. The leases of Akka.NET are locks too.</summary>
+    public static RaftDashboardTable Holders { get; } = new("Locks and leases", ["Name", "Owner", "Fencing token"],
+        (client, cancellation) => new RaftLocks(client).ListHolders(cancellation)
+            .Select(holder => new[] { holder.Name, holder.Owner, $"{holder.FencingToken}" }));
+
+    /// <summary>None for an application's own program, which has its own state machine.</summary>
+    public static IEnumerable<Command> Commands(OperatorProgram app)
+    {
+        if (!app.ServesAnyGroup) return [];
+        app = app with { BasePort = BasePort, Defaults = ConfigurationFactory.ParseString(Defaults) };
+        return [ServeCommand.Create(app), KeyCommands.Create(app), LockCommand.Create(app)];
+    }
+
+    /// <summary>Runs a command if the group has the right state machine, and turns errors into exit codes.</summary>
+    public static Task<int> Run(OperatorProgram app, ClientOptions said, Func<RaftClient, Task<int>> run) =>
+        ReplicaCommands.Run(app, said, async (client, _) =>
+        {
+            try
+            {
+                // A read comes first: another machine might have a command with the same type name as one of ours.
+                using var locks = new RaftLocks(client);
+                await locks.GetHolder(app.Name);
+            }
+            catch (QueryFailedException refused) when (!refused.AwaitsUpgrade)
+            {
+                StderrLogger.Say($"The group {said.Group} of cluster {said.Cluster} is not a coordination group: it "
+                    + "does not answer the queries of CoordinationMachine. Nothing was changed. Use --cluster, --group "
+                    + $"and --peers to name a group of {app.Name} serve or of WithRaftCoordination.");
+                if (said.Log == Akka.Event.LogLevel.DebugLevel) StderrLogger.Say(refused.Message);
+                return ExitCodes.NotApplied;
+            }
+
+            return await run(client);
+        });
+}

@@ -1,0 +1,130 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>
+/// A child with this process's stdin, stdout and stderr. Until this is disposed, a signal does not end this process:
+/// it cancels <see cref="Interrupted"/> before the child starts, and goes to the child afterwards.
+/// </summary>
+internal sealed partial class SupervisedProcess : IDisposable
+{
+    /// <summary>Their numbers are the same on all Unix systems.</summary>
+    static readonly (PosixSignal Signal, int Number)[] Signals =
+        [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, 2), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, 15)];
+
+    readonly Lock _gate = new();
+    readonly CancellationTokenSource _interrupted = new();
+    readonly PosixSignalRegistration[] _registrations;
+    Process? _child;
+    bool _isDisposed;
+
+    public SupervisedProcess() => _registrations =
+        [.. Signals.Select(one => PosixSignalRegistration.Create(one.Signal, came => OnSignal(came, one.Number)))];
+
+    public CancellationToken Interrupted => _interrupted.Token;
+
+    /// <summary>The exit code of a process that this signal has ended.</summary>
+    public int InterruptedCode { get; private set; }
+
+    /// <summary>Runs the child, and returns its exit code.</summary>
+    /// <param name="start">The program.</param>
+    /// <param name="kill">Kills the child and its descendants at once: they get no time to clean up.</param>
+    /// <exception cref="OperationCanceledException">A signal has come, and the child was not started.</exception>
+    /// <exception cref="Win32Exception">It cannot be started.</exception>
+    public async Task<int> Run(ProcessStartInfo start, CancellationToken kill)
+    {
+        start.FileName = OnPath(start.FileName);
+        if (!OperatingSystem.IsWindows()) StopIgnoringBrokenPipes();
+        Process child;
+        lock (_gate)
+        {
+            Interrupted.ThrowIfCancellationRequested();
+            child = _child = Process.Start(start)!;
+        }
+
+        await using (kill.Register(() => KillTree(child))) await child.WaitForExitAsync(CancellationToken.None);
+        return child.ExitCode;
+    }
+
+    public void Dispose()
+    {
+        Array.ForEach(_registrations, registration => registration.Dispose());
+        lock (_gate) _isDisposed = true;
+        _child?.Dispose();
+        _interrupted.Dispose();
+    }
+
+    /// <summary>Unlike a shell, .NET would prefer a file of this name in the working folder.</summary>
+    static string OnPath(string program)
+    {
+        const int NoSuchFile = 2;
+        const UnixFileMode Executable =
+            UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+        if (OperatingSystem.IsWindows()) return program;
+        if (program.Contains('/', StringComparison.Ordinal)) return Path.GetFullPath(program);
+        foreach (var folder in (Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin:/bin").Split(':'))
+        {
+            var path = Path.GetFullPath(Path.Combine(folder, program));
+            if (File.Exists(path) && (File.GetUnixFileMode(path) & Executable) != 0) return path;
+        }
+
+        throw new Win32Exception(NoSuchFile);
+    }
+
+    /// <summary>
+    /// .NET ignores SIGPIPE. A child would inherit that, and its pipelines would not end with their readers. A handler
+    /// is not inherited, and one that does nothing has the same effect on this process.
+    /// </summary>
+    static void StopIgnoringBrokenPipes()
+    {
+        const int BrokenPipe = 13;
+        SetHandler(BrokenPipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
+    }
+
+    static void KillTree(Process child)
+    {
+        try
+        {
+            child.Kill(entireProcessTree: true);
+        }
+        catch (Exception denied) when (denied is AggregateException or Win32Exception)
+        {
+            StderrLogger.Say($"Process {child.Id} or a descendant cannot be killed, and runs without the lock: "
+                + $"{denied.GetBaseException().Message}. Stop it yourself.");
+        }
+    }
+
+    void OnSignal(PosixSignalContext context, int number)
+    {
+        context.Cancel = true;
+        lock (_gate)
+        {
+            if (_isDisposed) return;
+            if (_child is null)
+            {
+                InterruptedCode = 128 + number;
+                _ = _interrupted.CancelAsync();
+            }
+            else if (!_child.HasExited && !ReachesChildAnyway(context.Signal)) _ = SendSignal(_child.Id, number);
+        }
+    }
+
+    /// <summary>A terminal sends Ctrl-C to both processes, and many programs take a second one as an abort.</summary>
+    static bool ReachesChildAnyway(PosixSignal signal) => OperatingSystem.IsWindows()
+        || (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT
+            && Enumerable.Range(0, 3).Any(descriptor => ForegroundGroupOf(descriptor) == OwnGroup()));
+
+    [LibraryImport("libc", EntryPoint = "kill")]
+    private static partial int SendSignal(int processId, int signal);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetHandler(int signal, nint handler);
+
+    [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
+    private static partial int ForegroundGroupOf(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "getpgrp")]
+    private static partial int OwnGroup();
+}

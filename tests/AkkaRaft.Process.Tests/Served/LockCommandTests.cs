@@ -1,0 +1,64 @@
+using static AkkaRaft.Process.Tests.Served.ServedFolder;
+
+namespace AkkaRaft.Process.Tests.Served;
+
+public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(output)
+{
+    const string SaysToken = "echo token $AKKARAFT_FENCING_TOKEN";
+
+    [FactWith(Needs.Shell)]
+    public Task The_lock_passes_on_when_its_command_ends_by_a_forwarded_signal() => WithNode(async (user, _) =>
+    {
+        // A lock or a place in the queue that was not given up would outlast the last timeout.
+        string[] locking = ["lock", "job", "--lease", "1m"];
+        var first = user.Start([.. locking, "--owner", "ann", "--", "sh", "-c",
+            $"tail -f /dev/null & trap 'kill $!; exit 7' TERM; {SaysToken}; wait"]);
+        var token = await Says(first.Output, "token ");
+        var dashboard = user.Start("dashboard");
+        var interrupted = user.Start([.. locking, "--", "echo", "ran"]);
+
+        var busy = await user.Ends(75, [.. locking, "--timeout", "200ms", "--", "echo", "ran"]);
+        busy.Output.ShouldBeEmpty();
+        busy.Errors.ShouldContain("The lock \"job\" was not acquired, and the command was not run. It is held by \"ann\".");
+        await Says(interrupted.Errors, "waits for the lock");
+        interrupted.Terminate();
+        (await End(interrupted)).ExitCode.ShouldBe(143);
+        interrupted.Output.Lines.ShouldBeEmpty();
+
+        using var browser = new HttpClient();
+        var page = $"http{await Says(dashboard.Output, "http")}/data";
+        await Eventually.Holds("the dashboard shows the holder", () => browser.GetStringAsync(page),
+            data => data.Contains($"\"rows\":[[\"job\",\"ann\",\"{token}\"]]", StringComparison.Ordinal));
+
+        var second = user.Start([.. locking, "--timeout", "30s", "--", "sh", "-c",
+            // If SIGPIPE were ignored, as it is in .NET, this loop would not end.
+            $"while :; do {SaysToken}; done | head -n 1"]);
+        await Says(second.Errors, "waits for the lock");
+        first.Terminate();
+
+        (await End(first)).ExitCode.ShouldBe(7);
+        (await End(second)).ExitCode.ShouldBe(0);
+        long.Parse(await Says(second.Output, "token ")).ShouldBeGreaterThan(long.Parse(token));
+
+        await File.WriteAllTextAsync(Path.Combine(user.Path, "not-on-the-path"), "#!/bin/sh\n");
+        await Bash.Succeeds(user.Path, "chmod +x not-on-the-path");
+        (await user.Ends(127, [.. locking, "--timeout", "1ms", "--", "not-on-the-path"])).Errors.ShouldContain(line => line.Contains("cannot be started"));
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task A_lost_lock_kills_the_command_and_its_descendants() => WithNode(async (user, node) =>
+    {
+        var holder = user.Start("lock", "job", "--lease", "4s", "--", "sh", "-c",
+            $"trap '' TERM; sh -c '{SaysToken}; tail -f /dev/null; echo survived'; echo survived");
+        var token = await Says(holder.Output, "token ");
+
+        node.Pause();
+
+        // It ends only when no descendant has its stdout any more.
+        var lost = await End(holder);
+        (lost.ExitCode, lost.Output).ShouldBe((4, $"token {token}"));
+        lost.Errors.ShouldContain(line => line.Contains("The lock \"job\" was lost"));
+        node.Resume();
+        long.Parse((await user.Succeeds("lock", "job", "--", "sh", "-c", SaysToken))["token ".Length..]).ShouldBeGreaterThan(long.Parse(token));
+    });
+}
