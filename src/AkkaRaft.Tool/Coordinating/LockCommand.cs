@@ -101,8 +101,9 @@ internal static class LockCommand
         try
         {
             await EndLease(locks).WaitAsync(Farewell);
-            if (await locks.GetHolder(name).WaitAsync(Farewell) is { } found)
-                holder = $" It is held by {KeyText.Quoted(found.Owner)}.";
+            holder = await locks.GetHolder(name).WaitAsync(Farewell) is { } found
+                ? $" It is held by {KeyText.Quoted(found.Owner)}."
+                : " Nobody holds it now. For a minute after a restore or recovery, no lock is granted.";
         }
         catch (Exception unknown) when (unknown is RaftException or TimeoutException)
         {
