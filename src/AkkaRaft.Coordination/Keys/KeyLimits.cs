@@ -1,10 +1,10 @@
+using static AkkaRaft.Coordination.KeyValueStore;
+
 namespace AkkaRaft.Coordination;
 
 /// <summary>The limits of keys, names and values. Clients check them before they send anything.</summary>
 internal static class KeyLimits
 {
-    public const int MaxKeyBytes = 1024;
-    public const int MaxValueBytes = 1536 * 1024;
     public const int MaxReadBytes = 32 * 1024;
     public const int MaxOperations = 128;
     public const long DefaultQuota = 256 * 1024 * 1024;

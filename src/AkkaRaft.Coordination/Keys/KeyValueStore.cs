@@ -13,6 +13,12 @@ namespace AkkaRaft.Coordination;
 /// <remarks>A key has 1 to 1,024 bytes in UTF-8, and a value at most 1.5 MiB.</remarks>
 public sealed class KeyValueStore
 {
+    /// <summary>The longest key, in UTF-8. It is also the limit for the name and the owner of a lock.</summary>
+    public const int MaxKeyBytes = 1024;
+
+    /// <summary>The longest value.</summary>
+    public const int MaxValueBytes = 1536 * 1024;
+
     readonly Connection _group;
     readonly WatchReaders _watches;
 
@@ -123,6 +129,7 @@ public sealed class KeyValueStore
             var watcher = await _watches.Join(prefix, afterRevision, cancellationToken);
             try
             {
+                using var waking = cancellationToken.Register(watcher.Wake);
                 while (await watcher.Next(cancellationToken) is { } changes) yield return changes;
             }
             finally

@@ -1,13 +1,13 @@
-using System.Threading.Channels;
-
 namespace AkkaRaft.Coordination.Keys;
 
 /// <summary>The revisions that wait for the consumer of one watch.</summary>
+/// <remarks>A channel would use the thread pool, which a simulation cannot allow.</remarks>
 internal sealed class Watcher(string prefix, long after, long maxBacklog)
 {
-    readonly Channel<(KeyChanges Changes, long Bytes)> _queue =
-        Channel.CreateUnbounded<(KeyChanges, long)>(new UnboundedChannelOptions { SingleReader = true });
-
+    readonly Lock _gate = new();
+    readonly Queue<(KeyChanges Changes, long Bytes)> _queue = [];
+    TaskCompletionSource? _changed;
+    bool _hasEnded;
     long _backlog;
 
     /// <summary>Up to this revision, all that it wants has been queued.</summary>
@@ -30,26 +30,52 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
 
         Reached = revision.Revision;
         if (wanted == 0) return true;
-        var isFull = Interlocked.Add(ref _backlog, bytes) >= maxBacklog;
         if (wanted < revision.Changes.Count) revision = revision with { Changes = [.. revision.Changes.Where(Wants)] };
-        _queue.Writer.TryWrite((revision, bytes));
-        if (isFull) End(null);
-        return !isFull;
+        lock (_gate)
+        {
+            _queue.Enqueue((revision, bytes));
+            _hasEnded = (_backlog += bytes) >= maxBacklog;
+            _changed?.TrySetResult();
+            return !_hasEnded;
+        }
     }
 
     public void End(Exception? failure)
     {
-        Failure = failure;
-        _queue.Writer.TryComplete();
+        lock (_gate)
+        {
+            (_hasEnded, Failure) = (true, failure);
+            _changed?.TrySetResult();
+        }
+    }
+
+    /// <summary>Makes a waiting <see cref="Next"/> look at its token.</summary>
+    public void Wake()
+    {
+        lock (_gate) _changed?.TrySetResult();
     }
 
     /// <returns>Null after its end.</returns>
     public async ValueTask<KeyChanges?> Next(CancellationToken cancellationToken)
     {
-        if (!await _queue.Reader.WaitToReadAsync(cancellationToken) || !_queue.Reader.TryRead(out var next))
-            return null;
-        Interlocked.Add(ref _backlog, -next.Bytes);
-        return next.Changes;
+        while (true)
+        {
+            Task changed;
+            lock (_gate)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (_queue.TryDequeue(out var next))
+                {
+                    _backlog -= next.Bytes;
+                    return next.Changes;
+                }
+
+                if (_hasEnded) return null;
+                changed = (_changed = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            }
+
+            await changed;
+        }
     }
 
     bool Wants(KeyChange change) => change.Key.StartsWith(prefix, StringComparison.Ordinal);

@@ -16,6 +16,7 @@ internal sealed class LockSession
     readonly Lock _gate = new();
     readonly Dictionary<long, Claim> _claims = [];
     readonly Connection _group;
+    Task? _ending;
     long _lastRequest;
     int _idleRenewals;
     bool _isClosed;
@@ -58,18 +59,25 @@ internal sealed class LockSession
     public Task Withdraw(Claim claim)
     {
         claim.End();
-        bool isLast;
         lock (_gate)
         {
             if (!_claims.Remove(claim.Request)) return Task.CompletedTask;
-            isLast = _claims.Count == 0;
         }
 
-        // A lost lease is not ended early while a holder may still be stopping its work.
-        if (!Lease.IsValid && isLast) _ = _group.Detach(Lease.End);
+        if (!Lease.IsValid) _ = EndUnlessHeld();
         return Lease.IsValid && claim.Sent is { } sent
             ? _group.Detach(() => WithdrawSent(claim, sent))
             : Task.CompletedTask;
+    }
+
+    /// <summary>For a lost lease. It is not ended early while a holder may still be stopping its work.</summary>
+    public Task EndUnlessHeld()
+    {
+        lock (_gate)
+        {
+            return _claims.Values.Any(claim => claim.IsTaken) ? Task.CompletedTask
+                : _ending ??= _group.Detach(Lease.End);
+        }
     }
 
     async Task<ClaimResult> Propose(Claim claim, ClaimLock command)

@@ -10,7 +10,7 @@ namespace AkkaRaft.Coordination;
 /// Distributed locks and leader election (docs/locks.md). Locks are fair and not reentrant. Use one instance for a
 /// process: it is thread-safe, and renews all its locks together.
 /// </summary>
-public sealed class RaftLocks : IDistributedLockProvider, IDisposable
+public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDisposable
 {
     const int HoldersPerPage = 1000;
 
@@ -104,6 +104,17 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable
         session?.ContinueWith(opened => opened.Result.Lease.Lose(), CancellationToken.None,
             TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously,
             _group.Options.Scheduler);
+    }
+
+    /// <summary>
+    /// Like <see cref="Dispose"/>. If every lock has been disposed, it also ends the lease, so that no request of this
+    /// process stays in a queue. Call it before the process exits. If the group is unreachable, the lease expires.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        // A lease that is still being granted has no requests.
+        if (_session is { IsCompletedSuccessfully: true } opened) await (await opened).EndUnlessHeld();
     }
 
     /// <returns>The lock; or else <see cref="ClaimResult.HolderSeen"/>, if the timeout is zero.</returns>

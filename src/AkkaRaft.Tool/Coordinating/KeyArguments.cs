@@ -1,15 +1,12 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using static AkkaRaft.Coordination.KeyValueStore;
 
 namespace AkkaRaft.Tool;
 
 /// <summary>Reads keys, lock names, revisions and values, and refuses a mistake before anything is sent.</summary>
 internal static class KeyArguments
 {
-    // The limits of KeyValueStore.
-    const int MaxKeyBytes = 1024;
-    const int MaxValueBytes = 1536 * 1024;
-
     public static Argument<string> Required(string name, string description) => new(name)
     {
         Description = description,

@@ -100,7 +100,7 @@ internal static class LockCommand
         var holder = "";
         try
         {
-            await EndLease(locks).WaitAsync(Farewell);
+            await locks.DisposeAsync().AsTask().WaitAsync(Farewell);
             holder = await locks.GetHolder(name).WaitAsync(Farewell) is { } found
                 ? $" It is held by {KeyText.Quoted(found.Owner)}."
                 : " Nobody holds it now. For a minute after a restore or recovery, no lock is granted.";
@@ -112,16 +112,6 @@ internal static class LockCommand
 
         StderrLogger.Say($"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run.{holder}");
         return code;
-    }
-
-    /// <summary>
-    /// A request leaves its queue in the background. If this process ended first, the request would block the lock for
-    /// a whole lease. Releasing the last lock of disposed locks ends their lease, with all its requests, and waits.
-    /// </summary>
-    static async Task EndLease(RaftLocks locks)
-    {
-        await using var last = await locks.TryAcquire($"leaving {Guid.NewGuid()}");
-        locks.Dispose();
     }
 
     static async Task<int> RunHolding(RaftLock held, SupervisedProcess command, ProcessStartInfo start)
