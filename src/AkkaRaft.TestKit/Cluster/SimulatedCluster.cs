@@ -309,7 +309,8 @@ public sealed partial class SimulatedCluster : IDisposable
         var leader = NodeAt(leading);
         var log = leader.View.State!.Log;
         if (WhyMembershipIsUnsettled(leader.View.State) is { } unsettled) return unsettled;
-        foreach (var node in _nodes.Where(node => leader.View.State.Configuration.Find(node.Id) is not null))
+        var members = _nodes.Where(node => leader.View.State.Configuration.Find(node.Id) is not null).ToList();
+        foreach (var node in members)
         {
             if (node.View.State is not { } state) return $"Node {node.Number} is down or recovering.";
             if (state.Repair is not null || state.ReplaceSnapshotAt is not null)
@@ -319,7 +320,13 @@ public sealed partial class SimulatedCluster : IDisposable
             if (state.CommitIndex != log.Last.Index || state.Applied != log.Last.Index)
                 return $"Node {node.Number} has committed {state.CommitIndex} and applied {state.Applied} of "
                     + $"{log.Last.Index}.";
-            var (own, leaders) = (Fingerprints.Of(node, _options), Fingerprints.Of(leader, _options));
+        }
+
+        // Only now: this runs after each step, and a fingerprint is expensive.
+        var leaders = Fingerprints.Of(leader, _options);
+        foreach (var node in members.Where(node => node != leader))
+        {
+            var own = Fingerprints.Of(node, _options);
             var differs = own?.DiffersFrom(leaders) == true;
             isForGood = node.AppliedUpTo == leader.AppliedUpTo && (node.AppliedHash != leader.AppliedHash || differs);
             if (node.AppliedUpTo != leader.AppliedUpTo || node.AppliedHash != leader.AppliedHash)

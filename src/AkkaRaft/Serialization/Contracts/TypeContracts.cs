@@ -11,6 +11,7 @@ internal sealed class TypeContracts
 
     readonly ConcurrentDictionary<Type, TypeContract> _contracts = new();
     readonly ConcurrentDictionary<Type, string> _names = new();
+    readonly ConcurrentDictionary<Type, ImmutableSortedSet<string>> _shapes = new();
 
     TypeContracts(TypeChanges changes, PayloadConverters converters) => (Changes, Converters) = (changes, converters);
 
@@ -23,6 +24,9 @@ internal sealed class TypeContracts
 
     public string NameOf(Type type) =>
         _names.GetOrAdd(type, static (type, changes) => TypeNames.WithFormer(type, changes), Changes);
+
+    /// <summary>Cached, since each state check needs it, and it calls the type's constructors.</summary>
+    public ImmutableSortedSet<string> ShapeOf(Type type) => _shapes.GetOrAdd(type, TypeShape.Of, this);
 
     public TypeContracts With(Type type, string? member, Attribute[] changes)
     {

@@ -187,7 +187,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             .SetItems(
                 from type in closure.Found
                 from name in NamesOf(type)
-                select KeyValuePair.Create(name, isExtended ? ShapeOf(type) : TypeShape.Of(type, types.Contracts)))
+                select KeyValuePair.Create(name, isExtended ? ShapeOf(type) : types.Contracts.ShapeOf(type)))
             .SetItems(bound.Select(one => KeyValuePair.Create(TypeNames.Of(one.Type),
                 Abilities.None.Commands.Add(ShapeOf(one.To)))));
     }
@@ -196,7 +196,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     {
         var isConverted = types.Contracts.Converters.Find(type) is not null;
         var members = isConverted && !types.Compatible.Admits(type)
-            ? Abilities.None.Commands : TypeShape.Of(type, types.Contracts);
+            ? Abilities.None.Commands : types.Contracts.ShapeOf(type);
         return isConverted ? members.Add(Converter.Shape) : members;
     }
 
