@@ -1,11 +1,12 @@
-using Akka.Configuration;
 using Akka.Hosting;
+using AkkaRaft.Coordination.AkkaLeases;
 using AkkaRaft.Coordination.Leases;
 using AkkaRaft.Hosting;
 using Medallion.Threading;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AkkaRaft.Coordination;
 
@@ -58,21 +59,23 @@ public static class CoordinationHostingExtensions
     /// Makes the split-brain resolver (<c>lease-majority</c>), singletons and sharding use <see cref="RaftLease"/>.
     /// </summary>
     /// <remarks>
-    /// It sets HOCON, since Akka.Hosting's <c>LeaseImplementation</c> option fails in Akka.NET 1.5.75.
+    /// <para>The host's start fails if this process has no node or client of the coordination group, or the lease's
+    /// times cannot work. It does not wait for the group: the health check <c>raft-lease</c> is Degraded while no lease
+    /// can be acquired.</para>
+    /// <para>It sets HOCON, since Akka.Hosting's <c>LeaseImplementation</c> option fails in Akka.NET 1.5.75.</para>
     /// </remarks>
-    public static AkkaConfigurationBuilder WithRaftLease(this AkkaConfigurationBuilder akka)
+    /// <param name="akka">The builder of <c>AddAkka</c>.</param>
+    /// <param name="fastFailover">Adds <see cref="RaftLease.FastFailoverConfig"/>. The application's HOCON overrides
+    /// it.</param>
+    public static AkkaConfigurationBuilder WithRaftLease(this AkkaConfigurationBuilder akka, bool fastFailover = false)
     {
         ArgumentNullException.ThrowIfNull(akka);
-        akka.AddHocon(RaftLease.DefaultConfig(), HoconAddMode.Append);
-        return akka.AddHocon(ConfigurationFactory.ParseString($$"""
-            akka.cluster {
-              downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
-              split-brain-resolver.active-strategy = lease-majority
-              split-brain-resolver.lease-majority.lease-implementation = "{{RaftLease.ConfigPath}}"
-              singleton.use-lease = "{{RaftLease.ConfigPath}}"
-              sharding.use-lease = "{{RaftLease.ConfigPath}}"
-            }
-            """), HoconAddMode.Prepend);
+        if (fastFailover) akka.AddHocon(LeaseConfigs.FastFailover, HoconAddMode.Append);
+        // WithClustering may already have added Akka's defaults, which use no lease.
+        return akka.AddHocon(LeaseConfigs.Defaults, HoconAddMode.Append)
+            .AddHocon(LeaseConfigs.Users, HoconAddMode.Prepend)
+            .AddStartup((system, _) => SystemLeases.Of(system).Configured().CheckSetup())
+            .WithHealthCheck("raft-lease", new LeaseHealthCheck(), HealthStatus.Degraded, ["raft", "lease"]);
     }
 
     static IConfigurationSection WithDefaults(IConfigurationSection section)

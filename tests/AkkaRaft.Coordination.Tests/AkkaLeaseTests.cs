@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Coordination;
@@ -73,6 +74,22 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         (await lease.Acquire()).ShouldBeTrue();
     }
 
+    [Fact]
+    public async Task A_singleton_manager_that_hears_of_a_loss_before_the_grant_stops_its_singleton_all_the_same()
+    {
+        var cluster = Akka.Cluster.Cluster.Get(_system);
+        await cluster.JoinAsync(cluster.SelfAddress);
+        var tokens = Channel.CreateUnbounded<long>();
+
+        _system.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new Announcing(tokens.Writer)),
+            ClusterSingletonManagerSettings.Create(_system)
+                .WithLeaseSettings(new LeaseUsageSettings("overtaken", TimeSpan.FromSeconds(1)))), "overtaken");
+
+        // The first singleton runs on a lost lease. Only a manager that has noticed starts a second one.
+        var both = await tokens.Reader.ReadAllAsync().Take(2).ToListAsync().AsTask().WaitAsync(Patience);
+        both[1].ShouldBeGreaterThan(both[0]);
+    }
+
     // Each timeout has its own lease in the group.
     RaftLease Lease(string name, int timeout = 20) => new(LeaseSettings.Create(
         ConfigurationFactory.ParseString($"heartbeat-timeout = {timeout}s, lease-operation-timeout = 60s")
@@ -81,11 +98,35 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
     public sealed class ClusterHost : CoordinationHost
     {
         protected override void Configure(AkkaConfigurationBuilder akka) => akka
-            .AddHocon("akka.actor.provider = cluster\nakka.coordination.lease.raft.heartbeat-timeout = 1m",
-                HoconAddMode.Prepend)
+            .AddHocon("""
+                akka.actor.provider = cluster
+                akka.cluster.split-brain-resolver.stable-after = 1m
+                akka.coordination.lease.raft.heartbeat-timeout = 1m
+                overtaken {
+                  lease-class = "AkkaRaft.Coordination.Tests.OvertakenLease, AkkaRaft.Coordination.Tests"
+                  heartbeat-timeout = 22s
+                  heartbeat-interval = 1s
+                }
+                """, HoconAddMode.Prepend)
             .AddHocon(ClusterSharding.DefaultConfig(), HoconAddMode.Append)
             .AddHocon(ClusterSingleton.DefaultConfig(), HoconAddMode.Append)
             .WithRaftCoordination().WithRaftLease();
+    }
+
+    /// <summary>Tells 0 if its lease is already released.</summary>
+    sealed class Announcing : ReceiveActor
+    {
+        public Announcing(ChannelWriter<long> tokens)
+        {
+            try
+            {
+                tokens.TryWrite(RaftLease.Token(Context));
+            }
+            catch (InvalidOperationException)
+            {
+                tokens.TryWrite(0);
+            }
+        }
     }
 
     sealed class Fenced : ReceiveActor
@@ -93,7 +134,9 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         public Fenced()
         {
             var token = RaftLease.Token(Context);
-            Receive<string>(_ => Sender.Tell(token));
+            Receive<string>(_ => Sender.Tell(RaftLease.IsHeld(Context, token) && !RaftLease.IsHeld(Context, token - 1)
+                ? token
+                : 0));
         }
     }
 }

@@ -15,12 +15,11 @@ public sealed class RaftLease : Lease
     /// <summary>The section to name in <c>use-lease</c> and <c>lease-implementation</c>.</summary>
     public const string ConfigPath = "akka.coordination.lease.raft";
 
-    static readonly TimeSpan BetweenPolls = TimeSpan.FromMilliseconds(250);
-    static readonly TimeSpan HalfOfHeadStart = TimeSpan.FromMilliseconds(50);
+    static readonly TimeSpan BetweenReminders = TimeSpan.FromMilliseconds(100);
 
     readonly Lock _gate = new();
     readonly SystemLeases _system;
-    readonly RaftLocks _locks;
+    readonly LeaseSource _source;
     Attempt? _attempt;
 
     /// <summary>Akka.NET calls this, perhaps before the group has started.</summary>
@@ -28,15 +27,40 @@ public sealed class RaftLease : Lease
     {
         ArgumentNullException.ThrowIfNull(settings);
         _system = SystemLeases.Of(system);
-        _locks = _system.LocksFor(settings);
+        _source = _system.SourceFor(settings.LeaseConfig, settings.TimeoutSettings);
     }
 
     /// <summary>The fencing token of the present grant; null while the lease is not held.</summary>
     public long? FencingToken => _attempt?.Held is { IsHeld: true } held ? held.FencingToken : null;
 
     /// <summary>The section <see cref="ConfigPath"/> with its defaults (hocon/lease.conf).</summary>
-    public static Config DefaultConfig() =>
-        ConfigurationFactory.FromResource<RaftLease>("AkkaRaft.Coordination.lease.conf");
+    public static Config DefaultConfig() => LeaseConfigs.Defaults;
+
+    /// <summary>
+    /// <see cref="DefaultConfig"/>, and the settings that make the split-brain resolver, singletons and sharding use
+    /// the lease (hocon/lease-cluster.conf).
+    /// </summary>
+    public static Config ClusterConfig() => LeaseConfigs.Users.WithFallback(DefaultConfig());
+
+    /// <summary>
+    /// <see cref="ClusterConfig"/>, and times under which a killed singleton has a successor within 10 s
+    /// (hocon/lease-fast-failover.conf). In return, a member that is paused or cut off for about 5 s is downed.
+    /// </summary>
+    public static Config FastFailoverConfig() => LeaseConfigs.FastFailover.WithFallback(ClusterConfig());
+
+    /// <summary>
+    /// Checks the setup, and waits until a trial lease has been acquired. Call it in an application without a host,
+    /// after the start of its coordination node, if it has one.
+    /// </summary>
+    /// <exception cref="ConfigurationException">The group is not in this system, or the times cannot work.</exception>
+    /// <exception cref="LeaseTimeoutException">No lease was granted within the time of an acquire.</exception>
+    public static async Task Verify(ActorSystem system, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        var source = SystemLeases.Of(system).Configured();
+        await source.CheckSetup();
+        await source.Trial.Passed(cancellationToken);
+    }
 
     /// <summary>
     /// The fencing token under which a singleton or a sharded entity runs. Read it once, in the constructor: an actor
@@ -46,14 +70,20 @@ public sealed class RaftLease : Lease
     public static long Token(IActorContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var acquired = SystemLeases.Of(context.System).ByActor;
-        for (var path = context.Self.Path; path is not null; path = path.Parent)
-        {
-            if (acquired.TryGetValue(path, out var held)) return held.FencingToken;
-        }
+        return SystemLeases.Of(context.System).HeldBy(context.Self.Path)?.FencingToken
+            ?? throw new InvalidOperationException($"The actor {context.Self.Path} does not run under a Raft lease. "
+                + $"Call WithRaftLease, or set use-lease = \"{ConfigPath}\" for its singleton or shard region.");
+    }
 
-        throw new InvalidOperationException($"The actor {context.Self.Path} does not run under a Raft lease. Call "
-            + $"WithRaftLease, or set use-lease = \"{ConfigPath}\" for its singleton or shard region.");
+    /// <summary>
+    /// Whether the grant of an actor's <see cref="Token"/> is still valid, by the monotonic clock. After a pause it is
+    /// false at once, while the actor may still handle the messages that are ahead of its stop.
+    /// </summary>
+    public static bool IsHeld(IActorContext context, long token)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        return SystemLeases.Of(context.System).HeldBy(context.Self.Path) is { IsHeld: true } held
+            && held.FencingToken == token;
     }
 
     /// <inheritdoc />
@@ -63,8 +93,8 @@ public sealed class RaftLease : Lease
     /// Acquires the lease. The answer is false only if another owner is seen to be alive; for one that is silent it
     /// waits until the lease has expired. A split-brain resolver downs its own side when it hears false.
     /// </summary>
-    /// <param name="leaseLostCallback">Called at most once, if the lease is lost before its release. It must not
-    /// block.</param>
+    /// <param name="leaseLostCallback">Called once if the lease is lost before its release; for Akka's singleton
+    /// manager, until it releases. It must not block.</param>
     /// <returns>Fails with <see cref="LeaseTimeoutException"/> if the group has no leader for too long.</returns>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
@@ -75,7 +105,7 @@ public sealed class RaftLease : Lease
                 // After a pause, this call may be the first to notice the loss.
                 _attempt?.TellLoss();
                 _ = _attempt?.Abandon();
-                _attempt = new Attempt(this, ActorCell.GetCurrentSelfOrNoSender()?.Path) { OnLost = _attempt?.OnLost };
+                _attempt = new Attempt(this, LeaseCaller.Current) { OnLost = _attempt?.OnLost };
             }
 
             _attempt.OnLost = leaseLostCallback ?? _attempt.OnLost;
@@ -88,7 +118,8 @@ public sealed class RaftLease : Lease
     {
         Task? released;
         lock (_gate) (released, _attempt) = (_attempt?.Abandon(), null);
-        if (released is not null) await released;
+        // The next owner's acquire waits for a release that is still on its way.
+        if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true }) await released;
         return true;
     }
 
@@ -101,13 +132,13 @@ public sealed class RaftLease : Lease
     {
         readonly CancellationTokenSource _abandoned = new();
         readonly RaftLease _lease;
-        readonly ActorPath? _actor;
+        readonly LeaseCaller? _caller;
         bool _isTold;
 
-        public Attempt(RaftLease lease, ActorPath? actor)
+        public Attempt(RaftLease lease, LeaseCaller? caller)
         {
-            (_lease, _actor) = (lease, actor);
-            _ = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.None, TaskScheduler.Default);
+            (_lease, _caller) = (lease, caller);
+            _ = lease._source.Group.Detach(Run);
         }
 
         public TaskCompletionSource<bool> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -123,52 +154,21 @@ public sealed class RaftLease : Lease
             _ = _abandoned.CancelAsync();
             Answer.TrySetResult(false);
             if (Held is null) return Task.CompletedTask;
-            if (_actor is not null) _lease._system.ByActor.TryRemove(KeyValuePair.Create(_actor, Held));
+            if (_caller is not null) _lease._system.ByActor.TryRemove(KeyValuePair.Create(_caller.Path, Held));
             return Held.DisposeAsync().AsTask();
         }
 
         [SuppressMessage("Design", "CA1031", Justification = "The error is the caller's answer.")]
         async Task Run()
         {
-            var limit = Settings.TimeoutSettings.HeartbeatTimeout + Settings.TimeoutSettings.OperationTimeout;
-            using var deadline = new CancellationTokenSource(limit, TimeProvider.System);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _abandoned.Token);
             try
             {
-                OnAnswered(await Poll(end.Token));
-                // Akka's singleton manager gets the answer through the thread pool and the loss directly, and ignores a
-                // loss that comes first. So the answer gets a head start, in two waits, since a pause can swallow one.
-                await Task.Delay(HalfOfHeadStart, TimeProvider.System);
-                await Task.Delay(HalfOfHeadStart, TimeProvider.System);
-                Held?.Lost.Register(TellLoss);
-            }
-            catch (OperationCanceledException)
-            {
-                Answer.TrySetException(new LeaseTimeoutException($"The lease \"{Settings.LeaseName}\" was not granted "
-                    + $"within {limit}: the coordination group has no leader, has not started, or was just restored."));
+                OnAnswered(await new LeaseWait(_lease._source.Locks, Settings).Run(_abandoned.Token));
+                Held?.Lost.Register(() => _ = TellLossUntilHeard());
             }
             catch (Exception error)
             {
                 Answer.TrySetException(error);
-            }
-        }
-
-        async Task<RaftLock?> Poll(CancellationToken cancellationToken)
-        {
-            // The first renewal that is seen may have been in flight when its owner died, so it takes two.
-            HashSet<long> renewals = [];
-            for (; ; await Task.Delay(BetweenPolls, TimeProvider.System, cancellationToken))
-            {
-                try
-                {
-                    var (held, seen) = await _lease._locks.Take(
-                        Settings.LeaseName, TimeSpan.Zero, Settings.OwnerName, cancellationToken);
-                    if (held is not null || (seen != 0 && renewals.Add(seen) && renewals.Count > 2)) return held;
-                }
-                catch (Exception error) when (Leases.Connection.IsTransient(error))
-                {
-                    // Wait for a leader: an exception would count as a refusal.
-                }
             }
         }
 
@@ -182,17 +182,27 @@ public sealed class RaftLease : Lease
                     return;
                 }
 
-                if ((Held = held) is not null && _actor is not null) _lease._system.ByActor[_actor] = Held;
+                if ((Held = held) is not null && _caller is not null) _lease._system.ByActor[_caller.Path] = Held;
                 Answer.SetResult(held is not null);
             }
         }
 
+        async Task TellLossUntilHeard()
+        {
+            TellLoss();
+            while (_caller is { MayMissALoss: true } && !_abandoned.IsCancellationRequested)
+            {
+                await Task.Delay(BetweenReminders, TimeProvider.System);
+                TellLoss(again: true);
+            }
+        }
+
         // Under the gate, so that the callback cannot come after a release, when it would stop the next singleton.
-        public void TellLoss()
+        public void TellLoss(bool again = false)
         {
             lock (_lease._gate)
             {
-                if (Held is null || _abandoned.IsCancellationRequested || _isTold) return;
+                if (Held is null || _abandoned.IsCancellationRequested || (_isTold && !again)) return;
                 _isTold = true;
                 OnLost?.Invoke(new LeaseException($"The lease \"{Settings.LeaseName}\" was not renewed in time. This "
                     + "process was paused or could not reach a leader, or the group was restored."));

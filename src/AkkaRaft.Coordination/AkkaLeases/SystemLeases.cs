@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.DependencyInjection;
-using AkkaRaft.Coordination.Leases;
 using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
@@ -11,9 +10,9 @@ namespace AkkaRaft.Coordination.AkkaLeases;
 /// <summary>What the leases of one ActorSystem share, so that one entry renews them all.</summary>
 internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
 {
-    static readonly Config Defaults = RaftLease.DefaultConfig().GetConfig(RaftLease.ConfigPath);
+    static readonly Config Defaults = LeaseConfigs.Defaults.GetConfig(RaftLease.ConfigPath);
 
-    readonly ConcurrentDictionary<(string Group, TimeSpan Duration, double Drift), RaftLocks> _locks = [];
+    readonly ConcurrentDictionary<(string Group, TimeSpan Duration, double Drift), Lazy<LeaseSource>> _sources = [];
     readonly Lazy<RaftClient> _client = new(() => RaftClient.Create(system, RaftClientSettings.Create(system)));
 
     /// <summary>The last lock that each actor has acquired.</summary>
@@ -21,18 +20,36 @@ internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
 
     public static SystemLeases Of(ActorSystem system) => system.WithExtension<SystemLeases, Provider>();
 
-    public RaftLocks LocksFor(LeaseSettings settings)
+    /// <summary>The source of the leases that name <see cref="RaftLease.ConfigPath"/>.</summary>
+    public LeaseSource Configured()
     {
-        var config = settings.LeaseConfig.WithFallback(Defaults);
-        var key = (config.GetString("group"), settings.TimeoutSettings.HeartbeatTimeout,
-            config.GetDouble("clock-drift-bound"));
-        return _locks.GetOrAdd(key, wanted =>
+        if (!system.Settings.Config.HasPath($"{RaftLease.ConfigPath}.lease-class"))
+            throw new ConfigurationException($"The configuration has no {RaftLease.ConfigPath}.lease-class. Add "
+                + "RaftLease.ClusterConfig() as a fallback.");
+        var section = system.Settings.Config.GetConfig(RaftLease.ConfigPath);
+        return SourceFor(section, TimeoutSettings.Create(section));
+    }
+
+    public LeaseSource SourceFor(Config section, TimeoutSettings times)
+    {
+        var config = section.WithFallback(Defaults);
+        var (group, drift) = (config.GetString("group"), config.GetDouble("clock-drift-bound"));
+        LeaseTimes.CheckDuration(times.HeartbeatTimeout);
+        return _sources.GetOrAdd((group, times.HeartbeatTimeout, drift), _ => new Lazy<LeaseSource>(() =>
+            new LeaseSource(system, (timeout, cancel) => Find(group, timeout, cancel),
+                new CoordinationOptions { LeaseDuration = times.HeartbeatTimeout, ClockDriftBound = drift },
+                times.HeartbeatTimeout + times.OperationTimeout))).Value;
+    }
+
+    /// <summary>The lock that the actor or its nearest ancestor has acquired.</summary>
+    public RaftLock? HeldBy(ActorPath actor)
+    {
+        for (var path = actor; path is not null; path = path.Parent)
         {
-            var locks = new RaftLocks(new Connection((timeout, cancel) => Find(wanted.Group, timeout, cancel),
-                new CoordinationOptions { LeaseDuration = wanted.Duration, ClockDriftBound = wanted.Drift }));
-            system.RegisterOnTermination(locks.Dispose);
-            return locks;
-        });
+            if (ByActor.TryGetValue(path, out var held)) return held;
+        }
+
+        return null;
     }
 
     async Task<RaftClient> Find(string group, TimeSpan? timeout, CancellationToken cancellationToken)

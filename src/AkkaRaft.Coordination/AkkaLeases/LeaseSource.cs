@@ -1,0 +1,66 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using AkkaRaft.Coordination.Leases;
+
+namespace AkkaRaft.Coordination.AkkaLeases;
+
+/// <summary>The way to the group for all leases with the same settings. It is tried as soon as it is made.</summary>
+internal sealed class LeaseSource
+{
+    static readonly TimeSpan NoWait = TimeSpan.FromMilliseconds(1);
+
+    readonly Func<TimeSpan?, CancellationToken, Task<RaftClient>> _find;
+    readonly ActorSystem _system;
+    readonly TimeSpan _duration;
+
+    public LeaseSource(ExtendedActorSystem system, Func<TimeSpan?, CancellationToken, Task<RaftClient>> find,
+        CoordinationOptions options, TimeSpan acquireLimit)
+    {
+        (_system, _find, _duration) = (system, find, options.LeaseDuration);
+        Group = new Connection(find, options);
+        Locks = new RaftLocks(Group);
+        Trial = new LeaseTrial(system, Locks, acquireLimit);
+        system.RegisterOnTermination(Locks.Dispose);
+        _ = Group.Detach(Try);
+    }
+
+    public Connection Group { get; }
+
+    public RaftLocks Locks { get; }
+
+    public LeaseTrial Trial { get; }
+
+    /// <summary>Checks what needs no other process. The group's node or client must have been started.</summary>
+    public async Task CheckSetup()
+    {
+        LeaseTimes.CheckResolver(_system.Settings.Config, _duration);
+        try
+        {
+            await _find(NoWait, CancellationToken.None);
+        }
+        catch (GroupNotRunningException missing)
+        {
+            throw new ConfigurationException("RaftLease has no coordination group in this process, so the first "
+                + "unreachable member would down the cluster. In a host, call AddRaftCoordination, and "
+                + "WithRaftCoordination or WithRaftCoordinationClient. Without one, start the group that "
+                + $"{RaftLease.ConfigPath}.group names, or set that to \"\" to connect as a client. {missing.Message}",
+                missing);
+        }
+    }
+
+    Task Try()
+    {
+        try
+        {
+            LeaseTimes.CheckResolver(_system.Settings.Config, _duration);
+        }
+        catch (ConfigurationException wrong)
+        {
+            // Without a host, nobody may call CheckSetup.
+            Logging.GetLogger(_system, typeof(RaftLease)).Error("{0}", wrong.Message);
+        }
+
+        return Trial.Run();
+    }
+}

@@ -1,0 +1,59 @@
+using Akka.Coordination;
+using AkkaRaft.Coordination.Leases;
+
+namespace AkkaRaft.Coordination.AkkaLeases;
+
+/// <summary>One wait for a lease: until it is granted, or another owner is seen to be alive.</summary>
+internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
+{
+    static readonly TimeSpan BetweenPolls = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A live owner renews a little more often.</summary>
+    TimeSpan BetweenClaims => settings.TimeoutSettings.HeartbeatTimeout / 5;
+
+    /// <returns>Null if another owner is alive.</returns>
+    /// <exception cref="LeaseTimeoutException">Neither became known in time, or the wait was abandoned.</exception>
+    public async Task<RaftLock?> Run(CancellationToken abandoned)
+    {
+        var limit = settings.TimeoutSettings.HeartbeatTimeout + settings.TimeoutSettings.OperationTimeout;
+        using var deadline = new CancellationTokenSource(limit, TimeProvider.System);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, abandoned);
+        // The first renewal that is seen may have been in flight when its owner died, so it takes two.
+        HashSet<long> renewals = [];
+        Exception? lastError = null;
+        try
+        {
+            for (; ; await Task.Delay(BetweenPolls, TimeProvider.System, end.Token))
+            {
+                try
+                {
+                    var (held, seen) =
+                        await locks.Take(settings.LeaseName, TimeSpan.Zero, settings.OwnerName, end.Token);
+                    if (held is not null || (seen != 0 && renewals.Add(seen) && renewals.Count > 2)) return held;
+                    lastError = null;
+                    await UntilWorthAClaim(hasHolder: seen != 0, end.Token);
+                }
+                catch (Exception error) when (Connection.IsTransient(error))
+                {
+                    // Wait for a leader: an exception would count as a refusal.
+                    lastError = error;
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            throw new LeaseTimeoutException($"The lease \"{settings.LeaseName}\" was not granted within {limit}. "
+                + (lastError?.Message ?? "The coordination group has no leader or was just restored, or the owner has "
+                    + "a longer heartbeat-timeout."));
+        }
+    }
+
+    /// <summary>A claim is a log entry. Reads show when the holder has gone, but not that it has renewed.</summary>
+    async Task UntilWorthAClaim(bool hasHolder, CancellationToken cancellationToken)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(started) + BetweenPolls < BetweenClaims
+            && !(hasHolder && await locks.GetHolder(settings.LeaseName, cancellationToken) is null))
+            await Task.Delay(BetweenPolls, TimeProvider.System, cancellationToken);
+    }
+}
