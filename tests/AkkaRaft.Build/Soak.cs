@@ -15,6 +15,7 @@ internal sealed class Soak(Shell shell, Installer installer)
     {
         ["process", .. var options] => Processes(Numbers(options, "--hours", "--rounds", "--operations", "--seed")),
         ["properties", .. var options] => Properties(Numbers(options, "--times").GetValueOrDefault("--times", 100)),
+        ["leases", .. var options] => Leases(Numbers(options, "--rounds").GetValueOrDefault("--rounds", 20)),
         [] => Simulate(["--hours", "1"]),
         _ => Simulate(arguments),
     };
@@ -59,6 +60,14 @@ internal sealed class Soak(Shell shell, Installer installer)
         }
 
         if (failure != 0) throw new BuildException(failure);
+    }
+
+    /// <summary>Five members lose one, and then the one whose resolver holds the lease.</summary>
+    async Task Leases(decimal rounds)
+    {
+        await shell.Build(TestRun.ProcessTests);
+        Environment.SetEnvironmentVariable("AKKARAFT_DOWNING_ROUNDS", $"{rounds}");
+        await shell.Dotnet([.. ProcessTests, "--filter", "Category=Downing", "--logger", "console;verbosity=normal"]);
     }
 
     async Task Processes(Dictionary<string, decimal> options)

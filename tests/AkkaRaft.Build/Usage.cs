@@ -30,6 +30,8 @@ internal static class Usage
                                  repeat the process tests; logs of failed rounds stay in artifacts/soak
           soak process --operations N [--seed S]
                                  kill, pause and overload one real cluster under N operations, and check the history
+          soak leases [--rounds N]
+                                 kill two of five Akka.Cluster members in turn; the rest must stay up (default: 20 times)
           simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
           mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
           pack                   build the NuGet packages into artifacts/packages
@@ -44,7 +46,7 @@ internal static class Usage
     /// <summary>False also for the verbs whose own program prints their help.</summary>
     public static bool IsAskedBy(string verb, string[] arguments) => (verb, arguments) switch
     {
-        ("test" or "smoke" or "pack" or "clean", _) or ("soak", ["process" or "properties", ..]) =>
+        ("test" or "smoke" or "pack" or "clean", _) or ("soak", ["process" or "properties" or "leases", ..]) =>
             arguments.Any(IsHelp),
         _ => verb == "help" || IsHelp(verb),
     };

@@ -6,7 +6,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     static readonly string[] s_long =
     [
         nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(Deploy.StatefulSetTests),
-        nameof(ReleasesTests), nameof(ReleasedSamplesTests),
+        nameof(Leases.ClusterLeaseTests), nameof(ReleasesTests), nameof(ReleasedSamplesTests),
         nameof(MeasuringTests), nameof(LeaderKillTests),
     ];
 

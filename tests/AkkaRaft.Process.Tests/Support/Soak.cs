@@ -5,6 +5,8 @@ internal static class Soak
 {
     public static int KillRounds => Number("AKKARAFT_KILL_ROUNDS", 3);
 
+    public static int DowningRounds => Number("AKKARAFT_DOWNING_ROUNDS", 1);
+
     public static int ChaosOperations => Number("AKKARAFT_CHAOS_OPERATIONS", 1_500);
 
     public static int ChaosSeed => Number("AKKARAFT_CHAOS_SEED", 20_261_123);

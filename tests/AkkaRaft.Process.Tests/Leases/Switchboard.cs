@@ -1,0 +1,80 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+
+namespace AkkaRaft.Process.Tests.Leases;
+
+/// <summary>
+/// A partition on loopback, without privileges. It listens at each node's public port and forwards to the one that the
+/// node binds, and learns who calls from the address in Akka.Remote's handshake.
+/// </summary>
+internal sealed class Switchboard : IDisposable
+{
+    readonly List<TcpListener> _listeners = [];
+    readonly CancellationTokenSource _disposed = new();
+    volatile int _cutOff;
+
+    /// <returns>The port that the node must bind.</returns>
+    public int Add(int publicPort)
+    {
+        var (listener, bound) = (new TcpListener(IPAddress.Loopback, publicPort), FreePorts.InARow(1));
+        _listeners.Add(listener);
+        listener.Start();
+        _ = Accept(listener, publicPort, bound, _disposed.Token);
+        return bound;
+    }
+
+    /// <summary>From now on, all that this node sends or is sent is lost. No connection is closed.</summary>
+    public void CutOff(int publicPort) => _cutOff = publicPort;
+
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        _listeners.ForEach(listener => listener.Dispose());
+    }
+
+    /// <summary>In protobuf, the host is followed by the port's tag, and the port in groups of seven bits.</summary>
+    static int CallerIn(ReadOnlySpan<byte> handshake)
+    {
+        var host = "127.0.0.1\x18"u8;
+        var digits = handshake[(handshake.IndexOf(host) + host.Length)..];
+        for (int at = 0, port = 0; ; at++)
+        {
+            port |= (digits[at] & 0x7f) << (7 * at);
+            if (digits[at] < 0x80) return port;
+        }
+    }
+
+    async Task Accept(TcpListener listener, int publicPort, int bound, CancellationToken disposed)
+    {
+        while (true) _ = Forward(await listener.AcceptTcpClientAsync(disposed), publicPort, bound, disposed);
+    }
+
+    async Task Forward(TcpClient caller, int publicPort, int bound, CancellationToken disposed)
+    {
+        using var called = new TcpClient(AddressFamily.InterNetwork);
+        using (caller)
+        {
+            var length = new byte[sizeof(int)];
+            await caller.GetStream().ReadExactlyAsync(length, disposed);
+            var handshake = new byte[BinaryPrimitives.ReadInt32LittleEndian(length)];
+            await caller.GetStream().ReadExactlyAsync(handshake, disposed);
+            int[] ends = [CallerIn(handshake), publicPort];
+
+            await called.ConnectAsync(IPAddress.Loopback, bound, disposed);
+            caller.NoDelay = called.NoDelay = true;
+            if (!ends.Contains(_cutOff)) await called.GetStream().WriteAsync((byte[])[.. length, .. handshake], disposed);
+            await Task.WhenAny(Copy(caller, called, ends, disposed), Copy(called, caller, ends, disposed));
+            if (ends.Contains(_cutOff)) await Task.Delay(Timeout.Infinite, disposed);
+        }
+    }
+
+    async Task Copy(TcpClient from, TcpClient to, int[] ends, CancellationToken disposed)
+    {
+        var buffer = new byte[64 * 1024];
+        while (await from.GetStream().ReadAsync(buffer, disposed) is > 0 and var count)
+        {
+            if (!ends.Contains(_cutOff)) await to.GetStream().WriteAsync(buffer.AsMemory(0, count), disposed);
+        }
+    }
+}
