@@ -63,7 +63,8 @@ internal sealed class Switchboard : IDisposable
 
             await called.ConnectAsync(IPAddress.Loopback, bound, disposed);
             caller.NoDelay = called.NoDelay = true;
-            if (!ends.Contains(_cutOff)) await called.GetStream().WriteAsync((byte[])[.. length, .. handshake], disposed);
+            if (!ends.Contains(_cutOff))
+                await called.GetStream().WriteAsync((byte[])[.. length, .. handshake], disposed);
             await Task.WhenAny(Copy(caller, called, ends, disposed), Copy(called, caller, ends, disposed));
             if (ends.Contains(_cutOff)) await Task.Delay(Timeout.Infinite, disposed);
         }
