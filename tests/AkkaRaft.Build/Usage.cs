@@ -31,7 +31,7 @@ internal static class Usage
           soak process --operations N [--seed S]
                                  kill, pause and overload one real cluster under N operations, and check the history
           soak leases [--rounds N]
-                                 kill two of five Akka.Cluster members in turn; the rest must stay up (default: 20 times)
+                                 kill two of five Akka.Cluster members in turn; three must stay up (default: 20)
           simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
           mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
           pack                   build the NuGet packages into artifacts/packages
