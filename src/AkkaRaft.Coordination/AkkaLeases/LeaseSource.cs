@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Coordination;
 using Akka.Event;
 using AkkaRaft.Coordination.Leases;
 
@@ -15,12 +16,13 @@ internal sealed class LeaseSource
     readonly TimeSpan _duration;
 
     public LeaseSource(ExtendedActorSystem system, Func<TimeSpan?, CancellationToken, Task<RaftClient>> find,
-        CoordinationOptions options, TimeSpan acquireLimit)
+        TimeoutSettings times, double drift)
     {
-        (_system, _find, _duration) = (system, find, options.LeaseDuration);
-        Group = new Connection(find, options);
+        (_system, _find, _duration) = (system, find, times.HeartbeatTimeout);
+        Group = new Connection(find,
+            new CoordinationOptions { LeaseDuration = LeaseTimes.InRange(_duration), ClockDriftBound = drift });
         Locks = new RaftLocks(Group);
-        Trial = new LeaseTrial(system, Locks, acquireLimit);
+        Trial = new LeaseTrial(system, Locks, _duration + times.OperationTimeout);
         system.RegisterOnTermination(Locks.Dispose);
         _ = Group.Detach(Try);
     }
@@ -34,7 +36,7 @@ internal sealed class LeaseSource
     /// <summary>Checks what needs no other process. The group's node or client must have been started.</summary>
     public async Task CheckSetup()
     {
-        LeaseTimes.CheckResolver(_system.Settings.Config, _duration);
+        LeaseTimes.Check(_system.Settings.Config, _duration);
         try
         {
             await _find(NoWait, CancellationToken.None);
@@ -53,7 +55,7 @@ internal sealed class LeaseSource
     {
         try
         {
-            LeaseTimes.CheckResolver(_system.Settings.Config, _duration);
+            LeaseTimes.Check(_system.Settings.Config, _duration);
         }
         catch (ConfigurationException wrong)
         {

@@ -7,17 +7,25 @@ internal static class LeaseTimes
 {
     const string Resolver = "akka.cluster.split-brain-resolver";
 
-    public static void CheckDuration(TimeSpan duration)
+    /// <summary>
+    /// The nearest duration that the group grants. A lease's constructor must not throw: in the resolver that ends the
+    /// ActorSystem, and the host fails without the reason.
+    /// </summary>
+    public static TimeSpan InRange(TimeSpan duration) =>
+        new(Math.Clamp(duration.Ticks, TimeSpan.TicksPerSecond, CoordinationMachine.LongestLockLease.Ticks));
+
+    public static void Check(Config system, TimeSpan duration)
     {
-        if (duration < TimeSpan.FromSeconds(1) || duration > CoordinationMachine.LongestLockLease)
+        if (duration != InRange(duration))
             throw new ConfigurationException($"{Named(duration)}: it must be from 1s to 1m.");
+        CheckResolver(system, duration);
     }
 
     /// <summary>
     /// While the leader's resolver waits for a dead owner's lease, those of the other members count the time for which
     /// the owner has been unreachable, and at its limit they down all.
     /// </summary>
-    public static void CheckResolver(Config system, TimeSpan duration)
+    static void CheckResolver(Config system, TimeSpan duration)
     {
         if (system.GetString($"{Resolver}.active-strategy", "") != "lease-majority"
             || system.GetString($"{Resolver}.lease-majority.lease-implementation", "") != RaftLease.ConfigPath

@@ -34,11 +34,8 @@ internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
     {
         var config = section.WithFallback(Defaults);
         var (group, drift) = (config.GetString("group"), config.GetDouble("clock-drift-bound"));
-        LeaseTimes.CheckDuration(times.HeartbeatTimeout);
         return _sources.GetOrAdd((group, times.HeartbeatTimeout, drift), _ => new Lazy<LeaseSource>(() =>
-            new LeaseSource(system, (timeout, cancel) => Find(group, timeout, cancel),
-                new CoordinationOptions { LeaseDuration = times.HeartbeatTimeout, ClockDriftBound = drift },
-                times.HeartbeatTimeout + times.OperationTimeout))).Value;
+            new LeaseSource(system, (timeout, cancel) => Find(group, timeout, cancel), times, drift))).Value;
     }
 
     /// <summary>The lock that the actor or its nearest ancestor has acquired.</summary>
