@@ -57,6 +57,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         await ShouldEndDowned(owner);
         cluster.Start(owner.Id);
         await cluster.AllUp();
+        await cluster.Balanced();
         await AllWorkersRun(cluster);
         ShouldHaveHadOneOwnerAtATime(cluster);
     });
