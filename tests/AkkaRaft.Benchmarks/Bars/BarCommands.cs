@@ -7,8 +7,8 @@ internal static class BarCommands
 {
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
-            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Builds(), Idle(), Groups(), Allocations(),
-            Process() };
+            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
+            Allocations(), Process() };
 
     static Command Recovery()
     {
@@ -39,8 +39,11 @@ internal static class BarCommands
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));
 
-    static Command Coordination() => New(OwnBar.Coordination, "Keys, locks, watches and leases, beside etcd.", [],
+    static Command Coordination() => New(OwnBar.Coordination, "Keys, locks and watches, beside etcd.", [],
         (run, _) => CoordinationBar.Measure(run));
+
+    static Command Leases() => New(OwnBar.Leases, "What 1,000 leases of 20 clients cost the leader.", [],
+        (run, _) => LeasesBar.Measure(run));
 
     static Command Builds()
     {

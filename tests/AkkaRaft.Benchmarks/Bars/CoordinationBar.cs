@@ -1,19 +1,13 @@
-using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Benchmarks.Comparing;
 using AkkaRaft.Benchmarks.Contenders;
 using AkkaRaft.Benchmarks.Contenders.Etcd;
-using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
-using AkkaRaft.Coordination;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>AkkaRaft.Coordination and etcd, three nodes each, measured alternately.</summary>
 internal static class CoordinationBar
 {
-    const int Clients = 20;
-    const int LeasesPerClient = 50;
-
     static readonly Row[] Rows =
     [
         new("puts/s, 1000 in flight", LoadKind.Write, 1000, 4),
@@ -37,10 +31,7 @@ internal static class CoordinationBar
         await using var etcd = await Start(run, peer);
         await using var ours = await Start(run, AllContenders.Coordination);
 
-        List<BarResult> results = [.. await Compare(run, ours, etcd, Rows), .. await Compare(run, ours, etcd, Watched)];
-        await ours.Resume();
-        ours.Client.Kill();
-        return [.. results, .. await HeldLeases(run, ours)];
+        return [.. await Compare(run, ours, etcd, Rows), .. await Compare(run, ours, etcd, Watched)];
     }
 
     static async Task<RunningContender> Start(BarRun run, IContender contender)
@@ -85,60 +76,6 @@ internal static class CoordinationBar
 
         running.Pause();
         return figures;
-    }
-
-    /// <summary>Each client has its own ActorSystem, and so its own connections.</summary>
-    static async Task<BarResult[]> HeldLeases(BarRun run, RunningContender ours)
-    {
-        List<RaftStoreClient> clients = [];
-        try
-        {
-            while (clients.Count < Clients)
-                clients.Add((RaftStoreClient)await ours.Contender.Connect(ours.Cluster.Endpoints));
-            return
-            [
-                await LeaderCost(run, ours, "locks or Akka.NET leases", clients, TakeLocks),
-                await LeaderCost(run, ours, "leases of keys", clients, GrantKeyLeases),
-            ];
-        }
-        finally
-        {
-            await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
-        }
-    }
-
-    [SuppressMessage("Reliability", "CA2000", Justification = "Its lease ends after the last release.")]
-    static async Task<(IAsyncDisposable, CancellationToken)[]> TakeLocks(RaftClient client)
-    {
-        var locks = new RaftLocks(client);
-        var held = await Task.WhenAll(
-            Enumerable.Range(0, LeasesPerClient).Select(_ => locks.Acquire($"{Guid.NewGuid()}")));
-        return [.. held.Select(one => (one, one.Lost))];
-    }
-
-    static async Task<(IAsyncDisposable, CancellationToken)[]> GrantKeyLeases(RaftClient client)
-    {
-        var store = new KeyValueStore(client);
-        var held = await Task.WhenAll(
-            Enumerable.Range(0, LeasesPerClient).Select(_ => store.GrantLease(TimeSpan.FromSeconds(10))));
-        return [.. held.Select(one => (one, one.Lost))];
-    }
-
-    static async Task<BarResult> LeaderCost(BarRun run, RunningContender ours, string what,
-        List<RaftStoreClient> clients, Func<RaftClient, Task<(IAsyncDisposable Lease, CancellationToken Lost)[]>> take)
-    {
-        List<(IAsyncDisposable Lease, CancellationToken Lost)> held = [];
-        foreach (var client in clients) held.AddRange(await take(client.Raft));
-        // Until the JIT has ended, which takes long at so few calls.
-        await Task.Delay(run.Measured * 5);
-        var leader = ((RaftCluster)ours.Cluster).Nodes[await ours.Cluster.Leader()];
-        var (before, time) = (await leader.Cost(), run.Measured * run.Rounds);
-        await Task.Delay(time);
-        var share = (await leader.Cost()).Since(before).CpuSeconds / time.TotalSeconds;
-        var lost = held.Count(one => one.Lost.IsCancellationRequested);
-        await Task.WhenAll(held.Select(one => one.Lease.DisposeAsync().AsTask()));
-        return new BarResult($"the leader's CPU while {Clients} clients hold {held.Count} {what}",
-            "under 5 % of a core", BarRun.Text($"{share * 100:0.0} %; {lost} lost"), share < 0.05 && lost == 0);
     }
 
     sealed record Row(string Name, LoadKind Kind, int InFlight, double Goal, double Rate = 0)

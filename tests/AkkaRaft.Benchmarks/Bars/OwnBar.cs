@@ -26,6 +26,8 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Coordination { get; } = new("coordination", 5, 3, CoordinationBar.Measure);
 
+    public static OwnBar Leases { get; } = new("leases", 1, 20, LeasesBar.Measure);
+
     public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
 
     public static OwnBar Groups { get; } = new("groups", 5, 5, run => GroupsBar.Measure(run, GroupsCount, ""));
@@ -33,7 +35,7 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
     public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
-        Coordination, Idle, Groups];
+        Coordination, Leases, Idle, Groups];
 
     /// <summary>Writes under way; the bar is for the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

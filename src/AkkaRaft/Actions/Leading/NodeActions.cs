@@ -15,6 +15,9 @@ internal sealed class NodeActions
 
     static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>After a batch of so many entries, another append is likely to follow at once.</summary>
+    const int BusyBatch = 16;
+
     readonly NodeContext _context;
     readonly ActiveNode _node;
     readonly MachineTypes _types;
@@ -26,6 +29,8 @@ internal sealed class NodeActions
     TimeSpan _wakeAt = TimeSpan.MaxValue;
     bool _mustLook;
     bool _hasPublished;
+    bool _isBusy;
+    LogIndex _applied;
 
     public NodeActions(NodeContext context, ActiveNode node, MachineTypes types)
     {
@@ -76,6 +81,7 @@ internal sealed class NodeActions
         if (output is { Orders.IsEmpty: false }) _requests.OnApplied(output.Orders);
         if (!ReferenceEquals(before, view)) _readers.OnChanged();
         _hasPublished |= !ReferenceEquals(before.Feeds, view.Feeds);
+        (_isBusy, _applied) = (_node.State.Applied - _applied >= BusyBatch, _node.State.Applied);
         // Also without a change: an obsolete firing has ended, or a new leader has applied its first entry.
         _mustLook |= _leading is not null || !view.IsEmpty;
     }
@@ -83,6 +89,7 @@ internal sealed class NodeActions
     public void OnTick()
     {
         _readers.OnTick();
+        _isBusy = false;
         _mustLook |= _leading is not null;
     }
 
@@ -92,7 +99,7 @@ internal sealed class NodeActions
         if (!_mustLook || !_node.MayPropose) return;
         _mustLook = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
-        if (_hasPublished && _node.State.Applied == _node.State.Log.Last.Index)
+        if (_hasPublished && !_isBusy && _node.State.Applied == _node.State.Log.Last.Index)
         {
             _hasPublished = false;
             _node.Step(AnnounceCommit.Instance);
