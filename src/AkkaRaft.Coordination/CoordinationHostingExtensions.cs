@@ -7,6 +7,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Coordination;
 
@@ -20,7 +21,7 @@ public static class CoordinationHostingExtensions
 
     /// <summary>
     /// Calls <c>AddRaft</c>, and makes <see cref="RaftLocks"/>, <see cref="IDistributedLockProvider"/> and
-    /// <see cref="KeyValueStore"/> services.
+    /// <see cref="KeyValueStore"/> services. The host's start fails if it has no node or client of the group.
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public static IServiceCollection AddRaftCoordination(this IServiceCollection services,
@@ -29,8 +30,9 @@ public static class CoordinationHostingExtensions
         var options = new CoordinationOptions();
         configure?.Invoke(options);
         options = options.Checked();
-        services.AddRaft().AddSingleton(
-            all => new Connection(all.GetRequiredService<IRaft<CoordinationMachine>>().GetClient, options));
+        services.AddRaft().AddHostedService<GroupCheck>().AddSingleton(
+            all => new Connection(all.GetRequiredService<IRaft<CoordinationMachine>>().GetClient, options)
+                { Log = all.GetService<ILogger<RaftLocks>>() });
         services.TryAddSingleton(all => new RaftLocks(all.GetRequiredService<Connection>()));
         services.TryAddSingleton(all => new KeyValueStore(all.GetRequiredService<Connection>()));
         return services.AddSingleton<IDistributedLockProvider>(all => all.GetRequiredService<RaftLocks>());

@@ -54,7 +54,8 @@ public sealed class CoordinationMachine : TableStateMachine
         Query((GetKey get) => _keys.Find(get.Key)?.Bytes);
         Query((GetKeys get) => _keys.Page(get, GroupHistory.Revision));
         Query((GetQuota _) => _keys.Quota);
-        Query((GetWatchStart get) => new WatchStart(GroupHistory.PositionAfter(get.After), GroupHistory.Revision));
+        Query((GetWatchStart get) => new WatchStart(GroupHistory.PositionAfter(
+            get.After == 0 && GroupHistory.RestoredAt is null ? GroupHistory.FirstRevision : get.After)));
     }
 
     static string TimerOf(long lease) => string.Create(CultureInfo.InvariantCulture, $"lease {lease}");

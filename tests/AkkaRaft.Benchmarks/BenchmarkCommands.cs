@@ -44,9 +44,11 @@ internal static class BenchmarkCommands
         var seconds = new Option<double>("--seconds") { DefaultValueFactory = _ => 5, Description = "Seconds that are measured." };
         var nodes = new Option<int>("--nodes") { DefaultValueFactory = _ => 3, Description = "How many nodes." };
         var folder = new Option<string>("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
-        var command = new Command("one", "Puts loads on one contender, one after the other, to see where it stands.") { name, inFlight, rate, reads, kind, inside, warmUp, seconds, nodes, folder };
+        var command = new Command("one", "Puts loads on one contender, one after the other, to see where it stands.")
+            { name, inFlight, rate, reads, kind, inside, warmUp, seconds, nodes, folder };
         command.SetAction((parsed, _) => OneContender.Run(AllContenders.Named(parsed.GetValue(name)!), Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bench-{Guid.NewGuid():n}"), parsed.GetValue(nodes),
-            [.. parsed.GetValue(inFlight)!.Select((count, place) => new LoadRequest(parsed.GetValue(reads) ? LoadKind.Read : parsed.GetValue(kind), count, parsed.GetValue(rate),
+            [.. parsed.GetValue(inFlight)!.Select((count, place) => new LoadRequest(
+                parsed.GetValue(reads) ? LoadKind.Read : parsed.GetValue(kind), count, parsed.GetValue(rate),
                 TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)), TimeSpan.FromSeconds(parsed.GetValue(seconds))))], parsed.GetValue(inside)));
         return command;
     }

@@ -58,7 +58,8 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
         seen[1].Changes.ShouldBe([new KeyChange("w/a", null)]);
         (await Watch("w/", both.Revision, 1))[0].Revision.ShouldBe(seen[1].Revision);
         (await _keys.Get("x"))!.Value.Length.ShouldBe(large.Length);
-        await Should.ThrowAsync<RevisionCompactedException>(Watch("w/", 0, 1));
+        await Should.ThrowAsync<RevisionCompactedException>(Watch("w/", 1, 1));
+        (await Watch("w/", 0, 1))[0].Revision.ShouldBe(both.Revision);
     }
 
     [Fact]
@@ -90,7 +91,8 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
     public async Task A_lease_takes_its_keys_with_it()
     {
         var lease = await _keys.GrantLease(TimeSpan.FromMinutes(5));
-        await _keys.Put("leased", "up", lease);
+        var revision = await _keys.Put("leased", "up", lease);
+        (await _keys.CompareAndSet("leased", revision, "busy")).ShouldBeTrue();
 
         await lease.DisposeAsync();
 

@@ -30,5 +30,6 @@ internal static class KeyLimits
         : throw new ArgumentException($"The value has {value.Length} bytes, and may have {MaxValueBytes}. Store it "
             + "elsewhere, and keep a reference to it here.", nameof(value));
 
-    public static byte[] BytesOf(string value) => Strict.GetBytes(value);
+    public static byte[] BytesOf(string value) =>
+        Strict.GetBytes(value ?? throw new ArgumentNullException(nameof(value)));
 }

@@ -3,6 +3,9 @@ namespace AkkaRaft.Coordination;
 /// <summary>A step of a <see cref="KeyValueStore.Transact">transaction</see>. It sees the steps before it.</summary>
 public sealed class KeyOperation
 {
+    /// <summary>In place of a lease: the key keeps the one that it has.</summary>
+    internal const long SameLease = -1;
+
     internal KeyOperation(KeyOperationKind kind, string key, byte[]? value = null, long lease = 0) =>
         (Kind, Key, Value, Lease) = (kind, KeyLimits.Checked(key), value, lease);
 

@@ -50,7 +50,7 @@ public sealed class KeyValueStore
     public Task<KeyPage> Range(string from, string? before, int limit = 1000,
         CancellationToken cancellationToken = default) => Page("", from, before, limit, cancellationToken);
 
-    /// <summary>Writes a value, and returns its revision. With a lease, the key is deleted when that ends.</summary>
+    /// <summary>Writes a value, and returns its revision. The key ends with the lease; without one it stays.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />
     public async Task<long> Put(string key, ReadOnlyMemory<byte> value, KeyLease? lease = null,
         CancellationToken cancellationToken = default) => lease is null
@@ -62,13 +62,20 @@ public sealed class KeyValueStore
     public Task<long> Put(string key, string value, KeyLease? lease = null,
         CancellationToken cancellationToken = default) => Put(key, KeyLimits.BytesOf(value), lease, cancellationToken);
 
-    /// <summary>Writes a value only if the key's revision is the expected one; 0 expects a missing key.</summary>
+    /// <summary>
+    /// Writes a value only if the key's revision is the expected one; 0 expects a missing key. Unless a lease is given,
+    /// the key keeps the one that it has.
+    /// </summary>
     /// <returns>Whether it was written.</returns>
     /// <inheritdoc cref="Transact" path="/exception" />
     public async Task<bool> CompareAndSet(string key, long expectedRevision, ReadOnlyMemory<byte> value,
-        KeyLease? lease = null, CancellationToken cancellationToken = default) => (await Transact(
-        [KeyCondition.RevisionIs(key, expectedRevision)], [KeyOperation.Put(key, value.Span, lease)], null,
-        cancellationToken)).Succeeded;
+        KeyLease? lease = null, CancellationToken cancellationToken = default)
+    {
+        var put = new KeyOperation(KeyOperationKind.Put, key, KeyLimits.Checked(value.Span).ToArray(),
+            lease?.Id ?? KeyOperation.SameLease);
+        return (await Transact([KeyCondition.RevisionIs(key, expectedRevision)], [put], null, cancellationToken))
+            .Succeeded;
+    }
 
     /// <inheritdoc cref="CompareAndSet(string, long, ReadOnlyMemory{byte}, KeyLease, CancellationToken)" />
     public Task<bool> CompareAndSet(string key, long expectedRevision, string value, KeyLease? lease = null,
@@ -117,7 +124,7 @@ public sealed class KeyValueStore
     /// </summary>
     /// <param name="prefix">Empty for all keys.</param>
     /// <param name="afterRevision">That of a <see cref="KeyPage"/>, a write, or the last changes that were
-    /// read.</param>
+    /// read; 0 for all changes, while the first is still retained.</param>
     /// <param name="cancellationToken">Ends the enumeration.</param>
     /// <exception cref="RevisionCompactedException">The changes after the revision are not available.</exception>
     public async IAsyncEnumerable<KeyChanges> Watch(string prefix, long afterRevision,

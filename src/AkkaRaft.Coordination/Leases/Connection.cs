@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Coordination.Leases;
 
@@ -9,13 +10,21 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
 {
     static readonly TimeSpan BetweenRetries = TimeSpan.FromMilliseconds(100);
 
+    static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(30);
+
+    static readonly Action<ILogger, string, Exception?> Waits = LoggerMessage.Define<string>(LogLevel.Warning,
+        default, "Locks or watches are waiting for the coordination group, and go on trying. {Cause}");
+
     RaftClient? _client;
+    long _warnedAt;
 
     public Connection(RaftClient client, CoordinationOptions? options)
         : this((_, _) => Task.FromResult(client), options) =>
         ArgumentNullException.ThrowIfNull(client);
 
     public CoordinationOptions Options { get; } = (options ?? new CoordinationOptions()).Checked();
+
+    public ILogger? Log { get; init; }
 
     public TimeProvider Time => Options.TimeProvider;
 
@@ -65,7 +74,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
             }
             catch (Exception error) when (IsTransient(error))
             {
-                await Pause(cancellationToken);
+                await Pause(error, cancellationToken);
             }
         }
     }
@@ -77,7 +86,18 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         await foreach (var change in client.Changes<T>(feed, after, cancellationToken)) yield return change;
     }
 
-    public Task Pause(CancellationToken cancellationToken) => Task.Delay(BetweenRetries, Time, cancellationToken);
+    /// <summary>Before a retry. A caller that waits without a limit would never see why, so it is logged.</summary>
+    public Task Pause(Exception cause, CancellationToken cancellationToken)
+    {
+        if (Log is not null && cause is NotLeaderException
+            && (_warnedAt == 0 || Time.GetElapsedTime(_warnedAt) > BetweenWarnings))
+        {
+            _warnedAt = Time.GetTimestamp();
+            Waits(Log, cause.Message, null);
+        }
+
+        return Task.Delay(BetweenRetries, Time, cancellationToken);
+    }
 
     /// <summary>Runs work that outlives the call, without the caller's scheduler and async-local state.</summary>
     public Task<T> Detach<T>(Func<Task<T>> work) => Observed(Start(work).Unwrap());

@@ -119,7 +119,7 @@ internal sealed class RenewedLease
             }
             catch (Exception error) when (Connection.IsTransient(error))
             {
-                await _group.Pause(CancellationToken.None);
+                await _group.Pause(error, CancellationToken.None);
             }
             catch (Exception)
             {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Coordination;
@@ -8,10 +9,21 @@ namespace AkkaRaft.Coordination;
 /// </summary>
 /// <param name="locks">The locks of this process.</param>
 /// <param name="election">The name of the lock. <see cref="RaftLocks.Observe"/> shows the leader.</param>
-public abstract class LeaderService(RaftLocks locks, string election) : BackgroundService
+[SuppressMessage("Design", "CA1033", Justification = "A derived class has StartAsync and StopAsync for its own work.")]
+public abstract class LeaderService(RaftLocks locks, string election) : BackgroundService, IHostedLifecycleService
 {
     /// <summary>What observers see of this process, such as its address. Null for the options' owner.</summary>
     protected virtual string? Owner => null;
+
+    // It resigns before any service stops. After the ActorSystem's stop, a successor would wait for the lease.
+    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken) =>
+        base.StopAsync(cancellationToken);
+
+    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
     /// Runs each time this process is elected. If it returns early, the process stays the leader. If it throws, the

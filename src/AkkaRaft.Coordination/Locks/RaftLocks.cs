@@ -36,8 +36,8 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     public async Task<RaftLock> Acquire(string name, TimeSpan? timeout = null, string? owner = null,
         CancellationToken cancellationToken = default) =>
         await TryAcquire(name, timeout ?? Timeout.InfiniteTimeSpan, owner, cancellationToken)
-        ?? throw new TimeoutException($"The lock \"{name}\" did not become free within {timeout}. It is not held "
-        + "here.");
+        ?? throw new TimeoutException($"The lock \"{name}\" did not become free within {timeout}. This call "
+        + "did not get it. GetHolder names the holder, which may be this process: locks are not reentrant.");
 
     /// <summary>Takes a lock if it is free, or becomes free within a timeout.</summary>
     /// <param name="name">1 to 1,024 bytes in UTF-8.</param>
@@ -153,7 +153,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
             }
             catch (Exception error) when (Connection.IsTransient(error) && !deadline.IsCancellationRequested)
             {
-                await _group.Pause(cancellationToken);
+                await _group.Pause(error, cancellationToken);
             }
             finally
             {

@@ -40,7 +40,7 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
     {
         var succeeded = transact.If.All(condition => condition.HoldsFor(Find(condition.Key)?.At(condition.Key)));
         var operations = succeeded ? transact.Then : transact.Else;
-        if (Array.Find(operations, operation => operation.Lease != 0 && !isLive(operation.Lease)) is { } orphan)
+        if (Array.Find(operations, operation => operation.Lease > 0 && !isLive(operation.Lease)) is { } orphan)
             return new TransactOutcome(null, EndedLease: orphan.Lease);
 
         // The writes are collected first, so that a refusal changes nothing.
@@ -57,8 +57,9 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
                         return new TransactOutcome(null, ReadsTooMuch: true);
                     break;
                 case KeyOperationKind.Put:
-                    writes[operation.Key] =
-                        StoredKey.After(Current(operation.Key), operation.Value, revision, operation.Lease);
+                    var old = Current(operation.Key);
+                    var lease = operation.Lease == KeyOperation.SameLease ? old?.Lease ?? 0 : operation.Lease;
+                    writes[operation.Key] = StoredKey.After(old, operation.Value, revision, lease);
                     break;
                 case KeyOperationKind.Delete:
                     Delete(operation.Key);

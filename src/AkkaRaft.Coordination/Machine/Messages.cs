@@ -69,7 +69,7 @@ internal sealed record GetKeys(string Prefix, string From, string? Before, int L
 internal sealed record GetWatchStart(long After) : IRaftQuery<WatchStart>;
 
 /// <summary>Without a position, the revision is of an earlier history, or in the future.</summary>
-internal sealed record WatchStart(ChangePosition? Position, long Revision);
+internal sealed record WatchStart(ChangePosition? Position);
 
 /// <param name="Duration">From a renewal to the expiry.</param>
 /// <param name="Renewed">The revision of the grant or the last renewal.</param>

@@ -67,7 +67,7 @@ internal static class RemotingDefaults
             return;
         Logging.GetLogger(system, typeof(Raft)).Warning("{0}",
             $"{RemotingChecks.QuarantineKey} = {SettingText.Of(marker)}: a member that the cluster has downed may come "
-            + "back after this time. Call WithRaft after WithClustering, or set it to 5d.");
+            + "back after this time. Call WithClustering before you add a Raft group, or set it to 5d.");
     }
 
     /// <summary>The HOCON that the application has added until now.</summary>

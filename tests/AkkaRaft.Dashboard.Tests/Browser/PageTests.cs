@@ -34,7 +34,8 @@ public sealed class PageTests(Chromium chromium)
                 new NodeData("4", "10.0.0.4:4053", Answers: false) { LastTrouble = Hostile },
             ],
             Events = [new EventData(MadeUpState.Now, Hostile, Hostile, Hostile)],
-            Tables = [new TableData(Hostile, [Hostile]) { Rows = [[Hostile]], ReadAt = MadeUpState.Now, Trouble = Hostile }],
+            Tables =
+                [new TableData(Hostile, [Hostile]) { Rows = [[Hostile]], ReadAt = MadeUpState.Now, Trouble = Hostile }],
         };
         await using var window = await chromium.Open(served, page =>
             MadeUpState.Show(page, group, MadeUpState.Group()));
@@ -85,7 +86,8 @@ public sealed class PageTests(Chromium chromium)
             await MadeUpState.Show(page, group, MadeUpState.Group("other"));
         });
         await Expect(window.Page.Locator("#level")).ToHaveTextAsync("Unavailable for writes");
-        await Expect(window.Page.Locator("#tables p")).ToHaveTextAsync(new Regex("^Not current: as of .* there are more"));
+        await Expect(window.Page.Locator("#tables p"))
+            .ToHaveTextAsync(new Regex("^Not current: as of .* there are more"));
 
         var found = await window.Page.RunAxe();
 

@@ -35,12 +35,14 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
 
         await cluster.Groups[1].Stop();
 
-        data = await Eventually.Holds("it is marked as old", page.Data, data => Tables(data, 1)[0]!["trouble"] is not null);
+        data = await Eventually.Holds("it is marked as old", page.Data, data =>
+            Tables(data, 1)[0]!["trouble"] is not null);
         FirstRow(data).ShouldBe(row);
 
         static JsonArray Tables(JsonNode data, int group) => data["groups"]![group]!["tables"]!.AsArray();
 
-        static IEnumerable<string?> FirstRow(JsonNode data) => Tables(data, 1)[0]!["rows"]![0]!.AsArray().Select(cell => (string?)cell);
+        static IEnumerable<string?> FirstRow(JsonNode data) =>
+            Tables(data, 1)[0]!["rows"]![0]!.AsArray().Select(cell => (string?)cell);
     }
 
     [Fact]
@@ -48,7 +50,8 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
     {
         var cell = new string('a', 199) + "😀";
 
-        var shown = await Watch(() => AsyncEnumerable.Range(0, int.MaxValue).Select(_ => new[] { cell })).Look(s_patience);
+        var shown = await Watch(() => AsyncEnumerable.Range(0, int.MaxValue).Select(_ => new[] { cell }))
+            .Look(s_patience);
 
         (shown!.Rows.Count, shown.HasMore).ShouldBe((200, true));
         shown.Rows[0].ShouldBe([new string('a', 199) + "…"]);
@@ -94,5 +97,6 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
     }
 
     TableWatch Watch(Func<IAsyncEnumerable<string[]>> rows, GroupId? group = null, TimeProvider? time = null) => new(
-        new RaftDashboardTable("Things", ["Name"], (_, _) => rows()) { Group = group }, one.Client, time ?? TimeProvider.System);
+        new RaftDashboardTable("Things", ["Name"], (_, _) => rows()) { Group = group }, one.Client, time
+            ?? TimeProvider.System);
 }

@@ -12,7 +12,8 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
         await File.WriteAllTextAsync(Path.Combine(user.Path, "notes.txt"), "my notes\n");
         var manual = new ManualPage("docs/tool.md");
 
-        var printed = await Task.WhenAll(Bash.Succeeds(user.Path, manual["kv"]), Bash.Succeeds(user.Path, manual["lock"]));
+        var printed = await Task.WhenAll(Bash.Succeeds(user.Path, manual["kv"]),
+            Bash.Succeeds(user.Path, manual["lock"]));
 
         printed[0].ShouldMatch("""
             ^(\d+)
@@ -37,7 +38,8 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
         new Random(1).NextBytes(largest);
         await File.WriteAllBytesAsync(Path.Combine(user.Path, "largest"), largest);
         var names = Enumerable.Range(1000, 1100).Select(number => $"many/{number}").ToList();
-        foreach (var some in names.Chunk(100)) await keys.Transact([], some.Select(name => KeyOperation.Put(name, "v")));
+        foreach (var some in names.Chunk(100))
+            await keys.Transact([], some.Select(name => KeyOperation.Put(name, "v")));
         await keys.Put("odd/\t", "two\nlines");
         await keys.Put("odd/bytes", new byte[] { 0xff });
         var revision = await keys.Put("a", "old");
@@ -52,9 +54,11 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
             user.Ends(0, "kv", "quota", "--set", "1"));
 
         runs.Take(5).Select(run => run.Output).ShouldBe(
-            ["""{"succeeded":false}""", "", "", string.Join('\n', names[1..^1]), "\"odd/\\t\"\t\"two\\nlines\"\nodd/bytes\tbase64:/w=="]);
+            ["""{"succeeded":false}""", "", "", string.Join('\n', names[1..^1]),
+                "\"odd/\\t\"\t\"two\\nlines\"\nodd/bytes\tbase64:/w=="]);
         (await keys.Get("a"))!.Revision.ShouldBe(revision);
-        (await user.Ends(3, "kv", "put", "b", "1")).Errors.ShouldContain(line => line.Contains("akkaraft kv quota --set"));
+        (await user.Ends(3, "kv", "put", "b", "1"))
+            .Errors.ShouldContain(line => line.Contains("akkaraft kv quota --set"));
     });
 
     [FactWith(Needs.Shell)]
@@ -78,6 +82,7 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
     });
 
     static ClientSession Connect(ServedFolder user) => ClientSession.Open(new OperatorProgram("coordination", 0),
-        new ClientOptions(PeerList.Parse([user.Peers()], 0), ClusterId.Parse("coordination"), Patience, Akka.Event.LogLevel.WarningLevel)
+        new ClientOptions(PeerList.Parse([user.Peers()], 0), ClusterId.Parse("coordination"), Patience,
+            Akka.Event.LogLevel.WarningLevel)
             { Group = GroupId.Parse("coordination") });
 }

@@ -19,7 +19,8 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
 
         var busy = await user.Ends(75, [.. locking, "--timeout", "200ms", "--", "echo", "ran"]);
         busy.Output.ShouldBeEmpty();
-        busy.Errors.ShouldContain("The lock \"job\" was not acquired, and the command was not run. It is held by \"ann\".");
+        busy.Errors.ShouldContain("The lock \"job\" was not acquired, and the command was not run. It is held by "
+            + "\"ann\".");
         await Says(interrupted.Errors, "waits for the lock");
         interrupted.Terminate();
         (await End(interrupted)).ExitCode.ShouldBe(143);
@@ -42,7 +43,8 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
 
         await File.WriteAllTextAsync(Path.Combine(user.Path, "not-on-the-path"), "#!/bin/sh\n");
         await Bash.Succeeds(user.Path, "chmod +x not-on-the-path");
-        (await user.Ends(127, [.. locking, "--timeout", "1ms", "--", "not-on-the-path"])).Errors.ShouldContain(line => line.Contains("cannot be started"));
+        (await user.Ends(127, [.. locking, "--timeout", "1ms", "--", "not-on-the-path"]))
+            .Errors.ShouldContain(line => line.Contains("cannot be started"));
     });
 
     [FactWith(Needs.Shell)]
@@ -59,6 +61,7 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
         (lost.ExitCode, lost.Output).ShouldBe((4, $"token {token}"));
         lost.Errors.ShouldContain(line => line.Contains("The lock \"job\" was lost"));
         node.Resume();
-        long.Parse((await user.Succeeds("lock", "job", "--", "sh", "-c", SaysToken))["token ".Length..]).ShouldBeGreaterThan(long.Parse(token));
+        long.Parse((await user.Succeeds("lock", "job", "--", "sh", "-c", SaysToken))["token ".Length..])
+            .ShouldBeGreaterThan(long.Parse(token));
     });
 }

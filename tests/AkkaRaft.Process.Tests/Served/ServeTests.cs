@@ -27,7 +27,8 @@ public sealed class ServeTests(ITestOutputHelper output) : ServedTest(output)
         user.NameTheNodes(cluster: "restored");
         var (read, watch) = (user.Succeeds("kv", "get", "a"), user.Ends(1, "kv", "watch", "--after", revision));
         (await read).ShouldBe("1");
-        (await watch).Errors.ShouldContain(line => line.Contains($"The changes after revision {revision} are not available"));
+        (await watch)
+            .Errors.ShouldContain(line => line.Contains($"The changes after revision {revision} are not available"));
     });
 
     [FactWith(Needs.Shell)]
@@ -49,12 +50,14 @@ public sealed class ServeTests(ITestOutputHelper output) : ServedTest(output)
 
         (await Repeated("kv", "get", "a")).ShouldBe("1");
 
-        string[] Serving(int node) => lines[0].Replace("--id 1", $"--id {node}").Replace("/var/lib/akkaraft", $"data-{node}").Split(' ')[2..];
+        string[] Serving(int node) =>
+            lines[0].Replace("--id 1", $"--id {node}").Replace("/var/lib/akkaraft", $"data-{node}").Split(' ')[2..];
 
         // A busy machine may have an election at any moment.
         async Task<string> Repeated(params string[] arguments)
         {
-            var run = await Eventually.Holds(string.Join(' ', arguments), () => user.Run(arguments), run => run.ExitCode is not (3 or 4), Patience);
+            var run = await Eventually.Holds(string.Join(' ', arguments), () => user.Run(arguments), run =>
+                run.ExitCode is not (3 or 4), Patience);
             run.ExitCode.ShouldBe(0, $"{run}");
             return run.Output;
         }
@@ -67,9 +70,11 @@ public sealed class ServeTests(ITestOutputHelper output) : ServedTest(output)
         string[] at = ["--cluster", "hashmap", "--group", "default", "--peers", cluster.Peers];
 
         var runs = await Task.WhenAll(
-            ToolProgram.Run(["kv", "put", "a", "1", .. at]), ToolProgram.Run(["lock", "a", .. at, "--", "echo", "ran"]));
+            ToolProgram.Run(["kv", "put", "a", "1", .. at]),
+                ToolProgram.Run(["lock", "a", .. at, "--", "echo", "ran"]));
 
         runs.ShouldAllBe(run => run.ExitCode == 3 && run.Output == ""
-            && run.Errors.Any(line => line.Contains("The group default of cluster hashmap is not a coordination group")));
+            && run.Errors.Any(line =>
+                line.Contains("The group default of cluster hashmap is not a coordination group")));
     });
 }

@@ -10,12 +10,14 @@ internal sealed class ServedFolder(string folder) : IAsyncDisposable
 
     public string AddressOf(int node) => $"127.0.0.1:{_firstPort + node - 1}";
 
-    public string Peers(int nodes = 1) => string.Join(',', Enumerable.Range(1, nodes).Select(node => $"{node}={AddressOf(node)}"));
+    public string Peers(int nodes = 1) =>
+        string.Join(',', Enumerable.Range(1, nodes).Select(node => $"{node}={AddressOf(node)}"));
 
     /// <summary>From now on the client commands need no options, as with the default port.</summary>
     public void NameTheNodes(int nodes = 1, string cluster = "coordination") => File.WriteAllText(
         System.IO.Path.Combine(folder, "appsettings.json"),
-        $$"""{ "Raft": { "ClusterId": "{{cluster}}", "GroupId": "coordination", "ContactPoints": ["{{Peers(nodes).Replace(",", "\", \"")}}"] } }""");
+        $$"""{ "Raft": { "ClusterId": "{{cluster}}", "GroupId": "coordination", "ContactPoints": ["{{Peers(nodes)
+            .Replace(",", "\", \"")}}"] } }""");
 
     public ChildProcess Start(params string[] arguments)
     {
@@ -45,11 +47,13 @@ internal sealed class ServedFolder(string folder) : IAsyncDisposable
     }
 
     public static async Task<HashmapRun> End(ChildProcess process) => new(
-        await process.Exited.WaitAsync(ClusterTest.Patience), string.Join('\n', process.Output.Lines), process.Errors.Lines);
+        await process.Exited.WaitAsync(ClusterTest.Patience), string.Join('\n', process.Output.Lines),
+            process.Errors.Lines);
 
     /// <summary>Waits for a line, and returns what follows its start.</summary>
     public static async Task<string> Says(OutputLog log, string start) =>
-        (await log.WaitFor($"\"{start}\"", line => line.StartsWith(start, StringComparison.Ordinal), ClusterTest.Patience))[start.Length..];
+        (await log.WaitFor($"\"{start}\"", line =>
+            line.StartsWith(start, StringComparison.Ordinal), ClusterTest.Patience))[start.Length..];
 
     public async ValueTask DisposeAsync()
     {

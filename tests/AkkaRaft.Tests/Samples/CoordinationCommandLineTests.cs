@@ -13,7 +13,8 @@ public sealed class CoordinationCommandLineTests
         var parsed = Root().Parse(line);
 
         parsed.Errors.ShouldBeEmpty();
-        var help = parsed.CommandResult.Command.Options.ToDictionary(option => option.Name, option => option.Description!);
+        var help = parsed.CommandResult.Command.Options.ToDictionary(option => option.Name, option =>
+            option.Description!);
         help["--peers"].ShouldEndWith("else 1=127.0.0.1:4251]");
         help["--cluster"].ShouldEndWith("else coordination]");
         help["--group"].ShouldEndWith("else coordination]");
@@ -21,7 +22,8 @@ public sealed class CoordinationCommandLineTests
 
     [Fact]
     public void An_applications_own_program_does_not_get_them() =>
-        OperatorCommands.Create(new("hashmap", 4050)).Select(command => command.Name).Intersect(["serve", "kv", "lock"]).ShouldBeEmpty();
+        OperatorCommands.Create(new("hashmap", 4050)).Select(command => command.Name).Intersect(["serve", "kv", "lock"])
+            .ShouldBeEmpty();
 
     [Theory]
     [InlineData("serve --peers 1,2,3")]
@@ -50,7 +52,8 @@ public sealed class CoordinationCommandLineTests
     [Theory]
     [InlineData(0, "The key is empty."), InlineData(513, "The key has 1026 bytes in UTF-8, and may have 1024.")]
     public void A_key_has_1_to_1024_bytes(int letters, string error) =>
-        Root().Parse(["kv", "get", new string('ä', letters)]).Errors.ShouldHaveSingleItem().Message.ShouldStartWith(error);
+        Root().Parse(["kv", "get", new string('ä', letters)]).Errors.ShouldHaveSingleItem()
+            .Message.ShouldStartWith(error);
 
     [Fact]
     public void A_file_beyond_the_largest_value_is_refused()
@@ -67,7 +70,8 @@ public sealed class CoordinationCommandLineTests
     static Command Root()
     {
         var root = new Command("akkaraft");
-        foreach (var command in OperatorCommands.Create(new("akkaraft", 0) { ServesAnyGroup = true })) root.Add(command);
+        foreach (var command in OperatorCommands.Create(new("akkaraft", 0) { ServesAnyGroup = true }))
+            root.Add(command);
         return root;
     }
 }
