@@ -97,6 +97,6 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
     }
 
     TableWatch Watch(Func<IAsyncEnumerable<string[]>> rows, GroupId? group = null, TimeProvider? time = null) => new(
-        new RaftDashboardTable("Things", ["Name"], (_, _) => rows()) { Group = group }, one.Client, time
-            ?? TimeProvider.System);
+        new RaftDashboardTable("Things", ["Name"], (_, _) => rows()) { Group = group }, one.Client,
+        time ?? TimeProvider.System);
 }
