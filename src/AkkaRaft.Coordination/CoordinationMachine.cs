@@ -33,8 +33,9 @@ public sealed class CoordinationMachine : TableStateMachine
         _leases = Table<long, StoredLease>("leases");
         _locks = new LockQueues(Table<(string, long), StoredClaim>("lock queues"),
             Table<(long, long), ClaimPlace>("claims"), ChangeFeed<LockChanged>(LockFeed), NextToken);
-        _keys = new KeySpace(Table<string, byte[]>("keys"), Table<(long, string), bool>("leased keys"),
-            Cell("used bytes", 0L), Cell("quota", KeyLimits.DefaultQuota), ChangeFeed<byte[]>(KeyFeed));
+        _keys = new KeySpace(Table<string, ReadOnlyMemory<byte>>("keys"),
+            Table<(long, string), bool>("leased keys"), Cell("used bytes", 0L), Cell("quota", KeyLimits.DefaultQuota),
+            ChangeFeed<byte[]>(KeyFeed));
 
         Command((GrantLease grant) => Renew(GroupHistory.Revision, grant.Duration));
         Command((RenewLease renew) => Live(renew.Id) is { } lease && Renew(renew.Id, lease.Duration) != 0);
@@ -51,7 +52,7 @@ public sealed class CoordinationMachine : TableStateMachine
 
         Query((GetGrants get) => new Grants(_locks.GrantedAfterWait(get.Lease), FeedPosition));
         Query((GetHolders get) => new Holders([.. _locks.Holders(get.From).Take(get.Limit)], FeedPosition));
-        Query((GetKey get) => _keys.Find(get.Key)?.Bytes);
+        Query((GetKey get) => _keys.Find(get.Key)?.Bytes.ToArray());
         Query((GetKeys get) => _keys.Page(get, GroupHistory.Revision));
         Query((GetQuota _) => _keys.Quota);
         Query((GetWatchStart get) => new WatchStart(GroupHistory.PositionAfter(

@@ -29,6 +29,10 @@ public sealed class KeyOperation
     public static KeyOperation Put(string key, string value, KeyLease? lease = null) =>
         Put(key, KeyLimits.BytesOf(value), lease);
 
+    /// <summary>Writes a value. Unlike in a put, the key keeps the lease that it has.</summary>
+    public static KeyOperation Replace(string key, ReadOnlySpan<byte> value) =>
+        new(KeyOperationKind.Put, key, KeyLimits.Checked(value).ToArray(), SameLease);
+
     /// <summary>Deletes a key, if it exists.</summary>
     public static KeyOperation Delete(string key) => new(KeyOperationKind.Delete, key);
 

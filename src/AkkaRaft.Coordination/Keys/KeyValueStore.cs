@@ -71,8 +71,7 @@ public sealed class KeyValueStore
     public async Task<bool> CompareAndSet(string key, long expectedRevision, ReadOnlyMemory<byte> value,
         KeyLease? lease = null, CancellationToken cancellationToken = default)
     {
-        var put = new KeyOperation(KeyOperationKind.Put, key, KeyLimits.Checked(value.Span).ToArray(),
-            lease?.Id ?? KeyOperation.SameLease);
+        var put = lease is null ? KeyOperation.Replace(key, value.Span) : KeyOperation.Put(key, value.Span, lease);
         return (await Transact([KeyCondition.RevisionIs(key, expectedRevision)], [put], null, cancellationToken))
             .Succeeded;
     }

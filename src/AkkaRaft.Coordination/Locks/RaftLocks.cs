@@ -12,7 +12,7 @@ namespace AkkaRaft.Coordination;
 /// </summary>
 public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDisposable
 {
-    const int HoldersPerPage = 1000;
+    const int HoldersPerPage = 250;
 
     readonly Lock _gate = new();
     readonly Connection _group;

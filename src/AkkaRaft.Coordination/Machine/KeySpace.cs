@@ -1,17 +1,20 @@
 namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>The keys and their values. Each command that changes some publishes them as one revision.</summary>
-internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, string Key), bool> leased,
+internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(long Lease, string Key), bool> leased,
     Cell<long> used, Cell<long> quota, ChangeFeed<byte[]> changes)
 {
     /// <summary>A page ends with the entry that reaches this size.</summary>
     const int PageBytes = 1024 * 1024;
 
+    // For the row of a single put, which the table and the feed copy.
+    readonly byte[] _buffer = new byte[4096];
+
     public KeyQuota Quota => new(used.Value, quota.Value);
 
     public void SetQuota(long bytes) => quota.Value = bytes;
 
-    public StoredKey? Find(string key) => StoredKey.In(keys.GetValueOrDefault(key));
+    public StoredKey? Find(string key) => keys.TryGetValue(key, out var row) ? new StoredKey(row) : null;
 
     public KeyPage Page(GetKeys get, long revision)
     {
@@ -32,7 +35,7 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
     {
         var key = put.Key;
         var old = Find(key);
-        var write = new Write(key, old, StoredKey.After(old, put.Value, revision, lease: 0));
+        var write = new Write(key, old, StoredKey.After(old, put.Value, revision, lease: 0, _buffer));
         return TryWrite([write], revision) ? PutKey.Result(revision) : PutKey.Result(used.Value, quota.Value);
     }
 
@@ -94,7 +97,8 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
     static long SizeOf(string key, StoredKey? stored) =>
         stored is null ? 0 : KeyLimits.SizeOf(key, stored.Value.Value.Length);
 
-    TableRange<string, byte[]> WithPrefix(string prefix) => prefix.Length == 0 ? keys : keys.Prefix(prefix);
+    TableRange<string, ReadOnlyMemory<byte>> WithPrefix(string prefix) =>
+        prefix.Length == 0 ? keys : keys.Prefix(prefix);
 
     /// <returns>False if the writes would grow the store beyond its quota. Shrinking it is always allowed.</returns>
     bool TryWrite(ReadOnlySpan<Write> writes, long revision)
@@ -111,7 +115,8 @@ internal sealed class KeySpace(Table<string, byte[]> keys, Table<(long Lease, st
             if (stored is { Lease: not 0 and var lease }) leased[(lease, key)] = true;
             if (stored is { Bytes: var row }) keys[key] = row;
             else keys.Remove(key);
-            KeyChanged.Publish(changes, key, stored?.Bytes, revision, isLast: place == writes.Length - 1);
+            KeyChanged.Publish(changes, key, (stored?.Bytes ?? default).Span, revision,
+                isLast: place == writes.Length - 1);
         }
 
         return true;

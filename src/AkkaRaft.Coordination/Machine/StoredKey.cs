@@ -3,14 +3,13 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>
-/// A key's row: four little-endian 64-bit numbers, then the value. Rows and changes are plain bytes, since a put that
-/// writes them as JSON takes several times the CPU.
+/// A key's row: four little-endian 64-bit numbers, then the value.
 /// </summary>
-internal readonly struct StoredKey(byte[] bytes)
+internal readonly struct StoredKey(ReadOnlyMemory<byte> bytes)
 {
     const int HeaderBytes = 4 * sizeof(long);
 
-    public byte[] Bytes => bytes;
+    public ReadOnlyMemory<byte> Bytes => bytes;
 
     public long Created => Number(0);
 
@@ -20,22 +19,24 @@ internal readonly struct StoredKey(byte[] bytes)
 
     public long Lease => Number(3);
 
-    public ReadOnlyMemory<byte> Value => bytes.AsMemory(HeaderBytes);
+    public ReadOnlyMemory<byte> Value => bytes[HeaderBytes..];
 
     public static StoredKey? In(byte[]? bytes) => bytes is null ? null : new StoredKey(bytes);
 
-    /// <summary>What a put makes of a key.</summary>
-    public static StoredKey After(StoredKey? old, ReadOnlySpan<byte> value, long revision, long lease)
+    /// <summary>What a put makes of a key, in <paramref name="buffer"/> if it fits.</summary>
+    public static StoredKey After(StoredKey? old, ReadOnlySpan<byte> value, long revision, long lease,
+        byte[]? buffer = null)
     {
-        var bytes = new byte[HeaderBytes + value.Length];
+        var length = HeaderBytes + value.Length;
+        var bytes = buffer?.Length >= length ? buffer : new byte[length];
         ReadOnlySpan<long> numbers = [old?.Created ?? revision, revision, (old?.Version ?? 0) + 1, lease];
         for (var place = 0; place < numbers.Length; place++)
             BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(place * sizeof(long)), numbers[place]);
         value.CopyTo(bytes.AsSpan(HeaderBytes));
-        return new StoredKey(bytes);
+        return new StoredKey(bytes.AsMemory(0, length));
     }
 
     public KeyEntry At(string key) => new(key, Value, Revision, Created, Version, Lease);
 
-    long Number(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(place * sizeof(long)));
+    long Number(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[(place * sizeof(long))..]);
 }

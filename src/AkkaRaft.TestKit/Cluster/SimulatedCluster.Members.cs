@@ -204,11 +204,13 @@ public sealed partial class SimulatedCluster
         if (promoted.Count > 0) yield return new Configuration([.. configuration.Voters, .. promoted]).Quorum;
     }
 
-    /// <summary>The nodes with all committed entries on an intact disk.</summary>
+    /// <summary>
+    /// The nodes with all committed entries on an intact disk. An empty disk never counts: it looks like a wiped one.
+    /// </summary>
     HashSet<NodeId> Holders(SimulatedNode? without)
     {
         var last = _history.View.Nodes.Select(node => node.State?.CommitIndex ?? LogIndex.Zero).Append(_committed)
-            .Max();
+            .Append(LogIndex.Zero.Next).Max();
         return [.. _nodes.Where(node => node != without && !node.IsWiped && node.View.Disk.Last.Index >= last
             && !node.View.Disk.IsLogVoid).Select(node => node.Id)];
     }

@@ -61,6 +61,8 @@ internal sealed class SimulatedHost
 
     public bool IsPaused { get; private set; }
 
+    public int Pauses { get; private set; }
+
     /// <summary>Shares Hyperion's compiled code: much quicker, nearly equivalent.</summary>
     public bool SharesCode { get; init; } = true;
 
@@ -99,6 +101,7 @@ internal sealed class SimulatedHost
     {
         if (!IsUp || IsPaused) return;
         IsPaused = true;
+        Pauses++;
         Kernel.HoldReady(this);
     }
 

@@ -28,7 +28,8 @@ internal static class KeyWrites
                 conditions.Add(KeyCondition.IsMissing(name));
             }
 
-            var put = KeyOperation.Put(name, KeyArguments.Value(result.GetValue(value), result.GetValue(file)));
+            var bytes = KeyArguments.Value(result.GetValue(value), result.GetValue(file));
+            var put = conditions.Count > 0 ? KeyOperation.Replace(name, bytes) : KeyOperation.Put(name, bytes);
             return async (keys, asJson) => await keys.Transact(conditions, [put]) is { Succeeded: true } done
                 ? Print(asJson, done.Revision, new() { ["succeeded"] = true, ["revision"] = done.Revision })
                 : ConditionFailed(name, asJson);

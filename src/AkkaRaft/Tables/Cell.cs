@@ -24,5 +24,6 @@ public sealed class Cell<T>
     }
 
     // A copy: a handler that changed the object itself would change this node alone.
-    T Initial => _initial is null ? _initial : (T)_store.Codec.Decode(_store.Codec.Encode(_initial, Formats.Tables));
+    T Initial => _initial is null or ReadOnlyMemory<byte> ? _initial
+        : (T)_store.Codec.Decode(_store.Codec.Encode(_initial, Formats.Tables));
 }

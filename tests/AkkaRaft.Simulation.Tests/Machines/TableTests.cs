@@ -47,6 +47,19 @@ public sealed class TableTests : IDisposable
     }
 
     [Fact]
+    public void Read_only_bytes_are_copied_when_written_and_not_when_read()
+    {
+        byte[] buffer = [1, 2, 3];
+        _tester.Do(machine => machine.Files[1] = buffer);
+        buffer[0] = 9;
+        _tester.Do(machine => machine.Files[2] = machine.Key.Value);
+
+        var files = _tester.Machine.Files;
+        files.Values.Select(file => Convert.ToHexString(file.Span)).ShouldBe(["010203", ""]);
+        files[1].Span.Overlaps(files[1].Span).ShouldBeTrue();
+    }
+
+    [Fact]
     public void A_query_may_return_a_range() => string.Concat(_tester.Query(new Rows())).ShouldBe("[ab, 2][abc, 3]");
 
     [Fact]

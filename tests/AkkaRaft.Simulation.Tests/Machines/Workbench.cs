@@ -27,6 +27,8 @@ public sealed class Workbench : TableStateMachine
         Words = Table<string, int>("words");
         Sales = Table<(string Buyer, int Year, long Number), Account?>("sales");
         Baskets = Table<string, Basket>("baskets");
+        Files = Table<int, ReadOnlyMemory<byte>>("files");
+        Key = Cell<ReadOnlyMemory<byte>>("key");
         Main = Cell("main", new Account());
         Command((Run _) => Next(this)?.ToString());
         Query((Rows _) => Words.Prefix("ab"));
@@ -38,6 +40,10 @@ public sealed class Workbench : TableStateMachine
     public Table<(string Buyer, int Year, long Number), Account?> Sales { get; }
 
     public Table<string, Basket> Baskets { get; }
+
+    public Table<int, ReadOnlyMemory<byte>> Files { get; }
+
+    public Cell<ReadOnlyMemory<byte>> Key { get; }
 
     public Cell<Account> Main { get; }
 

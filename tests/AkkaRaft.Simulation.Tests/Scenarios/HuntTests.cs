@@ -106,6 +106,10 @@ public sealed class HuntTests(ITestOutputHelper output)
         { "coordination", nameof(Faults.All), 13 },
     };
 
+    [Fact]
+    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met() =>
+        new Hunt("coordination", nameof(Faults.Members), seconds: 2).RunOne(402874, null, null).ShouldBe(0);
+
     static void HuntFixedSeeds(long count)
     {
         try

@@ -21,7 +21,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
 
     readonly SimulationRandom _random = cluster.Random.For("coordinators");
     readonly List<Process> _processes = [];
-    readonly List<(SimulatedHost Host, RaftLock Lock)> _owners = [];
+    readonly List<(SimulatedHost Host, int Pauses, RaftLock Lock)> _owners = [];
     long _lastToken;
 
     public void KeepRunning()
@@ -103,14 +103,15 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
     {
         _owners.RemoveAll(owner => !owner.Host.IsUp || owner.Lock.Lost.IsCancellationRequested);
         // A paused process cannot run its timer, and one that has just resumed may not have run it yet.
-        if (_owners.Find(owner => owner.Lock.IsHeld) is { Lock: not null } other)
+        // Any other owner must have got its signal.
+        if (_owners.Find(owner => owner.Host.Pauses == owner.Pauses || owner.Lock.IsHeld) is { Lock: not null } other)
             cluster.Fail("two owners", $"{host.Name} got token {held.FencingToken} while {other.Host.Name} holds "
                 + $"token {other.Lock.FencingToken}");
         // Across a recovery the order depends on wall clocks, which are wrong here.
         if (held.FencingToken <= _lastToken && cluster.Counters.Recoveries == 0)
             cluster.Fail("fencing tokens grow", $"{host.Name} got {held.FencingToken} after {_lastToken}");
         _lastToken = held.FencingToken;
-        _owners.Add((host, held));
+        _owners.Add((host, host.Pauses, held));
     }
 
     /// <summary>Most watches are canceled after a while, and resume from their revision when the run ends.</summary>

@@ -137,7 +137,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
                 + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");
         // What cannot be read back fails this command, instead of stopping every node or reader later.
-        if (value is not byte[] plain || !payload.Bytes.Span.Overlaps(plain)) Codec.Decode(payload);
+        if (!Codec.PassesThrough(value)) Codec.Decode(payload);
         return EntryFormat.Write(payload);
     }
 }

@@ -14,6 +14,9 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">As above.</exception>
     Payload EncodeBorrowed(object value, int format) => Encode(value, format);
 
+    /// <summary>Whether the value is a <c>byte[]</c> that is its own payload.</summary>
+    bool PassesThrough(object value) => false;
+
     /// <summary>Serializes for nodes that may have other versions of the types.</summary>
     /// <exception cref="PayloadUnwritableException">As above, or the readers would read it differently.</exception>
     Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) => Encode(value, format);

@@ -45,6 +45,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload EncodeBorrowed(object value, int format) => Write(value, format, readers: null, borrows: true);
 
+    public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
+
     public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
         Readable(Write(value, format, readers), value.GetType(), format);
 
@@ -55,7 +57,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false)
     {
         ArgumentNullException.ThrowIfNull(value);
-        if (readers is null && value.GetType() == typeof(byte[]) && _plainBytesId.Value is { } id)
+        if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
             return new Payload(id, "", borrows ? (byte[])value : ((byte[])value).AsSpan().ToArray());
         var type = Admitted(value);
         var own = types.Admits(type) ? BoundTo(type) : null;

@@ -51,4 +51,10 @@ internal readonly struct Row(byte[] bytes)
 }
 
 /// <summary>What a payload says of its bytes. A table has few forms, so its rows only refer to them.</summary>
-internal readonly record struct ValueForm(int SerializerId, string Manifest);
+internal readonly record struct ValueForm(int SerializerId, string Manifest)
+{
+    /// <summary>Bytes that no serializer has seen. The id is that of Akka's serializer for <c>byte[]</c>.</summary>
+    public static readonly ValueForm Bytes = new(4, "raw");
+
+    public static ValueForm Of(Payload value) => new(value.SerializerId, value.Manifest);
+}

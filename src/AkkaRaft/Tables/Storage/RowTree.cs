@@ -50,7 +50,7 @@ internal sealed class RowTree
             children[child] = Own(children[child]);
             if (children[child].Count == Width)
             {
-                node.Split(child);
+                node.Split(child, key);
                 child = node.ChildFor(key);
             }
 
@@ -162,6 +162,7 @@ internal sealed class RowTree
         {
             var (low, high) = (Children is null ? 0 : 1, Count - 1);
             var head = HeadOf(key);
+            if (high >= low && _heads[high] < head) return ~Count;
             while (low <= high)
             {
                 var middle = (low + high) >>> 1;
@@ -200,12 +201,14 @@ internal sealed class RowTree
             Truncate(Count - 1);
         }
 
-        public void Split(int child)
+        public void Split(int child, ReadOnlySpan<byte> next)
         {
             var left = Children![child];
             var right = new Node(owner, left.Children is null);
-            right.Append(left, Width / 2);
-            left.Truncate(Width / 2);
+            // Ascending keys never fill the left node up again.
+            var kept = child == Count - 1 && left.FirstNotBelow(next) == Width ? Width - 2 : Width / 2;
+            right.Append(left, kept);
+            left.Truncate(kept);
             // Only the key: the value would stay in memory after its row is gone.
             Insert(child + 1, Row.Of(right.Rows[0].Key, Row.NoValue, []), right);
         }

@@ -18,13 +18,16 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public RowTree Rows { get; set; } = new();
 
-    public Row RowOf(ReadOnlySpan<byte> key, Payload? value)
+    public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
+        : RowOf(key, ValueForm.Of(value), value.Bytes.Span);
+
+    public Row RowOf(ReadOnlySpan<byte> key, ValueForm form, ReadOnlySpan<byte> value)
     {
-        if (value is null) return Row.Of(key, Row.NoValue, []);
-        var form = new ValueForm(value.SerializerId, value.Manifest);
         if (_forms.IndexOf(form) is var place && place < 0) (place, _forms) = (_forms.Length, _forms.Add(form));
-        return Row.Of(key, place + 1, value.Bytes.Span);
+        return Row.Of(key, place + 1, value);
     }
+
+    public bool HasBytes(Row row) => row.Form != Row.NoValue && _forms[row.Form - 1] == ValueForm.Bytes;
 
     public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
 

@@ -22,7 +22,8 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
 
     public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
 
-    public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>();
+    public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>()
+        .Select(type => type == typeof(ReadOnlyMemory<byte>) ? typeof(byte[]) : type);
 
     public long? Bytes => _tables.Values.Sum(table => table.Rows.Bytes);
 
@@ -44,9 +45,10 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         return null;
     }
 
-    /// <summary>A new object at each call.</summary>
+    /// <summary>A new object at each call, except for read-only bytes: nothing changes a row.</summary>
     public TValue Decode<TValue>(StoredTable table, Row row)
     {
+        if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
         try
         {
             return (TValue)Decode(table.ValueOf(row), typeof(TValue))!;
@@ -58,13 +60,15 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         }
     }
 
-    public void Put(StoredTable table, ReadOnlySpan<byte> key, object? value)
+    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value)
     {
         RequireWriter(table);
         // Serializing runs lazy sequences, whose lookups would reuse the key's buffer.
         Span<byte> ownKey = stackalloc byte[key.Length];
         key.CopyTo(ownKey);
-        var row = table.RowOf(ownKey, value is null ? null : Encode(table, value));
+        var row = typeof(TValue) == typeof(ReadOnlyMemory<byte>)
+            ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
+            : table.RowOf(ownKey, value is null ? null : Encode(table, value));
         Remember((table, row, table.Rows.Put(row), null));
     }
 
@@ -173,7 +177,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
                 declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
             images.Sum(image => image.Rows.Count),
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
-                () => TableImage.ValueOf(row, image.Forms) is { } value ? codec.Decode(value) : null))));
+                () => Decode(TableImage.ValueOf(row, image.Forms), codec)))));
     }
 
     // A cell's initial value is stored nowhere, and handlers and queries see it all the same.
@@ -181,7 +185,8 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     {
         if (table is not { Initial: { } initial, Rows.Count: 0 }) return table.Freeze();
         var written = new StoredTable(table.Name, table.KeyShape);
-        written.Rows.Put(written.RowOf([], codec.Encode(initial, Formats.Tables)));
+        written.Rows.Put(initial is ReadOnlyMemory<byte> bytes ? written.RowOf([], ValueForm.Bytes, bytes.Span)
+            : written.RowOf([], codec.Encode(initial, Formats.Tables)));
         return written.Freeze();
     }
 
@@ -236,9 +241,13 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         }
     }
 
+    static object? Decode(Payload? stored, IPayloadCodec codec) => stored is null ? null
+        : ValueForm.Of(stored) == ValueForm.Bytes ? stored.Bytes.ToArray() : codec.Decode(stored);
+
     object? Decode(Payload? stored, Type type)
     {
-        var value = stored is null ? null : Codec.Decode(stored);
+        var value = Decode(stored, Codec);
+        if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) return new ReadOnlyMemory<byte>(bytes);
         return type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type)) ? value
             : TypedResults.Widened(value, type)
             ?? throw new InvalidCastException($"it is {value?.GetType().ToString() ?? "null"}, not {type}.");
