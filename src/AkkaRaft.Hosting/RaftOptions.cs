@@ -64,6 +64,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.OnHandlerError" />
     public RaftHandlerError? OnHandlerError { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.TableStore" />
+    public RaftTableStore? TableStore { get; set; }
+
     /// <inheritdoc cref="RaftSettings.StateCheck" />
     public RaftStateCheckMode? StateCheck { get; set; }
 

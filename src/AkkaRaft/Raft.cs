@@ -184,6 +184,7 @@ public sealed class Raft : IExtension
                 LogJournal = RaftDispatcher.Run(stores.LogJournal),
                 SnapshotStore = stores.SnapshotStore is { } snapshots ? RaftDispatcher.Run(snapshots) : null,
                 SnapshotPlace = stores.SnapshotPlace,
+                HasSnapshotFiles = stores.HasSnapshotFiles,
                 Codec = PayloadCodec.Get(_system),
                 Outbox = outbox,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),

@@ -14,8 +14,13 @@ public static class Hunts
 
     static readonly Faults LongJoins = Joins.Plus(Everywhere);
 
+    const string OnDisk = "-on-disk";
+
     public static readonly IReadOnlyList<string> Machines =
-        ["map", "register", "counter", "tables", "actions", "coordination"];
+    [
+        "map", "register", "counter", "tables", "actions", "coordination", $"tables{OnDisk}", $"actions{OnDisk}",
+        $"coordination{OnDisk}",
+    ];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
@@ -45,6 +50,17 @@ public static class Hunts
     static readonly SequentialModel Counter = new CounterModel(input => input is Increase more ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
 
     public static Action<Scenario> Of(string machine, Faults faults) =>
+        machine.EndsWith(OnDisk, StringComparison.Ordinal)
+            ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
+            : InMemory(machine, faults);
+
+    static void MoveToDisk(Scenario cluster)
+    {
+        var own = cluster.ChangeSettings;
+        cluster.Settings(settings => own(settings).WithTableStore(RaftTableStore.Disk));
+    }
+
+    static Action<Scenario> InMemory(string machine, Faults faults) =>
         Define(machine, faults) + (cluster =>
         {
             cluster.HasOldFormats = machine is not ("tables" or "actions" or "coordination");

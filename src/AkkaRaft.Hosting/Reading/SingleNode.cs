@@ -25,7 +25,7 @@ internal static class SingleNode
     public static RaftSettings InMemory(RaftSettings settings, string system, string address) =>
         Alone(settings, system, address).WithJoin(false).WithAutoJoin(false).WithDiscovery("").WithDataDir("")
             .WithTraceFile("").WithAllowInMemoryJournal(true).WithJournalPluginId("akka.persistence.journal.inmem")
-            .WithSnapshotPluginId("akka.persistence.snapshot-store.inmem");
+            .WithSnapshotPluginId("akka.persistence.snapshot-store.inmem").WithTableStore(RaftTableStore.Memory);
 
     static RaftSettings Alone(RaftSettings settings, string system, string address) => At(settings, address)
         .WithClusterId(settings.ClusterId.Value is null ? new ClusterId(system) : settings.ClusterId);

@@ -20,7 +20,20 @@ internal static class Fingerprints
     /// <summary>The user's text, or the checksum that a real group compares; null if there is neither.</summary>
     public static Fingerprint? Of(SimulatedNode node, ClusterOptions options)
     {
-        if (node.Machine is not { } machine) return null;
+        try
+        {
+            return node.Machine is { } machine ? Of(node, machine, options) : null;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or InvalidDataException
+            && node.Machine?.Replica.Disk is not null)
+        {
+            // Its file is corrupt or closed, so the node starts over.
+            return null;
+        }
+    }
+
+    static Fingerprint? Of(SimulatedNode node, RaftStateMachine machine, ClusterOptions options)
+    {
         if (options.Fingerprint is { } of) return of(machine)?.ToString() is { } text ? new Fingerprint(text) : null;
         if (!(options.CompareSnapshots || machine.Definition.Checksum is not null || machine.Replica.HasTables)
             || machine.Replica.Compare() is not { } state) return null;

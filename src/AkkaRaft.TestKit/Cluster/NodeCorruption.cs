@@ -21,6 +21,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
     public string? Try(NodeFile what, Corruption how, int place)
     {
         if (node.View.Disk.Basis is not { IsOnlyVoter: false } || !IsWithinLimits(what, how)) return null;
+        if (what == NodeFile.Snapshot && TryTables(how, place) is { } row) return row;
         var (folder, blocks) = BlocksOf(what);
         if (blocks.Count == 0) return null;
         var (name, block) = blocks[^(1 + (place % blocks.Count))];
@@ -43,6 +44,22 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
         });
         if (name == SnapshotNames.Directory && how == Corruption.Deletion)
             node.View.Disk.Snapshots.IsDirectoryLost = true;
+    }
+
+    /// <summary>Null unless the newest snapshot is in a file of tables.</summary>
+    public string? TryTables(Corruption how, int place)
+    {
+        if (SnapshotDirectory.NewestOf(node.View.Disk.Snapshots.Slots)?.Tables is not { File: var number }) return null;
+        var (folder, name) = (Data.Snapshots(group), SnapshotNames.OfTables(number));
+        folder.FindRows(name)?.Corrupt(place, how);
+        if (how == Corruption.Deletion)
+        {
+            folder.Lose(name);
+            Data.Lost.Add(name);
+        }
+
+        _hurt.Add(NodeFile.Snapshot);
+        return $"a row of {folder.Path}/{name}";
     }
 
     public void Forget() => _hurt.Clear();

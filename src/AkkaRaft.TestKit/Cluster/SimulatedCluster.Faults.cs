@@ -199,6 +199,8 @@ public sealed partial class SimulatedCluster
         _trace.Note(Now, $"n{node}", "start");
         Observer?.Starts(started);
         var settings = _settings.WithNodeId(started.Id);
+        if (settings.TableStore == RaftTableStore.Disk && started.SwitchesToMemory())
+            settings = settings.WithTableStore(RaftTableStore.Memory);
         var machine = started.RunsNext ? _options.NextStateMachine! : _options.StateMachine;
         started.Boot(started.Joins && !_options.AutoJoin ? settings.WithMembers().WithJoin(true) : settings, machine);
     }

@@ -67,6 +67,7 @@ public sealed partial class SimulatedCluster
     bool TryDamage(SimulatedNode node, SnapshotSlot slot, int chunk)
     {
         if (!HasDataFolders) return node.Disk.Contents.Damage(ChunksId(node, slot.Number), chunk);
+        if (slot.Tables is not null) return node.Corruption.TryTables(Corruption.FlippedBit, chunk - 1) is not null;
         var offset = (chunk - 1L) * _settings.SnapshotStoreChunkBytes;
         if (offset >= slot.Snapshot.Length) return false;
         node.Disk.Data.Snapshots(GroupId).Find(SnapshotNames.OfSlot(slot.Number))

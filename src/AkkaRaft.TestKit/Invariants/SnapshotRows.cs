@@ -1,5 +1,5 @@
-using System.IO.Hashing;
 using AkkaRaft.Journals;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.TestKit.Invariants;
 
@@ -74,7 +74,7 @@ internal sealed class SnapshotRows
     {
         if (_ofFile is not null) return _ofFile(slot);
         _slots.TryGetValue(slot.Number, out var chunks);
-        var hash = new XxHash64();
+        var hash = new SnapshotChecksum();
         long length = 0;
         for (var number = 1; number <= slot.Chunks; number++)
         {
@@ -89,7 +89,7 @@ internal sealed class SnapshotRows
 
         if (length != slot.Snapshot.Length)
             return $"its chunks have {length} bytes together, not {slot.Snapshot.Length}";
-        var checksum = hash.GetCurrentHashAsUInt64();
+        var checksum = hash.Value;
         return checksum == slot.Snapshot.Checksum
             ? null
             : $"its chunks have the checksum {checksum:x16}, not {slot.Snapshot.Checksum:x16}";

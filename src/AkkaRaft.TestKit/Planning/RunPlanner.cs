@@ -36,7 +36,7 @@ internal static class RunPlanner
             AutoJoin = scenario.HasAutoJoin,
             UpgradesLibrary = hasOldFormats && upgrades,
             Upgrades = upgrades,
-            SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3),
+            SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3) && !scenario.HasTablesOnDisk,
             // The last fault may end later.
             Duration = actions.Count > 0 && actions[^1].At > duration ? actions[^1].At : duration,
             HealWithin = scenario.HealTime,

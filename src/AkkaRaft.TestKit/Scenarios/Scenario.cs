@@ -24,6 +24,10 @@ public sealed class Scenario
 
     internal Faults FaultProfile { get; private set; } = TestKit.Faults.All;
 
+    /// <summary>They need a data folder.</summary>
+    internal bool HasTablesOnDisk => ChangeSettings(
+        RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))).TableStore == RaftTableStore.Disk;
+
     internal Func<RaftSettings, RaftSettings> ChangeSettings { get; private set; } = settings => settings;
 
     internal Func<RaftStateMachine, object?>? FingerprintOf { get; private set; }

@@ -1,5 +1,5 @@
-using System.IO.Hashing;
 using AkkaRaft.Journals;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.TestKit.Storage;
 
@@ -36,6 +36,7 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
     /// <summary>Why a power cut would not leave it intact; null also if it was corrupted on purpose.</summary>
     public string? WhyNotWhole(GroupId group, SnapshotSlot slot)
     {
+        if (slot.Tables is { File: var number }) return WhyNotInTables(group, slot, SnapshotNames.OfTables(number));
         var name = SnapshotNames.OfSlot(slot.Number);
         if (Snapshots(group).Find(name) is not { } file) return Lost.Contains(name) ? null : "its file is not there";
         if (file.IsCorrupt) return null;
@@ -43,7 +44,7 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
         try
         {
             using var reader = new SnapshotFile(new SimulatedFile.Handle(file), name, slot);
-            var checksum = XxHash64.HashToUInt64(reader.Read(0, (int)slot.Snapshot.Length).Span);
+            var checksum = SnapshotChecksum.Of(reader.Read(0, (int)slot.Snapshot.Length).Span);
             return checksum == slot.Snapshot.Checksum ? null : $"its file has the checksum {checksum:x16}";
         }
         catch (InvalidDataException wrong)
@@ -62,6 +63,25 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
         if (how != Corruption.Deletion) return;
         folder.Lose(name);
         Lost.Add(name);
+    }
+
+    // The file may be ahead of the slot, and only its latest version says what it should have.
+    string? WhyNotInTables(GroupId group, SnapshotSlot slot, string name)
+    {
+        var folder = Snapshots(group);
+        if (folder.FindRows(name) is not { } file) return Lost.Contains(name) ? null : "its file is not there";
+        if (!file.Keeps(slot.Snapshot.Last.Index.Value)) return "its version is not kept";
+        if (file.IsCorrupt) return null;
+        try
+        {
+            var (latest, checksum) = (StoredNode.Newest(folder, slot)!, new SnapshotChecksum());
+            foreach (var piece in StoredNode.Pieces(folder, latest)) checksum.Append(piece.Span);
+            return checksum.Value == latest.Snapshot.Checksum ? null : $"it has the checksum {checksum.Value:x16}";
+        }
+        catch (InvalidDataException wrong)
+        {
+            return wrong.Message;
+        }
     }
 
     SimulatedFolder At(string path) =>

@@ -1,4 +1,5 @@
 using AkkaRaft.Journals;
+using AkkaRaft.Tables;
 
 namespace AkkaRaft.TestKit.Storage;
 
@@ -8,6 +9,8 @@ namespace AkkaRaft.TestKit.Storage;
 internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> run) : IDiskFolder
 {
     readonly SortedDictionary<string, SimulatedFile> _files = new(StringComparer.Ordinal);
+
+    readonly SortedDictionary<string, SimulatedRows> _tables = new(StringComparer.Ordinal);
 
     // Names that the disk still has, or does not have yet.
     readonly SortedDictionary<string, SimulatedFile> _deleted = new(StringComparer.Ordinal);
@@ -37,13 +40,26 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
 
     public long Bytes => _files.Values.Sum(file => (long)file.Length);
 
-    public IReadOnlyList<string> List() => [.. _files.Keys];
+    public IReadOnlyList<string> List() => [.. _files.Keys, .. _tables.Keys];
 
     /// <summary>Null if there is none.</summary>
     public SimulatedFile? Find(string name) => _files.GetValueOrDefault(name);
 
+    /// <summary>Null if there is none.</summary>
+    public SimulatedRows? FindRows(string name) => _tables.GetValueOrDefault(name);
+
+    public IRowFile OpenRows(string name, RowFileMode mode)
+    {
+        if (mode == RowFileMode.Create) _tables.Add(name, new SimulatedRows(this, random));
+        return new SimulatedRows.Handle(FindRows(name));
+    }
+
     /// <summary>The file is gone for good, though nobody deleted it.</summary>
-    public void Lose(string name) => _files.Remove(name);
+    public void Lose(string name)
+    {
+        _files.Remove(name);
+        _tables.Remove(name);
+    }
 
     public IDiskFile Open(string name) => _files.TryGetValue(name, out var file)
         ? new SimulatedFile.Handle(file)
@@ -120,6 +136,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
 
     public void Delete(string name)
     {
+        if (_tables.Remove(name)) Changed(name);
         if (!_files.Remove(name, out var file)) return;
         _deleted[name] = file;
         Changed(name);
@@ -155,6 +172,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     {
         Life++;
         _files.Clear();
+        _tables.Clear();
         _deleted.Clear();
         _making.Clear();
     }

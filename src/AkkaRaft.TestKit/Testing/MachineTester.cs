@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using System.Runtime.ExceptionServices;
 using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
@@ -185,7 +184,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var (last, bytes) = (snapshot.Last, snapshot.Bytes);
         var next = new HostedMachine(_make, _codec);
         var reader = new SnapshotReader(
-            new StoredSnapshot(new SnapshotMark(last, Configuration.Empty), bytes.Length, XxHash64.HashToUInt64(bytes)),
+            new StoredSnapshot(new SnapshotMark(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
             offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
         Wait(() => next.Run(replica => replica.Form is not null ? replica.Restore(reader, last)
             : throw new InvalidOperationException($"{typeof(T)} restores no snapshots. Register them with Snapshot.")));

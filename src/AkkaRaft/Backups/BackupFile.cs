@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 using Google.Protobuf;
 
 namespace AkkaRaft.Backups;
@@ -55,7 +56,7 @@ internal sealed class BackupFile : IDisposable
     public IEnumerable<ReadOnlyMemory<byte>> Content(int pieceBytes = PieceBytes)
     {
         var piece = new byte[pieceBytes];
-        var checksum = new XxHash64();
+        var checksum = new SnapshotChecksum();
         for (var read = 0L; read < Header.Snapshot.Length;)
         {
             var length = (int)Math.Min(pieceBytes, Header.Snapshot.Length - read);
@@ -65,7 +66,7 @@ internal sealed class BackupFile : IDisposable
             yield return piece.AsMemory(0, length);
         }
 
-        if (checksum.GetCurrentHashAsUInt64() != Header.Snapshot.Checksum)
+        if (checksum.Value != Header.Snapshot.Checksum)
             throw Damaged(_file.Name, "its content was changed while it was read");
     }
 
@@ -84,7 +85,7 @@ internal sealed class BackupFile : IDisposable
         if (rest > header.Snapshot.Length)
             throw Damaged(file.Name, $"it has {rest - header.Snapshot.Length} bytes more than its header says");
 
-        var checksum = new XxHash64();
+        var checksum = new SnapshotChecksum();
         var piece = new byte[PieceBytes];
         for (var left = rest; left > 0;)
         {
@@ -100,7 +101,7 @@ internal sealed class BackupFile : IDisposable
         file.ReadExactly(digest);
         if (!all.GetCurrentHash().AsSpan().SequenceEqual(digest))
             throw Damaged(file.Name, "its SHA-256 is not the one that was written at its end");
-        if (checksum.GetCurrentHashAsUInt64() != header.Snapshot.Checksum)
+        if (checksum.Value != header.Snapshot.Checksum)
             throw Damaged(file.Name, "its content does not have the checksum that the snapshot had");
         all.AppendData(digest);
         return new BackupFile(file, header, contentAt, Convert.ToHexStringLower(all.GetCurrentHash()));

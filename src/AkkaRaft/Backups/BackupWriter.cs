@@ -1,11 +1,11 @@
-using System.IO.Hashing;
 using System.Security.Cryptography;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Backups;
 
 internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDisposable
 {
-    readonly XxHash64 _content = new();
+    readonly SnapshotChecksum _content = new();
     readonly IncrementalHash _all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     long _fileBytes;
@@ -25,7 +25,7 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
     /// <summary>Null if the content does not match the header: the backup is void.</summary>
     public async Task<RaftBackup?> End(CancellationToken cancellation)
     {
-        if (Written != header.Snapshot.Length || _content.GetCurrentHashAsUInt64() != header.Snapshot.Checksum)
+        if (Written != header.Snapshot.Length || _content.Value != header.Snapshot.Checksum)
             return null;
         await Write(_all.GetCurrentHash(), cancellation);
         await stream.FlushAsync(cancellation);

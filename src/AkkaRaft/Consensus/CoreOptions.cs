@@ -55,6 +55,9 @@ internal sealed record CoreOptions
 
     public bool TakesSnapshots { get; init; }
 
+    /// <summary>A snapshot is a flush, which writes only what has changed (<see cref="WriteBuffers"/>).</summary>
+    public bool TablesOnDisk { get; init; }
+
     /// <summary>A node takes a snapshot after so many applied entries, or somewhat earlier.</summary>
     public int SnapshotEntries { get; init; } = 100_000;
 

@@ -55,6 +55,9 @@ internal sealed record Applied(LogIndex Index) : Input
 {
     /// <summary>Something in the state expires by the <see cref="GroupClock"/>.</summary>
     public bool HasDeadlines { get; init; }
+
+    /// <summary>With tables on disk: the size of the write buffer that no flush has taken yet.</summary>
+    public long StateBytes { get; init; }
 }
 
 /// <summary>Answers <see cref="TakeSnapshot"/>: the snapshot is durable.</summary>

@@ -166,6 +166,11 @@ internal sealed class NodeState
 
     public SnapshotMark? Taking { get; set; }
 
+    public WriteBuffers Buffers => field ??= new WriteBuffers(Options);
+
+    /// <summary>Of all entries that the state machine was given since the start.</summary>
+    public long BytesFed { get; set; }
+
     public List<RequestSnapshot> SnapshotRequests { get; } = [];
 
     /// <summary>Bytes that the state machine was given since the last snapshot was begun.</summary>

@@ -31,6 +31,7 @@ internal sealed class ActiveNode
             settings.ToCoreOptions() with
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
+                TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 RestAfter = options.Pulses is null ? null : settings.RestAfter,
                 MaxFormat = Math.Min(settings.MaxFormat, options.Reads),
                 ClusterHash = System.IO.Hashing.XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(settings.ClusterId.Value)),
@@ -357,7 +358,7 @@ internal sealed class ActiveNode
         Agreement.Agreed = applied.Agreed;
         Requests.OnApplied(Failures.OnApplied(applied), Now);
         _context.Metrics.Applied(applied.UpTo - State.Applied);
-        Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines });
+        Step(new Applied(applied.UpTo) { HasDeadlines = applied.HasDeadlines, StateBytes = applied.StateBytes ?? 0 });
         Actions.OnApplied(applied.Actions, applied.Output);
         ExtraSnapshots.OnApplied(applied);
         Checks.OnApplied(applied);

@@ -38,6 +38,7 @@ internal sealed class MachineDriver(NodeContext context)
             Observer = context.Options.Observer,
             Time = context.Options.Time,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
+            TablesOnDisk = context.Settings.TableStore == RaftTableStore.Disk,
         }, context.Self);
     }
 
@@ -67,6 +68,12 @@ internal sealed class MachineDriver(NodeContext context)
                 $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which "
                 + $"need format {Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
                 + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
+        if (machine.TablesSince is not null && context.Settings.TableStore == RaftTableStore.Disk
+            && !context.Options.HasSnapshotFiles)
+            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
+                $"Node \"{context.Id}\" refuses to start: {context.Settings.PathOf(Settings.SettingKeys.TableStore)} = "
+                + "disk needs a data folder with the write-ahead log, and this node keeps its snapshots in a database "
+                + "or plug-in. Nothing was changed. Use memory, or a node with the default storage.");
         if (machine.WhyNoSnapshots is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"Node \"{context.Id}\" refuses to start: the state of its state machine cannot be stored in "

@@ -138,6 +138,10 @@ internal sealed partial class RaftNode
         if (what is not null)
         {
             if (cause is ReplayRequiredException && _active is { } node) return Replay(node, cause.Message);
+            // If the file is corrupt, the next start knows it, and repairs it.
+            if (cause is Tables.TablesUnreadableException)
+                return StartOver(new NodeFault(JournalKind.Snapshots, FaultType.Transient, "its tables cannot be read",
+                    cause.InnerException));
             if (child.Equals(_children.Machine))
                 return _active?.Snapshots.CanRenewMachine(cause) == true
                     ? Stay()

@@ -21,6 +21,8 @@ internal sealed record RaftNodeOptions
 
     public Props? SnapshotStore { get; init; }
 
+    public bool HasSnapshotFiles { get; init; }
+
     public string SnapshotPlace { get; init; } = "";
 
     public required IPayloadCodec Codec { get; init; }

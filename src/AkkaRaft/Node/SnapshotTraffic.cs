@@ -107,7 +107,9 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
     {
         if (input is not SnapshotStored { Snapshot: var taken }) return;
         context.SnapshotTrouble = null;
-        context.Log.Info("node {0}: snapshot at {1}, {2} bytes", context.Id, taken.Last, taken.Length);
+        // Under load there is a flush every few seconds.
+        context.Log.Log(node.State.Options.TablesOnDisk ? LogLevel.DebugLevel : LogLevel.InfoLevel, null,
+            "node {0}: snapshot at {1}, {2} bytes", context.Id, taken.Last, taken.Length);
         context.Publish(new Events.SnapshotTaken(taken.Last, taken.Length, context.Now.Monotonic - _takingSince));
     }
 

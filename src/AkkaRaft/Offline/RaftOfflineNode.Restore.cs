@@ -11,6 +11,8 @@ namespace AkkaRaft;
 /// <content>A node of a new cluster, made from a backup.</content>
 public sealed partial class RaftOfflineNode
 {
+    const long LargeBackup = 128 * 1024 * 1024;
+
     /// <summary>
     /// Makes the data of a new cluster's node from a backup. Restore all initial members from one backup with the same
     /// <see cref="RaftSettings.Members"/>, or restore one and add the others. Use a new cluster id for each restore:
@@ -36,8 +38,11 @@ public sealed partial class RaftOfflineNode
         using var file = BackupFile.Open(backup);
         Refuse(settings, file.Header);
         RefuseUsed(settings);
-        await using (var stores = await OfflineStores.Open(system, settings.WithSnapshotWriteRate(int.MaxValue),
-            isRestoring: true))
+        var writing = settings.WithSnapshotWriteRate(int.MaxValue);
+        // The tool may not know the node's setting. A node in memory reads a file of tables as well as a plain one,
+        // but one on disk reads a plain one into its memory.
+        if (file.Header.Snapshot.Length > LargeBackup) writing = writing.WithTableStore(RaftTableStore.Disk);
+        await using (var stores = await OfflineStores.Open(system, writing, isRestoring: true))
         {
             await Fill(settings, stores, file, RaftSetup.Of(system).Entropy);
             stores.Restored();

@@ -111,10 +111,9 @@ public sealed class RaftStoredData : IDisposable
                     one => one.Id))}]. Name one of them.");
 
             var log = new StoredNode(wal, number, group).ReadLog();
-            var (folder, slots) = (new DiskFolder(data.SnapshotsOf(group)), new SlotDirectory());
-            slots.Recover(SnapshotNames.ReadDirectory(folder));
-            var opened = new RaftStoredData(path, slots.Newest?.Snapshot, () =>
-                StoredNode.Pieces(folder, slots.Newest!),
+            var folder = new DiskFolder(data.SnapshotsOf(group));
+            var newest = StoredNode.Newest(folder, SnapshotNames.ReadDirectory(folder)?.Newest);
+            var opened = new RaftStoredData(path, newest?.Snapshot, () => StoredNode.Pieces(folder, newest!),
                 log.Entries, held) { Corruption = log.Fault?.ToString() ?? wal.LostEnd };
             held = null;
             return opened;

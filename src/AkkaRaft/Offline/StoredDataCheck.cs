@@ -102,7 +102,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         try
         {
             directory.Recover(SnapshotNames.ReadDirectory(folder));
-            if (directory.Newest is not { } slot) return (null, null);
+            if (StoredNode.Newest(folder, directory.Newest) is not { } slot) return (null, null);
             _ = StoredNode.Pieces(folder, slot).Count();
             return (slot.Snapshot, null);
         }

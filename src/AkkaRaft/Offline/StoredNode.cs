@@ -1,5 +1,6 @@
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
+using AkkaRaft.Tables;
 
 namespace AkkaRaft;
 
@@ -8,8 +9,29 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
 {
     const int StepBytes = 1024 * 1024;
 
+    /// <summary>The directory's newest slot as a start would find it: a file of tables may be ahead.</summary>
+    public static SnapshotSlot? Newest(IDiskFolder folder, SnapshotSlot? named)
+    {
+        if (named?.Tables is null) return named;
+        using var file = OpenTables(folder, named);
+        return TableVersion.Recover(file, named).Slot;
+    }
+
     /// <summary>Each piece is verified, and valid until the next one is read.</summary>
-    public static IEnumerable<ReadOnlyMemory<byte>> Pieces(IDiskFolder folder, SnapshotSlot slot)
+    public static IEnumerable<ReadOnlyMemory<byte>> Pieces(IDiskFolder folder, SnapshotSlot slot) =>
+        slot.Tables is null ? PlainPieces(folder, slot) : TablePieces(folder, slot);
+
+    static TableFile OpenTables(IDiskFolder folder, SnapshotSlot slot) =>
+        new(slot.Tables!.Value.File, folder, RowFileMode.ReadOnly, new TableDamage());
+
+    static IEnumerable<ReadOnlyMemory<byte>> TablePieces(IDiskFolder folder, SnapshotSlot slot)
+    {
+        using var file = OpenTables(folder, slot);
+        foreach (var piece in new TableStream(TableVersion.Recover(file, slot).Version, StepBytes / 16).Pieces())
+            yield return piece;
+    }
+
+    static IEnumerable<ReadOnlyMemory<byte>> PlainPieces(IDiskFolder folder, SnapshotSlot slot)
     {
         var name = SnapshotNames.OfSlot(slot.Number);
         using var file = new SnapshotFile(folder.Open(name), Path.Combine(folder.Path, name), slot);

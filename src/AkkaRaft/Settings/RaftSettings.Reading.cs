@@ -70,6 +70,7 @@ public sealed partial class RaftSettings
         RestAfter = reader.Time(SettingKeys.RestAfter);
         ScrubInterval = reader.Time(SettingKeys.ScrubInterval);
         OnHandlerError = reader.Parsed(SettingKeys.OnHandlerError, ParseWord<RaftHandlerError>, default);
+        TableStore = reader.Parsed(SettingKeys.TableStore, ParseWord<RaftTableStore>, default);
         StateCheck = reader.Parsed(SettingKeys.StateCheck, ParseWord<RaftStateCheckMode>, default);
         StateCheckInterval = reader.Time(SettingKeys.StateCheckInterval);
         OutboxMaxMessages = reader.Count(SettingKeys.OutboxMaxMessages);

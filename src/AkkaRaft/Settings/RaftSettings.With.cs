@@ -63,6 +63,10 @@ public sealed partial class RaftSettings
     public RaftSettings WithOnHandlerError(RaftHandlerError value) =>
         With(SettingKeys.OnHandlerError, copy => copy.OnHandlerError = value);
 
+    /// <inheritdoc cref="TableStore" />
+    public RaftSettings WithTableStore(RaftTableStore value) =>
+        With(SettingKeys.TableStore, copy => copy.TableStore = value);
+
     /// <inheritdoc cref="StateCheck" />
     public RaftSettings WithStateCheck(RaftStateCheckMode value) =>
         With(SettingKeys.StateCheck, copy => copy.StateCheck = value);

@@ -89,6 +89,9 @@ public sealed partial class RaftSettings
     /// <summary>What follows when a command handler of a machine with fields throws. Default: it stops.</summary>
     public RaftHandlerError OnHandlerError { get; private set; }
 
+    /// <summary>Where this node keeps the state machine's tables. Default: in memory.</summary>
+    public RaftTableStore TableStore { get; private set; }
+
     /// <summary>Whether the replicas compare their states in the background. Default: for tables.</summary>
     public RaftStateCheckMode StateCheck { get; private set; }
 

@@ -19,6 +19,7 @@ internal static class SettingKeys
     public const string RestAfter = "rest-after";
     public const string ScrubInterval = "scrub-interval";
     public const string OnHandlerError = "on-handler-error";
+    public const string TableStore = "table-store";
     public const string StateCheck = "state-check";
     public const string StateCheckInterval = "state-check-interval";
     public const string OutboxMaxMessages = "outbox.max-messages";

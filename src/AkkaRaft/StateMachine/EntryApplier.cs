@@ -24,6 +24,8 @@ internal sealed class EntryApplier(
     /// <summary>Captures the state at a check's entry.</summary>
     public required Func<EntryId, CapturedState> Capture { get; init; }
 
+    public Tables.DiskTables? Disk { get; init; }
+
     public RecentWrites Writes { get; } = new();
 
     /// <summary>After a fault the state is of no use any more.</summary>
@@ -179,6 +181,8 @@ internal sealed class EntryApplier(
             scope.End();
         }
 
+        // The other nodes can read their disks, so this must never become the command's outcome.
+        if (Disk?.Fault is { } unreadable) throw Fault(entry, $"{command.GetType()}", unreadable.Message, unreadable);
         // Release 0.2 let a machine with fields go on, with an error in place of the result.
         if (form is { Form: Proto.SnapshotForm.Tables } && TypedResults.WhyAsync(result) is { } why)
             thrown = new InvalidOperationException($"The command failed: {why}.");
@@ -237,7 +241,7 @@ internal sealed class EntryApplier(
         {
             machine.Versions.Upgrade(from, state.Version);
             actions.Commit();
-            return scope.Fault is { } fault ? throw fault : null;
+            return (scope.Fault ?? Disk?.Fault) is { } fault ? throw fault : null;
         }
         catch (Exception cause)
         {

@@ -11,7 +11,7 @@ internal interface IUserState
     /// <summary>The declared types that the payload serializer must know.</summary>
     IEnumerable<Type> Types => [];
 
-    /// <summary>Its serialized size; null if that is not known.</summary>
+    /// <summary>About what its next snapshot would write; null if that is not known.</summary>
     long? Bytes => null;
 
     /// <summary>Called once, before all else, with all types of the machine.</summary>

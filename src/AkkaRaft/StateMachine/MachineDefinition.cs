@@ -28,6 +28,9 @@ internal sealed class MachineDefinition(Type type)
     /// <summary>As far as the registrations name them.</summary>
     public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
 
+    /// <summary>Null if no version has tables.</summary>
+    public Tables.TableStore? Tables => _states.Values.OfType<Tables.TableStore>().FirstOrDefault();
+
     /// <summary>Every registration passes here.</summary>
     /// <param name="what">The subject of the error's sentence.</param>
     public MachineDefinition ToRegister(string what) => !_isClosed ? this : throw new InvalidOperationException(

@@ -19,6 +19,8 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
 
     /// <inheritdoc cref="EntryApplier.FailsCommands" />
     public bool FailsCommands { get; init; }
+
+    public bool TablesOnDisk { get; init; }
 }
 
 /// <summary>Machine to node. The node refuses other commands before they enter the log.</summary>
@@ -83,6 +85,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
 
     /// <inheritdoc cref="IUserState.Bytes" />
     public long? StateBytes { get; init; }
+
+    /// <inheritdoc cref="Tables.DiskTables.HasShrunk" />
+    public bool HasShrunk { get; init; }
 
     public ApplyOutput? Output { get; init; }
 

@@ -6,6 +6,7 @@ using AkkaRaft.Actions;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Tables;
 using Akka.Event;
 
 namespace AkkaRaft;
@@ -233,7 +234,9 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Apply(apply);
                 break;
             case RunQueries { Queries: var queries }:
-                Sender.Tell(new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]));
+                var answered = new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]);
+                Replica.Settle();
+                Sender.Tell(answered);
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
@@ -241,6 +244,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
+                Replica.Settle();
                 Sender.Tell(Capture(capture.At));
                 break;
             case RestoreSnapshot restore:
@@ -248,8 +252,20 @@ public abstract partial class RaftStateMachine : UntypedActor
                 RunTask(() => Restore(restore, node));
                 break;
             default:
-                OnMessage(message);
+                Take(message);
                 break;
+        }
+    }
+
+    void Take(object message)
+    {
+        try
+        {
+            OnMessage(message);
+        }
+        finally
+        {
+            _replica?.Settle();
         }
     }
 
@@ -277,6 +293,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     void Apply(ApplyEntries apply)
     {
         var output = Replica.Entries.Apply(apply.Entries);
+        Replica.Settle();
         foreach (var (entry, cause) in output.UnwritableResults)
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
                 cause.Message);
@@ -288,6 +305,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             Actions = Replicated.View,
             Check = Replicated.Checks.Status,
             StateBytes = Replica.Form?.Bytes,
+            HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,
         });
     }
@@ -300,8 +318,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         try
         {
             var began = _time.GetTimestamp();
-            var content = Replica.Capture();
-            if (_time.GetElapsedTime(began) is var pause && pause > LongPause && !_hasWarnedOfPause)
+            var captured = Replica.Capture(at);
+            if (_time.GetElapsedTime(began) is var pause && pause > LongPause && !_hasWarnedOfPause
+                && !Replica.HasTables)
             {
                 _hasWarnedOfPause = true;
                 Context.GetLogger().Warning("a snapshot of {0} paused its commands for {1}: a mutable state is "
@@ -309,7 +328,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                     + "return a copy and register it with takeReturnsCopy: true.", GetType(), Diagnosis.In(pause));
             }
 
-            return new WriteSnapshot(at, content);
+            return captured;
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
@@ -321,12 +340,17 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         var last = restore.Snapshot.Last;
         var self = Self;
-        var reader = new SnapshotReader(restore.Snapshot, async offset =>
-            (await restore.Store.Ask<PiecesRead>(new ReadPiece(self, last, offset), Timeout.InfiniteTimeSpan,
-                _stopped.Token)).Pieces);
+        PiecesRead? read = null;
+        var reader = new SnapshotReader(restore.Snapshot, async offset => (read = await restore.Store.Ask<PiecesRead>(
+            new ReadPiece(self, last, offset), Timeout.InfiniteTimeSpan, _stopped.Token)).Pieces)
+            { OnDisk = () => read?.Tables };
         try
         {
             await Replica.Restore(reader, last);
+        }
+        catch (Exception cause) when (read?.Tables?.File.Fault is not null)
+        {
+            throw new TablesUnreadableException(cause);
         }
         catch (IncompatibleStateException unfit)
         {
@@ -341,6 +365,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 + $"{cause.Message} {SnapshotErrors.WaysOutOf(cause)}", cause);
         }
 
+        Replica.Settle();
         restore.Store.Tell(new EndReading(self, last), self);
         node.Tell(new SnapshotRestored(last)
             { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status, Actions = Replicated.View }, self);

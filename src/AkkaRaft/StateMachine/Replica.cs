@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Actions;
+using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -17,14 +19,19 @@ internal sealed class Replica
     {
         (_machine, _state, _start, _actions) = (machine, state, start, actions);
         actions.Codec = start.Codec;
+        if (start.TablesOnDisk) machine.Tables?.UseDisk();
+        Disk = machine.Tables?.Disk;
         Entries = new EntryApplier(machine, scope, state, start.Codec, actions)
-            { Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck };
+            { Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk };
         Queries = new QueryRunner(machine, state, start.Codec);
     }
 
     public EntryApplier Entries { get; }
 
     public QueryRunner Queries { get; }
+
+    /// <summary>Null unless the machine has tables on disk.</summary>
+    public DiskTables? Disk { get; }
 
     /// <summary>The form that the user's state has now; null if the machine takes no snapshots.</summary>
     public IUserState? Form => _machine.StateAt(_state.Version);
@@ -34,6 +41,19 @@ internal sealed class Replica
     /// <summary>State and sections of this moment (B58). The bytes are made while they are read.</summary>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Capture() =>
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
+
+    /// <summary>A flush if the tables are on disk, and else the whole state.</summary>
+    public WriteSnapshot Capture(SnapshotMark at) => (Form as TableStore)?.Flush(_state) is { } flush
+        ? new WriteSnapshot(at, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>()) { Flush = flush }
+        : new WriteSnapshot(at, Capture());
+
+    /// <summary>Called before any answer, since a handler may have caught the failure of a read.</summary>
+    /// <exception cref="TablesUnreadableException">The disk has failed.</exception>
+    public void Settle()
+    {
+        Disk?.Settle();
+        if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
+    }
 
     /// <summary>After an exception the state is of no use any more.</summary>
     public async Task Restore(SnapshotReader reader, EntryId last)
@@ -74,6 +94,7 @@ internal sealed class Replica
     CapturedState CaptureForCheck(EntryId check)
     {
         var began = _start.Time.GetTimestamp();
+        Disk?.KeepFor(check.Index);
         try
         {
             return Compare() is { } state

@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 
@@ -11,13 +10,16 @@ namespace AkkaRaft.StateMachine;
 internal sealed class SnapshotReader(
     StoredSnapshot snapshot, Func<long, Task<IReadOnlyList<ReadOnlyMemory<byte>>>> readFrom)
 {
-    readonly XxHash64 _checksum = new();
+    readonly SnapshotChecksum _checksum = new();
 
     IReadOnlyList<ReadOnlyMemory<byte>> _pieces = [];
     int _next;
     ReadOnlyMemory<byte> _piece;
     long _length;
     bool _ended;
+
+    /// <summary>Set if the tables can be read where they are. It is known once the header was read.</summary>
+    public Func<Tables.TableVersion?> OnDisk { get; init; } = () => null;
 
     public async Task RequireEnd()
     {
@@ -74,8 +76,8 @@ internal sealed class SnapshotReader(
         }
 
         _ended = true;
-        if (_length != snapshot.Length || _checksum.GetCurrentHashAsUInt64() != snapshot.Checksum)
-            throw Bad($"its {_length} bytes have the checksum {_checksum.GetCurrentHashAsUInt64():x16}; "
+        if (_length != snapshot.Length || _checksum.Value != snapshot.Checksum)
+            throw Bad($"its {_length} bytes have the checksum {_checksum.Value:x16}; "
                 + $"{snapshot.Length} bytes with {snapshot.Checksum:x16} were written");
         return false;
     }

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections;
 using System.IO.Hashing;
 using AkkaRaft.Tables;
+using static AkkaRaft.Tables.KeyRange;
 
 namespace AkkaRaft;
 
@@ -122,8 +123,6 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     // With a checksum: other text, such as "null", would else be a key, and end the pages early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
 
-    static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
-
     TKey KeyOf(Row row) => (TKey)KeyType.Decode(row.Key);
 
     KeyValuePair<TKey, TValue> PairOf(Row row) => new(KeyOf(row), ValueOf(row));
@@ -133,7 +132,8 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     // An iterator, so that a range or its Keys kept in a field shows the rows of each later enumeration.
     IEnumerable<Row> Rows()
     {
-        foreach (var row in Stored.Rows.Freeze().Scan(_from, _before, _isDescending)) yield return row;
+        var range = new KeyRange(_from ?? All.From, _before ?? All.To, _isDescending);
+        foreach (var row in Stored.Rows.Scan(range)) yield return row;
     }
 
     static class KeyTypes<T>

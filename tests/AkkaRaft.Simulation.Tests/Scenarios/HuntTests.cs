@@ -18,6 +18,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         ("tables", nameof(Faults.All), 0.2), ("tables", nameof(Faults.Upgrades), 0.2),
         ("actions", nameof(Faults.All), 0.2), ("actions", nameof(Faults.Recoveries), 0.2),
         ("coordination", nameof(Faults.All), 0.2), ("coordination", nameof(Faults.Recoveries), 0.1),
+        ("tables-on-disk", nameof(Faults.All), 0.2), ("actions-on-disk", nameof(Faults.Recoveries), 0.1),
         ("map", nameof(Faults.All), 0.2), ("map", nameof(Faults.Members), 0.15),
         ("map", nameof(Faults.Recoveries), 0.15), ("map", nameof(Faults.Upgrades), 0.15),
         ("register", nameof(Faults.All), 0.1), ("counter", nameof(Faults.All), 0.05),

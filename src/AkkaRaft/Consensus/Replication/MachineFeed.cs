@@ -6,13 +6,16 @@ internal static class MachineFeed
     public static void Feed(NodeState node, Effects effects)
     {
         // A state machine that restores a snapshot is given nothing (B56).
-        if (node.IsMachineTaken || SnapshotTaking.WaitsForDisk(node)) return;
+        if (node.IsMachineTaken || node.Buffers.AreFull || SnapshotTaking.WaitsForDisk(node)) return;
         var last = LogIndex.Min(node.CommitIndex, node.Applied + node.Options.MaxApplyEntries);
         if (last <= node.Applying) return;
         var entries = node.Log.Slice(node.Applying.Next, last, int.MaxValue, long.MaxValue);
         effects.Add(new ApplyCommitted(entries));
         node.Applying = last;
-        foreach (var entry in entries) node.BytesSinceSnapshot += entry.Size;
+        var bytes = 0L;
+        foreach (var entry in entries) bytes += entry.Size;
+        node.BytesSinceSnapshot += bytes;
+        node.BytesFed += bytes;
         SnapshotTaking.TakeIfDue(node, effects);
     }
 
@@ -21,6 +24,8 @@ internal static class MachineFeed
         Invariant.Holds(applied.Index >= node.Applied && applied.Index <= node.Applying);
         node.Applied = applied.Index;
         node.Leadership?.Settle(node);
+        node.Buffers.OnApplied(applied, node.LastSnapshotTry);
+        if (node.Options.TablesOnDisk) SnapshotTaking.TakeIfDue(node, effects);
         Feed(node, effects);
         node.Leadership?.HasDeadlines = applied.HasDeadlines;
         ReadAnswers.Give(node, effects);

@@ -93,7 +93,7 @@ internal static class Resting
         node.CommitIndex == node.Log.Last.Index && node.Applied == node.CommitIndex && !node.Log.IsWriting
         && node.TermAndVote.IsVoteDurable && node.Deferred.Count == 0 && node.PendingReads == 0
         && !node.IsInstalling && node.Taking is null && node.SnapshotRequests.Count == 0
-        && node.Repair is null && node.ReplaceSnapshotAt is null
+        && node.Repair is null && node.ReplaceSnapshotAt is null && node.Buffers.RetryAt is null
         && node.Leadership is null or { Transfer: null, Change: null, Retires: null };
 
     /// <summary>

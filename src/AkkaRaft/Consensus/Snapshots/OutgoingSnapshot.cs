@@ -7,6 +7,9 @@ internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snaps
 
     public StoredSnapshot Snapshot => snapshot;
 
+    /// <summary><see cref="NodeState.BytesFed"/> when it began.</summary>
+    public long BytesFedBefore { get; init; }
+
     /// <summary>Up to here the peer has stored it.</summary>
     public long Acknowledged { get; private set; }
 

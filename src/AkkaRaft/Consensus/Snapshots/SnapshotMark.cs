@@ -6,7 +6,7 @@ internal sealed record SnapshotMark(EntryId Last, Configuration Configuration)
     public LogMoment Moment { get; init; } = LogMoment.First;
 }
 
-/// <summary>A durable snapshot of at least one byte. The checksum is the xxHash 64 of all bytes.</summary>
+/// <summary>A durable snapshot of at least one byte. The checksum is a <c>SnapshotChecksum</c>.</summary>
 internal sealed record StoredSnapshot(SnapshotMark Mark, long Length, ulong Checksum)
 {
     public EntryId Last => Mark.Last;

@@ -106,7 +106,8 @@ internal static class SnapshotReceiving
     {
         StopFeeding(node, effects);
         // One that has a state keeps it until the snapshot is durable: the node may go on with it.
-        var isEmpty = node.Applying == LogIndex.Zero && !node.IsRestoring;
+        // Tables on disk are read from the stored snapshot.
+        var isEmpty = node.Applying == LogIndex.Zero && !node.IsRestoring && !node.Options.TablesOnDisk;
         node.Incoming = new IncomingSnapshot(request.From, request.Transfer, request.Snapshot)
             { FeedsMachine = isEmpty };
         effects.Add(new BeginReceiving(request.Transfer, request.Snapshot)
@@ -181,6 +182,7 @@ internal static class SnapshotReceiving
         node.Applying = snapshot.Last.Index;
         node.LastSnapshotTry = snapshot.Last.Index;
         node.BytesSinceSnapshot = 0;
+        node.Buffers.OnRestoring();
         if (restart is null)
         {
             Commitment.RaiseTo(node, snapshot.Last.Index, effects);

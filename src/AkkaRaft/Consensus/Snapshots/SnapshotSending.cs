@@ -19,7 +19,8 @@ internal static class SnapshotSending
         }
 
         peer.NeedsSnapshot(node.Log.Base.Index,
-            new OutgoingSnapshot(new TransferId(node.Term, ++leader.LastTransfer), node.Snapshot!, node.Now.Monotonic));
+            new OutgoingSnapshot(new TransferId(node.Term, ++leader.LastTransfer), node.Snapshot!, node.Now.Monotonic)
+                { BytesFedBefore = node.BytesFed });
         SnapshotTaking.Retain(node, effects);
         SendPieces(node, peer, effects);
     }

@@ -35,6 +35,7 @@ internal static class SnapshotTaking
             { Moment = node.MomentOf(last.Index) };
         node.LastSnapshotTry = node.Applying;
         node.BytesSinceSnapshot = 0;
+        node.Buffers.OnFlushBegun();
         node.SnapshotShare = node.Random.Fraction();
         effects.Add(new TakeSnapshot(node.Taking));
     }
@@ -69,6 +70,13 @@ internal static class SnapshotTaking
     {
         Invariant.Holds(taken.Mark == node.Taking);
         node.Taking = null;
+        node.Buffers.OnFlushed();
+        Adopt(node, taken, effects);
+        if (node.Options.TablesOnDisk) MachineFeed.Feed(node, effects);
+    }
+
+    static void Adopt(NodeState node, StoredSnapshot taken, Effects effects)
+    {
         // A leader's snapshot that covers more may have come meanwhile (B54).
         var replaces = node.ReplaceSnapshotAt is not null && node.Snapshot!.Last == taken.Last;
         if (node.Snapshot is { } newest && newest.Last.Index >= taken.Last.Index && !replaces)
@@ -90,6 +98,7 @@ internal static class SnapshotTaking
     {
         Invariant.Holds(at == node.Taking);
         node.Taking = null;
+        node.Buffers.OnFlushFailed(node.Now.Monotonic);
         if (node.ReplaceSnapshotAt is not null)
             node.ReplaceSnapshotAt = node.Now.Monotonic + node.Options.ElectionTimeoutMax;
         node.SnapshotRequests.RemoveAll(request =>
@@ -136,8 +145,10 @@ internal static class SnapshotTaking
     {
         var following = node.Leadership?.Peers.Values.Where(peer => peer.FollowsSnapshot).ToList() ?? [];
         if (following.Count == 0) return following;
-        var first = BeforeLast(node, snapshot, (double)node.Options.SnapshotEntries * IntervalsForSlowPeers,
-            (double)node.Options.SnapshotBytes * IntervalsForSlowPeers);
+        var first = node.Options.TablesOnDisk
+            ? BeforeLast(node, snapshot, double.MaxValue, BytesForSlowPeers(node, snapshot))
+            : BeforeLast(node, snapshot, (double)node.Options.SnapshotEntries * IntervalsForSlowPeers,
+                (double)node.Options.SnapshotBytes * IntervalsForSlowPeers);
         foreach (var peer in following)
         {
             var isSilent = node.Now.Monotonic - peer.LastContact > 2 * node.Options.ElectionTimeoutMax;
@@ -151,6 +162,10 @@ internal static class SnapshotTaking
     {
         // Random: if all nodes took theirs at once, the whole group would be slow.
         var share = 0.5 + (node.SnapshotShare / 2);
+        // A flush is cheap, and no transfer may hold it up: the state machine would soon wait.
+        if (node.Options.TablesOnDisk)
+            return MayTake(node)
+                && (IsAskedFor(node) || HaveGone(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
         return MayTake(node) && (IsAskedFor(node) || (HaveGone(node, share) && IsWorthWriting(node, share)))
             && Kept(node).Count < MaxKept;
     }
@@ -180,15 +195,30 @@ internal static class SnapshotTaking
     /// </summary>
     static void EndSlowTransfers(NodeState node, Effects effects)
     {
-        if (!MayTake(node) || !HaveGone(node, IntervalsForSlowPeers) || Kept(node).Count < MaxKept) return;
-        var slow = node.Leadership!.Peers.Values
-            .Where(peer => peer.Transfer is { } sent && sent.Snapshot != node.Snapshot
-                && sent.Snapshot.Length <= node.BytesSinceSnapshot).ToArray();
-        if (slow.Length == 0) return;
+        if (node.Leadership is not { } leader || node.Snapshot is null) return;
+        if (!node.Options.TablesOnDisk
+            && (!MayTake(node) || !HaveGone(node, IntervalsForSlowPeers) || Kept(node).Count < MaxKept)) return;
+        List<Progress>? slow = null;
+        foreach (var peer in leader.Peers.Values)
+        {
+            if (peer.Transfer is { } sent && sent.Snapshot != node.Snapshot && IsTooSlow(node, sent))
+                (slow ??= []).Add(peer);
+        }
+
+        if (slow is null) return;
         foreach (var peer in slow) peer.GiveUpTransfer();
         Retain(node, effects);
         Compact(node, effects);
     }
+
+    static bool IsTooSlow(NodeState node, OutgoingSnapshot sent) => node.Options.TablesOnDisk
+        ? node.BytesFed - sent.BytesFedBefore > BytesForSlowPeers(node, sent.Snapshot)
+        : sent.Snapshot.Length <= node.BytesSinceSnapshot;
+
+    /// <summary>Tables on disk may exceed the memory, in which the log for a peer is kept.</summary>
+    static double BytesForSlowPeers(NodeState node, StoredSnapshot snapshot) => Math.Max(
+        (double)node.Options.SnapshotBytes * IntervalsForSlowPeers,
+        Math.Min(snapshot.Length, (double)node.Options.SnapshotBytes * node.Options.SnapshotMaxIntervals));
 
     static bool MayTake(NodeState node) => node.Options.TakesSnapshots && node.Taking is null && !node.IsInstalling;
 

@@ -43,6 +43,10 @@ internal interface IDiskFolder
     /// <summary>After a power cut the file may be there again. Files that are open can still be read.</summary>
     /// <exception cref="IOException">It cannot be deleted.</exception>
     void Delete(string name);
+
+    /// <summary>Touches the disk only at the first use.</summary>
+    Tables.IRowFile OpenRows(string name, Tables.RowFileMode mode) =>
+        new Tables.SqliteRowFile(System.IO.Path.Combine(Path, name), mode);
 }
 
 /// <summary>A file on a disk. Only the sectors that were written change.</summary>

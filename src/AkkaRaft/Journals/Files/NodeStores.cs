@@ -19,6 +19,7 @@ internal sealed class NodeStores : IDisposable
             ? null
             : Journals.SnapshotStore.Props(settings.ClusterId, settings.GroupId, settings.NodeId, snapshots);
         SnapshotPlace = snapshots?.Place ?? "";
+        HasSnapshotFiles = snapshots?.Folder is not null;
         Place = folder is null ? $"journal plug-in {settings.JournalPluginId}" : $"data folder {folder.Folder}";
     }
 
@@ -30,6 +31,8 @@ internal sealed class NodeStores : IDisposable
     public Props? SnapshotStore { get; }
 
     public string SnapshotPlace { get; }
+
+    public bool HasSnapshotFiles { get; }
 
     /// <summary>Null without a data folder.</summary>
     public AddressFile? Addresses { get; }
@@ -97,6 +100,7 @@ internal sealed class NodeStores : IDisposable
         {
             PluginId = plugin is null ? "" : SqlPlugins.InPlaceOf(system, plugin),
             Folder = files,
+            TablesOnDisk = settings.TableStore == RaftTableStore.Disk,
             Place = folder is not null && plugin == folder.SnapshotPluginId
                 ? folder.SnapshotPlace
                 : $"snapshot-store plug-in {plugin}",

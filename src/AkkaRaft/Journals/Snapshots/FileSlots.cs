@@ -13,6 +13,9 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
 
     public bool IsBusy => disk.IsBusy;
 
+    /// <summary>The numbers of the files of tables that <see cref="Load"/> has seen.</summary>
+    public IReadOnlyList<int> TablesFound { get; private set; } = [];
+
     public bool OnMessage(object message) => disk.OnMessage(message);
 
     public void Close()
@@ -29,7 +32,8 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
         SnapshotDirectory? found = null;
         disk.Run(answer =>
         {
-            if (SnapshotNames.SlotsIn(folder).DefaultIfEmpty().Max() is var last and > 0)
+            TablesFound = [.. SnapshotNames.TablesIn(folder)];
+            if (SnapshotNames.SlotsIn(folder).Concat(TablesFound).DefaultIfEmpty().Max() is var last and > 0)
                 found = new SnapshotDirectory(0, []) { LastSlot = last };
             var stored = SnapshotNames.ReadDirectory(folder);
             if (stored is not null) found = stored with { LastSlot = Math.Max(stored.LastSlot, found?.LastSlot ?? 0) };

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Journals;
 
@@ -13,7 +14,7 @@ internal sealed class FileWriter : ISlotWriter
     readonly SnapshotBlocks _blocks;
     readonly int _ahead;
     readonly int _pieceBytes;
-    readonly XxHash64 _checksum = new();
+    readonly SnapshotChecksum _checksum = new();
     readonly Crc32 _block = new();
     readonly byte[] _page = new byte[SnapshotBlocks.PageBytes];
 
@@ -49,7 +50,7 @@ internal sealed class FileWriter : ISlotWriter
 
     public long Length { get; private set; }
 
-    public ulong Checksum => _checksum.GetCurrentHashAsUInt64();
+    public ulong Checksum => _checksum.Value;
 
     public long Taken => Math.Min(_written, _synced + _ahead);
 

@@ -55,7 +55,7 @@ internal interface ISlotWriter
     /// <summary>Bytes so far.</summary>
     long Length { get; }
 
-    /// <summary>The xxHash 64 of them.</summary>
+    /// <summary>Their <see cref="StateMachine.SnapshotChecksum"/>.</summary>
     ulong Checksum { get; }
 
     /// <summary>Bytes that the sender need not keep.</summary>

@@ -1,12 +1,12 @@
-using System.IO.Hashing;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Journals;
 
 /// <summary>Cuts a snapshot into rows, and stores them.</summary>
 internal sealed class RowWriter(SnapshotPlugin plugin, string id, int slot, int rowBytes) : ISlotWriter
 {
-    readonly XxHash64 _checksum = new();
+    readonly SnapshotChecksum _checksum = new();
 
     SnapshotRow? _row;
     int _filled;
@@ -20,7 +20,7 @@ internal sealed class RowWriter(SnapshotPlugin plugin, string id, int slot, int 
 
     public long Taken => Math.Min(Length, _storedBytes + (2L * rowBytes));
 
-    public ulong Checksum => _checksum.GetCurrentHashAsUInt64();
+    public ulong Checksum => _checksum.Value;
 
     public void End() => _isOver = true;
 

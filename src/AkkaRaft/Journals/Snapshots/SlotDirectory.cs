@@ -27,7 +27,7 @@ internal sealed class SlotDirectory
     int _firstOfThisRun;
     int _lastSlot;
 
-    public SnapshotSlot? Newest => _named.MaxBy(slot => (slot.Snapshot.Last.Index, slot.Number));
+    public SnapshotSlot? Newest => SnapshotDirectory.NewestOf(_named);
 
     public bool HasGarbage => _garbage.Count > 0;
 

@@ -13,6 +13,11 @@ internal sealed record SnapshotOptions
     /// <summary>If set, snapshots are files there, and no plug-in is used.</summary>
     public IDiskFolder? Folder { get; init; }
 
+    /// <summary>Whether a snapshot with tables goes into a file of tables. It needs a folder.</summary>
+    public bool TablesOnDisk { get; init; }
+
+    public Tables.TableDamage TableDamage { get; } = new();
+
     /// <summary>Bytes in one row, or in one piece of a file that is read or written.</summary>
     public int RowBytes { get; init; } = 1024 * 1024;
 

@@ -10,19 +10,17 @@ internal static class SnapshotNames
     public const string Directory = "snapshots";
 
     const string Slot = "snapshot-";
+    const string Tables = "tables-";
 
     public static string OfSlot(int number) => string.Create(CultureInfo.InvariantCulture, $"{Slot}{number}");
 
+    public static string OfTables(int number) => string.Create(CultureInfo.InvariantCulture, $"{Tables}{number}");
+
     /// <exception cref="IOException">The folder cannot be read.</exception>
-    public static IEnumerable<int> SlotsIn(IDiskFolder folder)
-    {
-        foreach (var name in folder.List())
-        {
-            if (name.StartsWith(Slot, StringComparison.Ordinal)
-                && int.TryParse(name.AsSpan(Slot.Length), NumberStyles.None, CultureInfo.InvariantCulture,
-                    out var number) && OfSlot(number) == name) yield return number;
-        }
-    }
+    public static IEnumerable<int> SlotsIn(IDiskFolder folder) => NumbersIn(folder, Slot, OfSlot);
+
+    /// <exception cref="IOException">The folder cannot be read.</exception>
+    public static IEnumerable<int> TablesIn(IDiskFolder folder) => NumbersIn(folder, Tables, OfTables);
 
     /// <summary>Null if there is none.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -36,4 +34,14 @@ internal static class SnapshotNames
 
     public static void WriteDirectory(IDiskFolder folder, SnapshotDirectory directory, Action<Exception?> done) =>
         folder.Replace(Directory, CheckedFile.Seal(SnapshotFormat.Write(directory).ToByteArray()), done);
+
+    static IEnumerable<int> NumbersIn(IDiskFolder folder, string prefix, Func<int, string> nameOf)
+    {
+        foreach (var name in folder.List())
+        {
+            if (name.StartsWith(prefix, StringComparison.Ordinal)
+                && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture,
+                    out var number) && nameOf(number) == name) yield return number;
+        }
+    }
 }

@@ -10,10 +10,19 @@ internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlo
 
     /// <summary>No slot is used twice: a late write of an earlier run must not meet newer rows (B93).</summary>
     public int LastSlot { get; init; }
+
+    public SnapshotSlot? Newest => NewestOf(Slots);
+
+    public static SnapshotSlot? NewestOf(IEnumerable<SnapshotSlot> slots) =>
+        slots.MaxBy(slot => (slot.Snapshot.Last.Index, slot.Number));
 }
 
 /// <summary>The place of a snapshot. Rows count from 1; all but the last have <paramref name="ChunkBytes"/>.</summary>
-internal sealed record SnapshotSlot(int Number, StoredSnapshot Snapshot, int Chunks, int ChunkBytes);
+internal sealed record SnapshotSlot(int Number, StoredSnapshot Snapshot, int Chunks, int ChunkBytes)
+{
+    /// <summary>Set if it has no rows of its own, and is a version in a file of tables.</summary>
+    public (int File, ulong Identity)? Tables { get; init; }
+}
 
 /// <summary>A row of a snapshot, counted from 1.</summary>
 internal sealed record StoredRow(int Number, ReadOnlyMemory<byte> Bytes, uint Crc32) : JournalEvent

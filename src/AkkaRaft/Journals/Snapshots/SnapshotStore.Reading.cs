@@ -17,6 +17,9 @@ internal sealed partial class SnapshotStore
     // A machine may still restore one snapshot when the next is on its way to it.
     readonly List<Reading> _readings = [];
 
+    // A version in a file of tables is held for a whole pass of the scrub: flushes would replace it many times.
+    SnapshotSlot? _scrubbed;
+
     // ----- A peer -----
 
     void Send(SendSnapshotChunk send)
@@ -51,6 +54,16 @@ internal sealed partial class SnapshotStore
         if (begin.Transfer is not null && coming is null) return;
         _readings.Add(new Reading(begin.Snapshot, begin.Machine) { Coming = coming });
         _directory.Hold(begin.Snapshot.Last);
+    }
+
+    void End(EndReading end)
+    {
+        if (_readings.Find(IsMeant) is { } restored && end.Last is { } last)
+            Tables?.OnMachineAt(last.Index.Value, restored.Tables?.File);
+        End(IsMeant);
+
+        bool IsMeant(Reading reading) =>
+            reading.Machine.Equals(end.Machine) && reading.Snapshot.Last == (end.Last ?? reading.Snapshot.Last);
     }
 
     void End(Predicate<Reading> which)
@@ -105,9 +118,11 @@ internal sealed partial class SnapshotStore
         }
 
         var self = Self;
+        reading.Tables ??= Tables?.ForMachine(slot);
         _slots.ReadOn(slot, offset, (bytes, cause) =>
         {
-            if (cause is null) asker.Tell(new PiecesRead(bytes.IsEmpty ? [] : [bytes]), self);
+            if (cause is null)
+                asker.Tell(new PiecesRead(bytes.IsEmpty ? [] : [bytes]) { Tables = reading.Tables }, self);
             else if (IsDamage(cause)) Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: true);
             else Fail($"{_slots.NameOf(slot.Number)} could not be read from byte {offset} on in {_options.Place}",
                 cause);
@@ -171,9 +186,12 @@ internal sealed partial class SnapshotStore
 
     void Verify(VerifySnapshot verify, IActorRef asker)
     {
-        if (_directory.Newest is not { } slot || _directory.Find(slot.Snapshot) != slot
-            || verify.Offset >= slot.Snapshot.Length)
+        if (verify.Offset == 0) HoldForScrub(_directory.Newest is { Tables: not null } newest ? newest : null);
+        // A version is read from its start, so a pass that began in a plain file cannot continue in one.
+        if ((_scrubbed ?? _directory.Newest) is not { } slot || _directory.Find(slot.Snapshot) != slot
+            || verify.Offset >= slot.Snapshot.Length || (slot.Tables is not null && _scrubbed is null))
         {
+            HoldForScrub(null);
             // The directory is read only at a start. Writing it again is as cheap as verifying it.
             if (_directory.Newest is not null) Save(_ => { });
             asker.Tell(new SnapshotVerified(null), Self);
@@ -185,8 +203,16 @@ internal sealed partial class SnapshotStore
         _slots.Read(slot, verify.Offset, length, (_, cause) =>
         {
             if (cause is not null && IsDamage(cause) && _directory.Find(slot.Snapshot) == slot) Condemn(slot, cause);
+            if (cause is not null) HoldForScrub(null);
             asker.Tell(new SnapshotVerified(cause is null ? verify.Offset + length : null), self);
         });
+    }
+
+    void HoldForScrub(SnapshotSlot? slot)
+    {
+        if (slot is not null) _directory.Hold(slot.Snapshot.Last);
+        if (_scrubbed is not null) _directory.Release(_scrubbed.Snapshot.Last);
+        _scrubbed = slot;
     }
 
     sealed class Reading(StoredSnapshot snapshot, IActorRef machine)
@@ -197,6 +223,8 @@ internal sealed partial class SnapshotStore
 
         /// <summary>Null when the snapshot is stored: another transfer may bring the same once more.</summary>
         public Incoming? Coming { get; set; }
+
+        public Tables.TableVersion? Tables { get; set; }
 
         public (IActorRef Asker, long Offset)? Asked { get; set; }
     }

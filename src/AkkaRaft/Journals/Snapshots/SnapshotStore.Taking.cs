@@ -12,7 +12,9 @@ internal sealed partial class SnapshotStore
     {
         Invariant.Holds(_taking is null);
         // Each piece is durable before the next is made: the log needs the same disk.
-        var slot = _slots.Write(_directory.Open(), ahead: 0);
+        var slot = write.Flush is { } flush
+            ? Tables!.Flush(_directory.Open(), write.At, flush)
+            : _slots.Write(_directory.Open(), ahead: 0);
         _taking = (write.At, slot, ActorRefs.Nobody);
         Save(failure =>
         {

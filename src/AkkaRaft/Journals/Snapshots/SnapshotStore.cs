@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
 
 namespace AkkaRaft.Journals;
 
@@ -26,6 +27,9 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>Null without a folder.</summary>
+    TableSlots? Tables => _slots as TableSlots;
+
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, SnapshotOptions options) =>
         Akka.Actor.Props.Create(typeof(SnapshotStore), cluster, group, node, options);
 
@@ -38,7 +42,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
         try
         {
             _slots = _options.Folder is { } folder
-                ? new FileSlots(folder, _options, new DiskErrands(Self, Context.ActorOf(DiskErrands.Worker, "disk")))
+                ? SlotsIn(folder, new DiskErrands(Self, Context.ActorOf(DiskErrands.Worker, "disk")))
                 : new RowSlots(_id, Persistence.Instance.Apply(Context.System).SnapshotStoreFor(_options.PluginId),
                     Self, _options, Later);
         }
@@ -52,7 +56,11 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
         _slots.Load(OnDirectory);
     }
 
-    protected override void PostStop() => _slots?.Close();
+    protected override void PostStop()
+    {
+        _slots?.Close();
+        Tables?.Dispose();
+    }
 
     // User code makes the bytes: its exception ends only that snapshot.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
@@ -105,8 +113,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
                 Begin(begin);
                 break;
             case EndReading end:
-                End(reading => reading.Machine.Equals(end.Machine)
-                    && reading.Snapshot.Last == (end.Last ?? reading.Snapshot.Last));
+                End(end);
                 break;
             case ReadPiece read:
                 Read(read, Sender);
@@ -138,6 +145,9 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
                 break;
         }
     }
+
+    TableSlots SlotsIn(IDiskFolder folder, DiskErrands disk) =>
+        new(_id, new FileSlots(folder, _options, disk), _options, disk);
 
     // ----- The directory -----
 
@@ -228,7 +238,8 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
     void Condemn(SnapshotSlot slot, Exception cause)
     {
         _directory.Condemn(slot);
-        Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: false);
+        // A machine with tables on disk has no other copy from which it could take a new snapshot.
+        Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: Tables?.ForMachine(slot) is not null);
     }
 
     string NameOf(SnapshotSlot slot) => $"the snapshot at {slot.Snapshot.Last}, {_slots.NameOf(slot.Number)}";

@@ -2,7 +2,10 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Snapshots that the log's size does not call for: after a failed command, and before a clean stop.</summary>
+/// <summary>
+/// Snapshots that the log's size does not call for: after a failed command, after tables on disk have shrunk, and
+/// before a clean stop.
+/// </summary>
 internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
 {
     /// <summary>
@@ -25,6 +28,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
     {
         (_bytes, _actions) = (applied.StateBytes, applied.Actions);
         _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
+        if (applied.HasShrunk) Cover(_lastRun);
     }
 
     /// <summary>A later build must not have to replay this entry.</summary>

@@ -104,6 +104,8 @@ internal static class SnapshotFormat
                 Snapshot = Write(slot.Snapshot),
                 Rows = slot.Chunks,
                 RowBytes = slot.ChunkBytes,
+                TableFile = slot.Tables?.File ?? 0,
+                TableFileIdentity = slot.Tables?.Identity ?? 0,
             });
         }
 
@@ -116,7 +118,8 @@ internal static class SnapshotFormat
         var slots = new List<SnapshotSlot>();
         foreach (var stored in directory.Slots)
         {
-            var slot = new SnapshotSlot(stored.Number, Read(stored.Snapshot), stored.Rows, stored.RowBytes);
+            var slot = new SnapshotSlot(stored.Number, Read(stored.Snapshot), stored.Rows, stored.RowBytes)
+                { Tables = stored.TableFile > 0 ? (stored.TableFile, stored.TableFileIdentity) : null };
             CheckRows(slot);
             slots.Add(slot);
         }
@@ -149,6 +152,7 @@ internal static class SnapshotFormat
     static void CheckRows(SnapshotSlot slot)
     {
         if (slot.Number < 0) throw WireChecks.Bad($"it has a slot {slot.Number}");
+        if (slot.Tables is not null) return;
         if (slot.ChunkBytes < 1 || slot.Chunks != ((slot.Snapshot.Length - 1) / slot.ChunkBytes) + 1)
             throw WireChecks.Bad($"its snapshot of {slot.Snapshot.Length} bytes cannot lie in {slot.Chunks} rows of "
                 + $"{slot.ChunkBytes}");

@@ -11,12 +11,17 @@ internal readonly struct Row(byte[] bytes)
     /// <summary>The form of a null value.</summary>
     public const int NoValue = 0;
 
+    /// <summary>The form of a row in a write buffer that says that its key was removed.</summary>
+    public const int Removed = ushort.MaxValue;
+
     const int NumberBytes = sizeof(ushort);
 
     public byte[] Bytes => bytes;
 
     /// <summary>False for the default, which stands for no row.</summary>
     public bool Exists => bytes is not null;
+
+    public bool IsTombstone => Exists && Form == Removed;
 
     public ReadOnlySpan<byte> Key => bytes.AsSpan(NumberBytes, KeyLength);
 

@@ -16,7 +16,7 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>Of a cell: its value while it has no row.</summary>
     public object? Initial { get; init; }
 
-    public RowTree Rows { get; set; } = new();
+    public TableRows Rows { get; set; } = new();
 
     public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
         : RowOf(key, ValueForm.Of(value), value.Bytes.Span);
@@ -32,19 +32,20 @@ internal sealed class StoredTable(string name, string keyShape)
     public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
 
     /// <summary>Takes over rows with their forms.</summary>
-    public void Replace(RowTree rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
+    public void Replace(TableRows rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
 
     public void MoveTo(StoredTable other)
     {
         other.Replace(Rows, _forms);
-        Replace(new RowTree(), []);
+        Replace(new TableRows(), []);
     }
 
-    public TableImage Freeze() => new(name, keyShape, _forms, Rows.Freeze());
+    /// <inheritdoc cref="TableRows.Freeze" />
+    public TableImage Freeze(long version = IRowFile.Latest) => new(name, keyShape, _forms, Rows.Freeze(version));
 }
 
 /// <summary>A table at one moment; any thread may read it.</summary>
-internal sealed record TableImage(string Name, string KeyShape, ImmutableArray<ValueForm> Forms, RowTree.Frozen Rows)
+internal sealed record TableImage(string Name, string KeyShape, ImmutableArray<ValueForm> Forms, RowImage Rows)
 {
     public static Payload? ValueOf(Row row, ImmutableArray<ValueForm> forms) => row.Form == Row.NoValue ? null
         : new Payload(forms[row.Form - 1].SerializerId, forms[row.Form - 1].Manifest, row.Value);

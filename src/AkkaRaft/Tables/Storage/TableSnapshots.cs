@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
@@ -11,10 +10,23 @@ internal static class TableSnapshots
 {
     const int PieceBytes = 64 * 1024;
 
-    public static StateContent Write(IReadOnlyList<TableImage> tables) => new(
-        () => new Proto.SnapshotHeader
-            { Version = Formats.Tables, Form = Proto.SnapshotForm.Tables, Tables = tables.Count },
-        () => Pieces(tables).ToAsyncEnumerable());
+    public static StateContent Write(IReadOnlyList<TableImage> tables) =>
+        new(() => Header(tables.Count), () => Pieces(tables).ToAsyncEnumerable());
+
+    public static Proto.SnapshotHeader Header(int tables) =>
+        new() { Version = Formats.Tables, Form = Proto.SnapshotForm.Tables, Tables = tables };
+
+    public static Proto.SavedTable HeaderOf(TableImage table) => new()
+    {
+        Name = table.Name,
+        KeyShape = table.KeyShape,
+        Rows = table.Rows.Count,
+        Forms = { table.Forms.Select(form => new Proto.ValueForm
+            { Serializer = form.SerializerId, Manifest = form.Manifest }) },
+    };
+
+    public static ImmutableArray<ValueForm> FormsOf(Proto.SavedTable table) =>
+        [.. table.Forms.Select(form => new ValueForm(form.Serializer, form.Manifest))];
 
     /// <summary>Each table's rows must be read before the next table.</summary>
     public static async IAsyncEnumerable<SavedTable> Read(Proto.SnapshotHeader header, SnapshotReader reader)
@@ -22,8 +34,7 @@ internal static class TableSnapshots
         for (var i = 0; i < header.Tables; i++)
         {
             var table = Parser<Proto.SavedTable>.Read(await SnapshotLayout.ReadMessage(reader, "a table"));
-            yield return new SavedTable(table.Name, table.KeyShape,
-                [.. table.Forms.Select(form => new ValueForm(form.Serializer, form.Manifest))], Rows(table, reader));
+            yield return new SavedTable(table.Name, table.KeyShape, FormsOf(table), Rows(table, reader));
         }
 
         await reader.RequireEnd();
@@ -34,19 +45,10 @@ internal static class TableSnapshots
         var piece = new ArrayBufferWriter<byte>(2 * PieceBytes);
         foreach (var table in tables)
         {
-            piece.Write(SnapshotLayout.Framed(new Proto.SavedTable
-            {
-                Name = table.Name,
-                KeyShape = table.KeyShape,
-                Rows = table.Rows.Count,
-                Forms = { table.Forms.Select(form => new Proto.ValueForm
-                    { Serializer = form.SerializerId, Manifest = form.Manifest }) },
-            }));
+            piece.Write(SnapshotLayout.Framed(HeaderOf(table)));
             foreach (var row in table.Rows.Scan())
             {
-                BinaryPrimitives.WriteInt32LittleEndian(piece.GetSpan(SnapshotLayout.LengthBytes), row.Bytes.Length);
-                piece.Advance(SnapshotLayout.LengthBytes);
-                piece.Write(row.Bytes);
+                SnapshotFrames.Write(piece, row.Bytes);
                 if (piece.WrittenCount < PieceBytes) continue;
                 yield return piece.WrittenMemory;
                 piece.ResetWrittenCount();

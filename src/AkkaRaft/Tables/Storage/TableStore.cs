@@ -5,30 +5,33 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Tables;
 
-/// <summary>The tables of a state machine, in memory. Each command is a transaction on them.</summary>
+/// <summary>The tables of a state machine. Each command is a transaction on them.</summary>
 /// <param name="scope">Says whether a command handler is running.</param>
 /// <param name="since">The version of the machine from which its state is in tables.</param>
 internal sealed class TableStore(ApplyScope scope, int since) : IUserState
 {
-    /// <summary>A start decodes at most so many rows of a table, each with other members than those before.</summary>
-    const int MaxRowsChecked = 100;
-
     readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
 
-    // What the running command has replaced: the row of a key, or with a tree all rows.
-    readonly List<(StoredTable Table, Row Written, Row Old, RowTree? OldRows)> _undo = [];
+    // What the running command has replaced: the row of a key, or all rows.
+    readonly List<(StoredTable Table, Row Written, Row Old, TableRows? OldRows)> _undo = [];
 
     IPayloadCodec? _codec;
+
+    /// <summary>Null while the tables are in memory.</summary>
+    public DiskTables? Disk { get; private set; }
 
     public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
 
     public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>()
         .Select(type => type == typeof(ReadOnlyMemory<byte>) ? typeof(byte[]) : type);
 
-    public long? Bytes => _tables.Values.Sum(table => table.Rows.Bytes);
+    public long? Bytes => Disk?.BufferedBytes ?? _tables.Values.Sum(table => table.Rows.Bytes);
 
     public IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
         "A table or cell was used before its state machine started. Use it in a handler.");
+
+    /// <summary>Called before the first command or restore.</summary>
+    public void UseDisk() => Disk = new DiskTables(_tables.Values);
 
     public StoredTable Declare(string name, string keyShape, Type valueType, object? initial)
     {
@@ -86,7 +89,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         RequireWriter(table);
         if (table.Rows.Count == 0) return;
         Remember((table, default, default, table.Rows));
-        table.Rows = new RowTree();
+        table.Rows = new TableRows();
     }
 
     /// <summary>Also for a write that changes nothing this time: the mistake must show at once.</summary>
@@ -104,7 +107,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     public void Drop(string name)
     {
         if (ForUpgrade(name) is not { } table) return;
-        table.Replace(new RowTree(), []);
+        table.Replace(new TableRows(), []);
         if (table.ValueType is null) _tables.Remove(name);
     }
 
@@ -140,30 +143,45 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         return true;
     }
 
-    public StateContent Capture(IPayloadCodec codec, ReplicatedState group) => group.Format >= Formats.Tables
-        ? TableSnapshots.Write([.. _tables.Values.Where(table => table.Rows.Count > 0).Select(table => table.Freeze())])
-        : throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
-            + $"format {group.Format}; the leader's status says what the switch waits for");
+    public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
+    {
+        RequireFormat(group);
+        return TableSnapshots.Write(
+            [.. _tables.Values.Where(table => table.Rows.Count > 0).Select(table => table.Freeze())]);
+    }
+
+    /// <summary>Null while the tables are in memory.</summary>
+    public TableFlush? Flush(ReplicatedState group)
+    {
+        RequireFormat(group);
+        return Disk?.Flush(group);
+    }
 
     public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
     {
         // First, or the old rows and the new ones are in memory at once.
         foreach (var table in _tables.Values.ToList())
         {
-            table.Replace(new RowTree(), []);
+            table.Replace(new TableRows(), []);
             if (table.ValueType is null) _tables.Remove(table.Name);
+        }
+
+        Disk?.Reset(reader.OnDisk());
+        if (Disk is not null && reader.OnDisk() is { } version)
+        {
+            foreach (var part in version.Parts.Skip(1)) Attach(version.File, part);
+            return;
         }
 
         await foreach (var saved in TableSnapshots.Read(header, reader))
         {
-            if (!_tables.TryGetValue(saved.Name, out var table))
-                _tables.Add(saved.Name, table = new StoredTable(saved.Name, saved.KeyShape));
-            if (table.KeyShape != saved.KeyShape)
-                throw new IncompatibleStateException($"\"{table.Name}\" is stored with keys of {saved.KeyShape}, and "
-                    + $"declared with {table.KeyShape}. Declare it as before. To change its keys, declare a table of "
-                    + "another name too, and copy the rows in a Version step");
-            table.Replace(new RowTree(), saved.Forms);
-            await Fill(table, saved.Rows);
+            var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape), new LayoutCheck());
+            table.Replace(new TableRows(), saved.Forms);
+            await foreach (var row in saved.Rows)
+            {
+                table.Rows.Put(row);
+                if (layouts.IsNew(row)) RequireReadable(table, row);
+            }
         }
     }
 
@@ -181,46 +199,56 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     }
 
     // A cell's initial value is stored nowhere, and handlers and queries see it all the same.
-    static TableImage ToCompare(StoredTable table, IPayloadCodec codec)
+    TableImage ToCompare(StoredTable table, IPayloadCodec codec)
     {
-        if (table is not { Initial: { } initial, Rows.Count: 0 }) return table.Freeze();
+        if (table is not { Initial: { } initial, Rows.Count: 0 })
+            return table.Freeze(Disk?.Version ?? IRowFile.Latest);
         var written = new StoredTable(table.Name, table.KeyShape);
         written.Rows.Put(initial is ReadOnlyMemory<byte> bytes ? written.RowOf([], ValueForm.Bytes, bytes.Span)
             : written.RowOf([], codec.Encode(initial, Formats.Tables)));
         return written.Freeze();
     }
 
-    // Decodes one row of each layout, so that an incompatible change of the value's type stops the start, and not some
-    // command hours later. The JSON of an object begins with the names of its members, up to the first bracket.
-    async Task Fill(StoredTable table, IAsyncEnumerable<Row> rows)
+    static void RequireFormat(ReplicatedState group)
     {
-        List<Row> layouts = [];
-        await foreach (var row in rows)
-        {
-            table.Rows.Put(row);
-            if (table.ValueType is not { } type || layouts.Count == MaxRowsChecked || HasLayout(layouts, row)) continue;
-            layouts.Add(row);
-            try
-            {
-                Decode(table.ValueOf(row), type);
-            }
-            catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
-            {
-                throw Unreadable(table, row, cause);
-            }
-        }
+        if (group.Format < Formats.Tables)
+            throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
+                + $"format {group.Format}; the leader's status says what the switch waits for");
     }
 
-    static bool HasLayout(List<Row> layouts, Row row)
+    StoredTable ToRestore(string name, string keyShape)
     {
-        var value = row.Value.Span;
-        var names = value.StartsWith("[[\""u8) ? value[..(value.IndexOf((byte)']') + 1)] : [];
-        foreach (var known in layouts)
+        if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
+        return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
+            $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
+            + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
+    }
+
+    // A start has no time to read all rows, so it looks at both ends of the table.
+    void Attach(TableFile file, TablePart part)
+    {
+        var saved = Parser<Proto.SavedTable>.Read(part.Header);
+        var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape), new LayoutCheck());
+        table.Replace(TableRows.In(file, part), TableSnapshots.FormsOf(saved));
+        if (table.ValueType == typeof(ReadOnlyMemory<byte>) || table.ValueType == typeof(byte[])) return;
+        foreach (var row in Sample(KeyRange.All).Concat(Sample(KeyRange.All with { IsDescending = true })))
         {
-            if (known.Form == row.Form && known.Value.Span.StartsWith(names)) return true;
+            if (layouts.IsNew(row)) RequireReadable(table, row);
         }
 
-        return false;
+        IEnumerable<Row> Sample(KeyRange range) => table.Rows.Scan(range).Take(LayoutCheck.MaxRows);
+    }
+
+    void RequireReadable(StoredTable table, Row row)
+    {
+        try
+        {
+            if (table.ValueType is { } type) Decode(table.ValueOf(row), type);
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+        {
+            throw Unreadable(table, row, cause);
+        }
     }
 
     // A row that cannot be read would stop every node at the next command that reads it. Callbacks, converters and
@@ -259,7 +287,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         + "(docs/changing-types.md)", cause);
 
     // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
-    void Remember((StoredTable, Row, Row, RowTree?) change)
+    void Remember((StoredTable, Row, Row, TableRows?) change)
     {
         if (!scope.IsUpgrade) _undo.Add(change);
     }

@@ -1,0 +1,103 @@
+using AkkaRaft.Journals;
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+using static SQLitePCL.raw;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>
+/// A connection to a SQLite file, opened at its first use, with its prepared statements. It bypasses ADO.NET, whose
+/// commands copy each value. Its users hold its <see cref="Gate"/>.
+/// </summary>
+internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup) : IDisposable
+{
+    readonly Dictionary<string, sqlite3_stmt> _statements = new(ReferenceEqualityComparer.Instance);
+    SqliteConnection? _connection;
+    bool _isClosed;
+
+    public Lock Gate { get; } = new();
+
+    public bool IsInTransaction => _connection is { Handle: { } open } && sqlite3_get_autocommit(open) == 0;
+
+    /// <summary>The rows that the last statement has changed.</summary>
+    public int Changes => sqlite3_changes(Handle);
+
+    sqlite3 Handle => _connection?.Handle ?? Open();
+
+    /// <summary>The statement of a constant text, without results of its last use.</summary>
+    public sqlite3_stmt Prepared(string sql)
+    {
+        if (_statements.TryGetValue(sql, out var known))
+        {
+            sqlite3_reset(known);
+            return known;
+        }
+
+        Check(sqlite3_prepare_v2(Handle, sql, out var statement));
+        return _statements[sql] = statement;
+    }
+
+    /// <returns>Whether it has a row.</returns>
+    public bool Step(sqlite3_stmt statement) => Check(sqlite3_step(statement)) == SQLITE_ROW;
+
+    public void Execute(string sql) => Check(sqlite3_exec(Handle, sql));
+
+    public long Number(string sql)
+    {
+        var statement = Prepared(sql);
+        var number = Step(statement) ? sqlite3_column_int64(statement, 0) : 0;
+        sqlite3_reset(statement);
+        return number;
+    }
+
+    public void Dispose()
+    {
+        lock (Gate)
+        {
+            _isClosed = true;
+            foreach (var statement in _statements.Values) statement.Dispose();
+            _statements.Clear();
+            _connection?.Dispose();
+            _connection = null;
+        }
+    }
+
+    sqlite3 Open()
+    {
+        if (_isClosed) throw new IOException($"{path} is closed, since its node has stopped or has replaced it");
+        if (mode != SqliteOpenMode.ReadWriteCreate && !File.Exists(path))
+            throw new InvalidDataException($"{path} is gone");
+        var connection = new SqliteConnection(
+            new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }.ToString());
+        try
+        {
+            connection.Open();
+            var code = sqlite3_exec(connection.Handle, setup);
+            if (code != SQLITE_OK) throw Failure(connection.Handle!);
+            (_connection, connection) = (connection, null);
+            return _connection.Handle!;
+        }
+        catch (SqliteException refused)
+        {
+            throw new IOException($"{path} cannot be opened: {refused.Message}", refused);
+        }
+        finally
+        {
+            connection?.Dispose();
+        }
+    }
+
+    int Check(int code) => code is SQLITE_OK or SQLITE_ROW or SQLITE_DONE ? code : throw Failure(Handle);
+
+    Exception Failure(sqlite3 connection)
+    {
+        var (code, text) = (sqlite3_extended_errcode(connection), sqlite3_errmsg(connection).utf8_to_string());
+        return (code & byte.MaxValue) switch
+        {
+            // The statements are constants, so an error in one is an error in the stored schema.
+            SQLITE_CORRUPT or SQLITE_NOTADB or SQLITE_ERROR => new InvalidDataException($"{path} is corrupt: {text}"),
+            _ when code == SQLITE_IOERR_READ => new ReadErrorException($"{path} cannot be read: {text}"),
+            _ => new IOException($"{path} cannot be used: {text} (SQLite code {code})"),
+        };
+    }
+}

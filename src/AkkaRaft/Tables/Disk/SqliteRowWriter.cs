@@ -1,0 +1,150 @@
+using Microsoft.Data.Sqlite;
+using static SQLitePCL.raw;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>All that changes a <see cref="SqliteRowFile"/>.</summary>
+internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
+{
+    const int RowsAtOnce = 20_000;
+
+    /// <summary>16 MiB.</summary>
+    const int PagesAtOnce = 2048;
+
+    const string Creation = "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; "
+        + $"BEGIN; {SqliteRows.Schema} COMMIT;";
+
+    // The timeout is how long a checkpoint waits for readers.
+    const string Settings = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA cache_size = -16384; "
+        + "PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 67108864; PRAGMA temp_store = MEMORY; "
+        + "PRAGMA secure_delete = OFF; PRAGMA busy_timeout = 200;";
+
+    readonly SqliteLink _link = creates ? new(path, SqliteOpenMode.ReadWriteCreate, Creation + Settings)
+        : new(path, SqliteOpenMode.ReadWrite, Settings);
+
+    // Of the table "old". What an earlier process has left there is garbage.
+    long _lastDeath;
+    long _addedRows = 1;
+    long _keptRows;
+    long _oldestKept;
+    bool _isShrinking;
+
+    public void Write(long version, IEnumerable<(int Table, Row Row)> rows, Func<byte[]?> head) => Transact(() =>
+    {
+        _lastDeath = version;
+        foreach (var (table, row) in rows) Write(table, row, version);
+        if (head() is not { } bytes) return;
+        var replace = _link.Prepared("REPLACE INTO head VALUES (1, ?1)");
+        sqlite3_bind_blob(replace, 1, bytes);
+        _link.Step(replace);
+    });
+
+    public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
+    {
+        var hasMore = false;
+        Transact(() =>
+        {
+            DeleteOld(versions);
+            hasMore = DeleteTables(tables) || Shrink();
+        });
+        return hasMore;
+    }
+
+    public void Dispose() => _link.Dispose();
+
+    void Transact(Action work)
+    {
+        lock (_link.Gate)
+        {
+            try
+            {
+                _link.Execute("BEGIN IMMEDIATE");
+                work();
+                _link.Execute("COMMIT");
+            }
+            finally
+            {
+                if (_link.IsInTransaction) _link.Execute("ROLLBACK");
+            }
+
+            Checkpoint();
+        }
+    }
+
+    // Every reader's transaction is short, so the WAL can begin anew after each write.
+    void Checkpoint()
+    {
+        try
+        {
+            _link.Execute(_isShrinking ? "PRAGMA wal_checkpoint(TRUNCATE)" : "PRAGMA wal_checkpoint(RESTART)");
+        }
+        catch (IOException)
+        {
+            // The commit is durable in the WAL, and the next checkpoint writes it again.
+        }
+    }
+
+    void Write(int table, Row row, long version)
+    {
+        if (!row.IsTombstone)
+        {
+            var insert = _link.Prepared("INSERT OR IGNORE INTO live VALUES (?1, ?2, ?3, ?4, ?5)");
+            _link.Step(SqliteRows.Bind(insert, table, row, version));
+            if (_link.Changes > 0) return;
+        }
+
+        var keep = _link.Prepared(
+            "INSERT OR IGNORE INTO old SELECT key, ?2, born, form, checksum, value FROM live WHERE key = ?1");
+        SqliteRows.BindKey(keep, 1, table, row.Key);
+        sqlite3_bind_int64(keep, 2, version);
+        _link.Step(keep);
+        _addedRows++;
+        if (row.IsTombstone)
+        {
+            var delete = _link.Prepared("DELETE FROM live WHERE key = ?1");
+            SqliteRows.BindKey(delete, 1, table, row.Key);
+            _link.Step(delete);
+            return;
+        }
+
+        var update = _link.Prepared("UPDATE live SET born = ?2, form = ?3, checksum = ?4, value = ?5 WHERE key = ?1");
+        _link.Step(SqliteRows.Bind(update, table, row, version));
+    }
+
+    void DeleteOld(IReadOnlySet<long> versions)
+    {
+        var oldest = versions.Min();
+        // A long reader keeps many rows. Searching them after each flush would take quadratic time.
+        if (_addedRows + _keptRows == 0 || (_addedRows < _keptRows && oldest == _oldestKept)) return;
+        _link.Execute(oldest >= _lastDeath ? "DELETE FROM old" : "DELETE FROM old WHERE " + string.Join(" AND ",
+            versions.Select(kept => string.Create(CultureInfo.InvariantCulture, $"(born > {kept} OR died <= {kept})"))));
+        (_addedRows, _keptRows, _oldestKept) = (0, _link.Number("SELECT count(*) FROM old"), oldest);
+    }
+
+    bool DeleteTables(IReadOnlySet<int> kept)
+    {
+        var (from, budget) = (0, RowsAtOnce);
+        foreach (var table in kept.Order())
+        {
+            var delete = _link.Prepared(
+                "DELETE FROM live WHERE rowid IN (SELECT rowid FROM live WHERE key >= ?1 AND key < ?2 LIMIT ?3)");
+            SqliteRows.BindKey(delete, 1, from, []);
+            SqliteRows.BindKey(delete, 2, table, []);
+            sqlite3_bind_int(delete, 3, budget);
+            _link.Step(delete);
+            if ((budget -= _link.Changes) == 0) return true;
+            from = table + 1;
+        }
+
+        return false;
+    }
+
+    // Some free pages stay: the next flush would take them again.
+    bool Shrink()
+    {
+        var free = _link.Number("PRAGMA freelist_count");
+        _isShrinking = free > (_isShrinking ? 0 : Math.Max(PagesAtOnce, _link.Number("PRAGMA page_count") / 10));
+        if (_isShrinking) _link.Execute($"PRAGMA incremental_vacuum({PagesAtOnce})");
+        return _isShrinking;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using SQLitePCL;
+using static SQLitePCL.raw;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>How rows lie in a SQLite file (docs/formats.md). Each has a checksum, since SQLite has none.</summary>
+internal static class SqliteRows
+{
+    // The values are in rowid tables: a table that is ordered by key would read a large value for each comparison.
+    public const string Schema = """
+        CREATE TABLE head (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL);
+        CREATE TABLE live (key BLOB NOT NULL UNIQUE, born INTEGER, form INTEGER, checksum INTEGER, value BLOB);
+        CREATE TABLE old (key BLOB NOT NULL, died INTEGER NOT NULL, born INTEGER, form INTEGER, checksum INTEGER,
+          value BLOB, UNIQUE (key, died));
+        """;
+
+    /// <summary>What <see cref="Read"/> needs.</summary>
+    public const string Columns = "key, born, form, checksum, value";
+
+    const int TableBytes = sizeof(int);
+
+    /// <summary>The stored key begins with the number of its table.</summary>
+    public static void BindKey(sqlite3_stmt statement, int place, int table, ReadOnlySpan<byte> key)
+    {
+        Span<byte> stored = stackalloc byte[TableBytes + key.Length];
+        BinaryPrimitives.WriteInt32BigEndian(stored, table);
+        key.CopyTo(stored[TableBytes..]);
+        sqlite3_bind_blob(statement, place, stored);
+    }
+
+    /// <summary>Binds the <see cref="Columns"/>.</summary>
+    public static sqlite3_stmt Bind(sqlite3_stmt statement, int table, Row row, long born)
+    {
+        BindKey(statement, 1, table, row.Key);
+        sqlite3_bind_int64(statement, 2, born);
+        sqlite3_bind_int(statement, 3, row.Form);
+        sqlite3_bind_int(statement, 4, ChecksumOf(table, row, born));
+        sqlite3_bind_blob(statement, 5, row.Value.Span);
+        return statement;
+    }
+
+    /// <exception cref="InvalidDataException">It is not a row that was written to this table.</exception>
+    public static Row Read(sqlite3_stmt statement, int table, string path)
+    {
+        var key = sqlite3_column_blob(statement, 0);
+        var row = key.Length is < TableBytes or > ushort.MaxValue ? default
+            : Row.Of(key[TableBytes..], (ushort)sqlite3_column_int(statement, 2), sqlite3_column_blob(statement, 4));
+        return row.Exists
+            && sqlite3_column_int(statement, 3) == ChecksumOf(table, row, sqlite3_column_int64(statement, 1))
+                ? row
+                : throw new InvalidDataException($"{path} is corrupt: a row of its table {table} has a wrong checksum");
+    }
+
+    static int ChecksumOf(int table, Row row, long born) =>
+        (int)XxHash3.HashToUInt64(row.Bytes, ((long)table << 40) ^ born);
+}

@@ -1,0 +1,20 @@
+namespace AkkaRaft.Tables;
+
+/// <summary>The encoded keys from one up to, but without, another, in the order in which they are read.</summary>
+internal readonly record struct KeyRange(byte[] From, byte[] To, bool IsDescending = false)
+{
+    public static readonly KeyRange All = new([], [KeyEncoding.AboveAll]);
+
+    public bool IsEmpty => From.AsSpan().SequenceCompareTo(To) >= 0;
+
+    /// <summary>The lowest key above this one.</summary>
+    public static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
+
+    /// <summary>The part that is read after a key.</summary>
+    public KeyRange After(ReadOnlySpan<byte> key) =>
+        IsDescending ? this with { To = [.. key] } : this with { From = Successor(key) };
+
+    /// <summary>The part that is read before a key.</summary>
+    public KeyRange Before(ReadOnlySpan<byte> key) =>
+        IsDescending ? this with { From = Successor(key) } : this with { To = [.. key] };
+}

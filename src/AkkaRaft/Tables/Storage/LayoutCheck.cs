@@ -1,0 +1,28 @@
+namespace AkkaRaft.Tables;
+
+/// <summary>
+/// Picks one row of each layout. A start decodes these, so that an incompatible change of a value's type stops it, and
+/// not some command hours later.
+/// </summary>
+internal sealed class LayoutCheck
+{
+    /// <summary>The most rows of a table that a start decodes.</summary>
+    public const int MaxRows = 100;
+
+    readonly List<Row> _layouts = [];
+
+    public bool IsNew(Row row)
+    {
+        if (_layouts.Count == MaxRows) return false;
+        // The JSON of an object begins with the names of its members, up to the first bracket.
+        var value = row.Value.Span;
+        var names = value.StartsWith("[[\""u8) ? value[..(value.IndexOf((byte)']') + 1)] : [];
+        foreach (var known in _layouts)
+        {
+            if (known.Form == row.Form && known.Value.Span.StartsWith(names)) return false;
+        }
+
+        _layouts.Add(row);
+        return true;
+    }
+}

@@ -1,0 +1,150 @@
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Tables;
+
+/// <summary>
+/// The rows of a table. In memory they are one tree. From its first flush on, that tree is a write buffer with
+/// tombstones, over the buffer that is being flushed, over the file.
+/// </summary>
+/// <remarks>
+/// The file is read as it is now, while another thread commits a flush. That is right, because the frozen buffer has
+/// each key that the flush changes, and is dropped only after the commit.
+/// </remarks>
+internal sealed class TableRows
+{
+    /// <summary>What a row in a tree takes besides its bytes.</summary>
+    const int RowOverhead = 48;
+
+    /// <summary>Fewer are skipped faster than remembered.</summary>
+    const int ManyTombstones = 16;
+
+    RowTree _recent = new();
+    RowTree? _flushing;
+    TableFile? _file;
+    EmptyRanges? _empty;
+
+    // No key below the recent rows is this one or higher. So ascending keys need no lookup.
+    byte[] _end = [];
+
+    // A handler often writes the key that it has just read.
+    Row _lastRead;
+    int _id;
+    ulong _sum;
+
+    public long Count { get; private set; }
+
+    /// <summary>Of all rows.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The memory of the rows that no flush has taken yet.</summary>
+    public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count);
+
+    /// <summary>Its number in the file; 0 before its first flush.</summary>
+    public int Id => _id;
+
+    public static TableRows In(TableFile file, TablePart part) => new()
+    {
+        _file = file, _id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
+        _end = file.Scan(part.Id, KeyRange.All with { IsDescending = true }).Select(row => KeyRange.Successor(row.Key))
+            .FirstOrDefault() ?? throw file.Corrupt($"its table {part.Id} has none of its {part.Count} rows"),
+    };
+
+    /// <returns>The default if there is no such row.</returns>
+    public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
+
+    /// <returns>The row that it replaces, or the default.</returns>
+    public Row Put(Row row)
+    {
+        var old = Visible(_recent.Put(row), row.Key);
+        if (!old.Exists) _empty?.Fill(row.Key);
+        Account(row, 1);
+        Account(old, -1);
+        return old;
+    }
+
+    /// <returns>The removed row, or the default.</returns>
+    public Row Remove(ReadOnlySpan<byte> key)
+    {
+        var old = MayBeBelow(key) ? Find(key) : _recent.Remove(key);
+        if (old.Exists && MayBeBelow(key)) _recent.Put(Row.Of(key, Row.Removed, []));
+        Account(old, -1);
+        return old;
+    }
+
+    /// <summary>The rows of the moment at which an enumeration begins.</summary>
+    public IEnumerable<Row> Scan(KeyRange range)
+    {
+        var (skipped, hasFound) = (0, false);
+        foreach (var row in Freeze().WithTombstones(_empty?.Narrow(range) ?? range))
+        {
+            if (row.IsTombstone)
+            {
+                skipped++;
+                continue;
+            }
+
+            // Only before the first row: afterwards the caller may have written.
+            if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range.Before(row.Key));
+            hasFound = true;
+            yield return row;
+        }
+
+        if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range);
+    }
+
+    /// <param name="version">That of the last flush, for an image that is read during later ones.</param>
+    public RowImage Freeze(long version = IRowFile.Latest)
+    {
+        var (file, id, end) = (_file, _id, _end);
+        return new RowImage(Count, _recent.Freeze(), _flushing?.Freeze(), file is null ? null
+            : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
+    }
+
+    /// <summary>Freezes the buffer. It includes the one before, if the flush of that has failed.</summary>
+    /// <returns>The table after the flush, and the rows and tombstones to write.</returns>
+    public (TablePart Part, RowTree.Frozen Changes) BeginFlush(Func<int> nextId, byte[] header)
+    {
+        var recent = _recent.Freeze();
+        if (_id == 0)
+        {
+            _id = nextId();
+            foreach (var row in recent.Scan()) _sum += SnapshotChecksum.OfMessage(row.Bytes);
+        }
+
+        if (recent.Scan(from: _end, isDescending: true).FirstOrDefault() is { Exists: true } last)
+            _end = KeyRange.Successor(last.Key);
+        if (_flushing is null) _flushing = _recent;
+        else foreach (var row in recent.Scan()) _flushing.Put(row);
+        (_recent, _lastRead) = (new RowTree(), default);
+        return (new TablePart(_id, header, Count, Bytes, _sum), _flushing.Freeze());
+    }
+
+    public void EndFlush(TableFile file)
+    {
+        if (_flushing is not null) (_file, _flushing) = (file, null);
+    }
+
+    bool MayBeBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_end) < 0;
+
+    Row Visible(Row recent, ReadOnlySpan<byte> key)
+    {
+        var row = recent.Exists || !MayBeBelow(key) ? recent : Below(key);
+        return row.IsTombstone ? default : row;
+    }
+
+    Row Below(ReadOnlySpan<byte> key)
+    {
+        if (_lastRead.Exists && _lastRead.Key.SequenceEqual(key)) return _lastRead;
+        var row = _flushing?.Find(key) ?? default;
+        if (!row.Exists && _file is not null) row = _file.Find(_id, key);
+        return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
+    }
+
+    void Account(Row row, int sign)
+    {
+        if (!row.Exists) return;
+        Count += sign;
+        Bytes += sign * (long)row.Bytes.Length;
+        if (_id != 0) _sum += (ulong)sign * SnapshotChecksum.OfMessage(row.Bytes);
+    }
+}

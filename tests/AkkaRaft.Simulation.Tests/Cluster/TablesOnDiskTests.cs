@@ -1,0 +1,92 @@
+using AkkaRaft.TestKit.Storage;
+
+namespace AkkaRaft.Simulation.Tests.Cluster;
+
+/// <summary>Tables on disk in whole clusters on virtual time.</summary>
+public sealed class TablesOnDiskTests
+{
+    const int BufferBytes = 20_000;
+    const int RowBytes = 1000;
+
+    [Fact]
+    public void A_full_disk_stops_the_feed_at_two_buffers_and_loses_nothing()
+    {
+        using var cluster = Started(nodes: 1);
+        var (node, folder) = (cluster.AllNodes[0], SnapshotsOf(cluster, 1));
+        folder.FailProbability = 1;
+
+        for (var key = 0; key < 200; key++)
+        {
+            cluster.Send(new Store(key));
+            cluster.RunFor(5.Milliseconds());
+        }
+
+        cluster.RunFor(60.Seconds());
+        ((Shelf)node.Machine!).Items.Count.ShouldBeInRange(30, (2 * BufferBytes / RowBytes) + 5);
+        folder.FailProbability = 0;
+        cluster.RunUntil(Conditions.Converged);
+        cluster.Crash(1);
+        cluster.Restart(1);
+        cluster.RunUntil(Conditions.Converged);
+        ((Shelf)node.Machine!).Items.Keys.ShouldBe(Enumerable.Range(0, 200));
+    }
+
+    [Fact]
+    public void A_corrupt_row_is_repaired_even_if_the_handler_catches_the_error()
+    {
+        using var cluster = Started(nodes: 3);
+        for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
+        cluster.RunUntil(Conditions.Converged);
+        var damaged = cluster.AllNodes[cluster.Leader!.Value - 1];
+        damaged.Corruption.TryTables(Corruption.FlippedBit, place: 10).ShouldNotBeNull();
+
+        cluster.SendUntilDone(new CountAll()).Result!.Output.ShouldBe(100);
+
+        cluster.RunUntil(Conditions.Converged);
+        cluster.Counters.Repairs.ShouldBe(1);
+        ((Shelf)damaged.Machine!).Items.Values.Count().ShouldBe(100);
+    }
+
+    static SimulatedFolder SnapshotsOf(SimulatedCluster cluster, int node) =>
+        cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.GroupId);
+
+    static SimulatedCluster Started(int nodes)
+    {
+        var cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            Nodes = nodes,
+            StateMachine = () => new Shelf(),
+            Settings = settings => settings.WithTableStore(RaftTableStore.Disk).WithSnapshotBytes(BufferBytes),
+        });
+        cluster.Start();
+        cluster.RunUntil(Conditions.LeaderElected);
+        return cluster;
+    }
+
+    /// <summary>A small command that writes a large row.</summary>
+    public sealed record Store(int Key);
+
+    public sealed record CountAll;
+
+    public sealed class Shelf : TableStateMachine
+    {
+        public Shelf()
+        {
+            Items = Table<int, byte[]>("items");
+            Command<Store>(store => { Items[store.Key] = new byte[RowBytes]; });
+            Command<CountAll>(_ =>
+            {
+                try
+                {
+                    return Items.Values.Count();
+                }
+                catch (InvalidDataException)
+                {
+                    return -1;
+                }
+            });
+        }
+
+        public Table<int, byte[]> Items { get; }
+    }
+}
