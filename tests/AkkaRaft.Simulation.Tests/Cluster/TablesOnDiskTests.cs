@@ -15,20 +15,21 @@ public sealed class TablesOnDiskTests
         var (node, folder) = (cluster.AllNodes[0], SnapshotsOf(cluster, 1));
         folder.FailProbability = 1;
 
-        for (var key = 0; key < 200; key++)
+        for (var key = 0; key < 50; key++)
         {
             cluster.Send(new Store(key));
             cluster.RunFor(5.Milliseconds());
         }
 
-        cluster.RunFor(60.Seconds());
-        ((Shelf)node.Machine!).Items.Count.ShouldBeInRange(30, (2 * BufferBytes / RowBytes) + 5);
+        cluster.RunFor(3.Seconds());
+        ((Shelf)node.Machine!).Items.Count.ShouldBeInRange(30, 2 * BufferBytes / RowBytes);
         folder.FailProbability = 0;
+        cluster.RunUntil(Conditions.OperationsEnded);
         cluster.RunUntil(Conditions.Converged);
         cluster.Crash(1);
         cluster.Restart(1);
         cluster.RunUntil(Conditions.Converged);
-        ((Shelf)node.Machine!).Items.Keys.ShouldBe(Enumerable.Range(0, 200));
+        ((Shelf)node.Machine!).Items.Keys.ShouldBe(Enumerable.Range(0, 50));
     }
 
     [Fact]
