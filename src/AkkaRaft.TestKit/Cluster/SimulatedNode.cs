@@ -118,7 +118,9 @@ internal sealed class SimulatedNode : INodeObserver
 
     public LogIndex AppliedUpTo { get; private set; }
 
-    /// <summary>With tables on disk, a restart now and then tries the switch to memory, and the next one back.</summary>
+    /// <summary>
+    /// With tables on disk, a restart now and then tries the switch to memory, and the next one back.
+    /// </summary>
     public bool SwitchesToMemory() => View.Incarnation > 0
         && _cluster.Random.For($"table store of node {Number} in life {View.Incarnation}").Chance(0.15);
 

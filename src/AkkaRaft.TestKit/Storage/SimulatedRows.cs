@@ -83,7 +83,8 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
             _latest.Remove(row.Key);
     }
 
-    void Write(long version, List<Row> rows, byte[]? head, Func<bool> isOpen, Action<Exception?> done) => folder.Run(() =>
+    void Write(long version, List<Row> rows, byte[]? head, Func<bool> isOpen, Action<Exception?> done) =>
+        folder.Run(() =>
     {
         var fails = folder.Fails() || !isOpen();
         if (!fails || (isOpen() && random.Chance(0.5))) Commit(version, rows, head);

@@ -118,6 +118,10 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         }
 
         if (node.Resync.IsStored) return Replay(node, "its state was replaced by another node's");
+        // Another node may be able to serve.
+        if (node.State.Buffers.AreStuck && node.Transfers is { LeadsOthers: true, Failed: null })
+            return OnJournalFailed(new NodeFault(JournalKind.Snapshots, FaultType.Transient,
+                "it cannot flush its tables"));
         node.Settle();
         var shown = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot

@@ -22,7 +22,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
         slot.Tables is null ? PlainPieces(folder, slot) : TablePieces(folder, slot);
 
     static TableFile OpenTables(IDiskFolder folder, SnapshotSlot slot) =>
-        new(slot.Tables!.Value.File, folder, RowFileMode.ReadOnly, new TableDamage());
+        new(slot.Tables!.Value.File, folder, RowFileMode.ReadOnly, new TableDamage(TimeProvider.System));
 
     static IEnumerable<ReadOnlyMemory<byte>> TablePieces(IDiskFolder folder, SnapshotSlot slot)
     {

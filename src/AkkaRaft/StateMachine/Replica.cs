@@ -94,7 +94,7 @@ internal sealed class Replica
     CapturedState CaptureForCheck(EntryId check)
     {
         var began = _start.Time.GetTimestamp();
-        Disk?.KeepFor(check.Index);
+        Disk?.KeepFor(check.Index, _state);
         try
         {
             return Compare() is { } state

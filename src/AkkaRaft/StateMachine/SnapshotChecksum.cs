@@ -16,15 +16,17 @@ internal sealed class SnapshotChecksum
 
     readonly byte[] _start = new byte[SnapshotLayout.LengthBytes + LongestHeader];
     readonly XxHash64 _whole = new();
-    readonly SnapshotFrames _frames;
+    readonly XxHash3 _message = new();
     bool? _hasTables;
     int _seen;
     ulong _sum;
 
-    public SnapshotChecksum() => _frames = new SnapshotFrames(message => _sum += OfMessage(message));
+    // Of the message that is being read. Nothing is buffered: a corrupt length may claim gigabytes.
+    int _lengthBytes;
+    long _missing;
 
     public ulong Value => _hasTables != true ? _whole.GetCurrentHashAsUInt64()
-        : _sum + (_frames.Rest.IsEmpty ? 0 : OfMessage(_frames.Rest));
+        : _sum + (_lengthBytes == 0 ? 0 : ~_message.GetCurrentHashAsUInt64());
 
     public static ulong Of(ReadOnlySpan<byte> snapshot)
     {
@@ -63,6 +65,22 @@ internal sealed class SnapshotChecksum
         }
 
         if (_hasTables != true) _whole.Append(bytes);
-        if (_hasTables != false) _frames.Add(bytes);
+        if (_hasTables != false) AddMessages(bytes);
+    }
+
+    void AddMessages(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            for (; _lengthBytes < SnapshotLayout.LengthBytes && !bytes.IsEmpty; bytes = bytes[1..])
+                _missing |= (long)bytes[0] << (8 * _lengthBytes++);
+            if (_lengthBytes < SnapshotLayout.LengthBytes) return;
+            var part = bytes[..(int)Math.Min(bytes.Length, _missing)];
+            _message.Append(part);
+            bytes = bytes[part.Length..];
+            if ((_missing -= part.Length) > 0) return;
+            (_sum, _lengthBytes) = (_sum + _message.GetCurrentHashAsUInt64(), 0);
+            _message.Reset();
+        }
     }
 }

@@ -48,6 +48,40 @@ public sealed class TablesOnDiskTests
         ((Shelf)damaged.Machine!).Items.Values.Count().ShouldBe(100);
     }
 
+    [Fact]
+    public void A_leader_that_cannot_flush_hands_over_and_keeps_a_bounded_log()
+    {
+        using var cluster = Started(nodes: 3);
+        var failing = cluster.Leader!.Value;
+        SnapshotsOf(cluster, failing).FailProbability = 1;
+
+        for (var key = 0; key < 600; key++) cluster.SendUntilDone(new Store(key));
+
+        cluster.Leader.ShouldNotBe(failing);
+        cluster.AllNodes[failing - 1].View.Disk.Last.Index.Value.ShouldBeLessThan(400);
+        SnapshotsOf(cluster, failing).FailProbability = 0;
+        cluster.RunUntil(Conditions.Converged);
+        ((Shelf)cluster.AllNodes[failing - 1].Machine!).Items.Count.ShouldBe(600);
+    }
+
+    [Fact]
+    public void A_read_error_counts_as_corruption_only_when_it_lasts()
+    {
+        var now = TimeSpan.Zero;
+        var damage = new Tables.TableDamage(new Clock(() => now));
+
+        foreach (var wait in new[] { 0, 1, 1, 600_000, 600_000, 1000 }) Fail(wait).ShouldBeNull();
+
+        Fail(1000).ShouldNotBeNull();
+
+        Exception? Fail(int after)
+        {
+            now += after.Milliseconds();
+            damage.Note(1, new Journals.ReadErrorException("EIO"));
+            return damage.Of(1);
+        }
+    }
+
     static SimulatedFolder SnapshotsOf(SimulatedCluster cluster, int node) =>
         cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.GroupId);
 
@@ -62,6 +96,13 @@ public sealed class TablesOnDiskTests
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         return cluster;
+    }
+
+    sealed class Clock(Func<TimeSpan> now) : TimeProvider
+    {
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => now().Ticks;
     }
 
     /// <summary>A small command that writes a large row.</summary>

@@ -17,6 +17,8 @@ internal static class FollowerReplication
         node.LastRound = Math.Max(node.LastRound, request.Round);
         Repairing.OnAnswer(node, request.Repair, effects);
         LocalReads.OnHeard(node, request.CommitIndex, effects);
+        // As if the network had lost it: the leader sends it again.
+        if (node.Buffers.Refuses(request.Entries, backlog: node.CommitIndex - node.Applying)) return;
 
         if (!node.Log.Matches(request.Previous))
         {

@@ -11,8 +11,12 @@ internal interface IDiskErrands
 }
 
 /// <summary>A child does the errands of its parent, one after the other.</summary>
-internal sealed class DiskErrands(IActorRef self, IActorRef worker) : IDiskErrands
+/// <param name="self">The parent.</param>
+/// <param name="worker">The child.</param>
+/// <param name="startOther">Starts a second child, for <see cref="RunBeside"/>.</param>
+internal sealed class DiskErrands(IActorRef self, IActorRef worker, Func<IActorRef> startOther) : IDiskErrands
 {
+    IActorRef? _other;
     int _open;
     bool _closed;
 
@@ -23,12 +27,11 @@ internal sealed class DiskErrands(IActorRef self, IActorRef worker) : IDiskErran
     /// <summary>Begins no more errands; open ones are still answered.</summary>
     public void Close() => _closed = true;
 
-    public void Run(Action<Action<Exception?>> errand, Action<Exception?> done)
-    {
-        if (_closed) return;
-        _open++;
-        worker.Tell(new Errand(errand, failure => self.Tell(new Ended(done, failure), worker)), self);
-    }
+    public void Run(Action<Action<Exception?>> errand, Action<Exception?> done) => Run(worker, errand, done);
+
+    /// <summary>For long reads, which must not hold up the writes. They keep their order among themselves.</summary>
+    public void RunBeside(Action<Action<Exception?>> errand, Action<Exception?> done) =>
+        Run(_other ??= startOther(), errand, done);
 
     /// <summary>False if the message is no answer.</summary>
     public bool OnMessage(object message)
@@ -37,6 +40,13 @@ internal sealed class DiskErrands(IActorRef self, IActorRef worker) : IDiskErran
         _open--;
         ended.Done(ended.Failure);
         return true;
+    }
+
+    void Run(IActorRef by, Action<Action<Exception?>> errand, Action<Exception?> done)
+    {
+        if (_closed) return;
+        _open++;
+        by.Tell(new Errand(errand, failure => self.Tell(new Ended(done, failure), by)), self);
     }
 
     sealed class WorkerActor : ReceiveActor

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaRaft.Protocol;
+using AkkaRaft.Tables;
 
 namespace AkkaRaft.Journals;
 
@@ -203,8 +204,10 @@ internal sealed partial class SnapshotStore
         _slots.Read(slot, verify.Offset, length, (_, cause) =>
         {
             if (cause is not null && IsDamage(cause) && _directory.Find(slot.Snapshot) == slot) Condemn(slot, cause);
-            if (cause is not null) HoldForScrub(null);
-            asker.Tell(new SnapshotVerified(cause is null ? verify.Offset + length : null), self);
+            long? next = cause is null ? verify.Offset + length
+                : cause is DoubtfulReadException ? verify.Offset : null;
+            if (next is null) HoldForScrub(null);
+            asker.Tell(new SnapshotVerified(next), self);
         });
     }
 
@@ -224,7 +227,7 @@ internal sealed partial class SnapshotStore
         /// <summary>Null when the snapshot is stored: another transfer may bring the same once more.</summary>
         public Incoming? Coming { get; set; }
 
-        public Tables.TableVersion? Tables { get; set; }
+        public TableVersion? Tables { get; set; }
 
         public (IActorRef Asker, long Offset)? Asked { get; set; }
     }

@@ -42,7 +42,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
         try
         {
             _slots = _options.Folder is { } folder
-                ? SlotsIn(folder, new DiskErrands(Self, Context.ActorOf(DiskErrands.Worker, "disk")))
+                ? SlotsIn(folder)
                 : new RowSlots(_id, Persistence.Instance.Apply(Context.System).SnapshotStoreFor(_options.PluginId),
                     Self, _options, Later);
         }
@@ -146,8 +146,12 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
         }
     }
 
-    TableSlots SlotsIn(IDiskFolder folder, DiskErrands disk) =>
-        new(_id, new FileSlots(folder, _options, disk), _options, disk);
+    TableSlots SlotsIn(IDiskFolder folder)
+    {
+        var disk = new DiskErrands(Self, Context.ActorOf(DiskErrands.Worker, "disk"),
+            () => Context.ActorOf(DiskErrands.Worker, "reader"));
+        return new TableSlots(_id, new FileSlots(folder, _options, disk), _options, disk);
+    }
 
     // ----- The directory -----
 

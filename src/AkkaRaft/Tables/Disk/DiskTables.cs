@@ -13,7 +13,7 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
     long _flushedBytes;
     TableFlush? _flush;
     int _lastId;
-    LogIndex _check;
+    (LogIndex Entry, UInt128 Leadership) _check;
 
     /// <summary>That of the last flush, whether or not it has ended.</summary>
     public long Version { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
     public TableFlush Flush(ReplicatedState group)
     {
         Settle();
-        if (group.Checks.Status.CheckedAt >= _check) _file?.Unpin(this);
+        if (group.Checks.Status.CheckedAt >= _check.Entry || group.Seed != _check.Leadership) _file?.Unpin(this);
         (Version, _flushedBytes) = (group.Applied.Value, Bytes);
         List<(TablePart, RowTree.Frozen)> changed = [];
         foreach (var table in tables)
@@ -55,10 +55,10 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
             SnapshotLayout.Capture(group).Prepend(TableSnapshots.Header(changed.Count)), changed);
     }
 
-    /// <summary>Keeps the present <see cref="Version"/> readable until the check of this entry has ended.</summary>
-    public void KeepFor(LogIndex check)
+    /// <summary>Keeps the present <see cref="Version"/> readable until the check or its leadership has ended.</summary>
+    public void KeepFor(LogIndex check, ReplicatedState group)
     {
-        _check = check;
+        _check = (check, group.Seed);
         _file?.Pin(this, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
     }
 

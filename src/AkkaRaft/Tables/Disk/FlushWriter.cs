@@ -49,5 +49,6 @@ internal sealed class FlushWriter(int slot, SnapshotMark at, TableFlush flush, T
     }
 
     byte[] Head() => slots.HeadOf(
-        _version = new TableVersion(file, at.Last.Index.Value, [_head, .. flush.Tables.Select(table => table.Part)]), at);
+        _version = new TableVersion(file, at.Last.Index.Value, [_head, .. flush.Tables.Select(table => table.Part)]),
+            at);
 }

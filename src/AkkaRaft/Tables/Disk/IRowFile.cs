@@ -19,7 +19,10 @@ internal interface IRowFile : IDisposable
     /// <returns>The latest row of the key, or the default.</returns>
     Row Find(int table, ReadOnlySpan<byte> key);
 
-    /// <summary>Adds the first rows of a range to a list: at least one, if there is any.</summary>
+    /// <summary>
+    /// Adds the first rows of a range to an empty list: at least one, if there is any. A key of another version may
+    /// be among them as a tombstone, so that each call is short.
+    /// </summary>
     /// <returns>False if no more rows follow.</returns>
     bool Read(int table, KeyRange range, long version, int most, List<Row> page);
 

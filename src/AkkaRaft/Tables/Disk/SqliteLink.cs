@@ -11,6 +11,8 @@ namespace AkkaRaft.Tables;
 /// </summary>
 internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup) : IDisposable
 {
+    const int CorruptFileSystem = SQLITE_IOERR | (33 << 8);
+
     readonly Dictionary<string, sqlite3_stmt> _statements = new(ReferenceEqualityComparer.Instance);
     SqliteConnection? _connection;
     bool _isClosed;
@@ -95,8 +97,10 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         return (code & byte.MaxValue) switch
         {
             // The statements are constants, so an error in one is an error in the stored schema.
-            SQLITE_CORRUPT or SQLITE_NOTADB or SQLITE_ERROR => new InvalidDataException($"{path} is corrupt: {text}"),
-            _ when code == SQLITE_IOERR_READ => new ReadErrorException($"{path} cannot be read: {text}"),
+            SQLITE_NOTADB or SQLITE_ERROR => new InvalidDataException($"{path} is corrupt: {text}"),
+            // SQLite reports EIO as corruption, too, and that may pass.
+            _ when (code & byte.MaxValue) == SQLITE_CORRUPT || code is SQLITE_IOERR_READ or CorruptFileSystem =>
+                new ReadErrorException($"{path} cannot be read: {text}"),
             _ => new IOException($"{path} cannot be used: {text} (SQLite code {code})"),
         };
     }

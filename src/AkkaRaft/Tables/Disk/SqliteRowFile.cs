@@ -12,8 +12,13 @@ internal sealed class SqliteRowFile : IRowFile
     const int PageBytes = 64 * 1024;
 
     const string Live = $"SELECT {SqliteRows.Columns} FROM live WHERE key >= ?1 AND key < ?2";
-    const string AsOf = $"{Live} AND born <= ?3 UNION ALL SELECT {SqliteRows.Columns} FROM old "
-        + "WHERE key >= ?1 AND key < ?2 AND born <= ?3 AND died > ?3";
+
+    // With the rows of other versions, as tombstones: a condition would let one step search the whole table.
+    const string AsOf = "SELECT key, born, form, checksum, iif(born <= ?3, value, NULL), born <= ?3 FROM live "
+        + "WHERE key >= ?1 AND key < ?2 UNION ALL SELECT key, born, form, checksum, "
+        + "iif(born <= ?3 AND died > ?3, value, NULL), born <= ?3 AND died > ?3 FROM old WHERE key >= ?1 AND key < ?2";
+
+    const int IsVisibleColumn = 5;
 
     readonly string _path;
     readonly SqliteLink _machine;
@@ -77,16 +82,7 @@ internal sealed class SqliteRowFile : IRowFile
                 SqliteRows.BindKey(select, 1, table, range.From);
                 SqliteRows.BindKey(select, 2, table, range.To);
                 if (link == _viewer) sqlite3_bind_int64(select, 3, version);
-                for (var (bytes, previous) = (0L, default(Row)); most-- > 0 && bytes < PageBytes;)
-                {
-                    if (!link.Step(select)) return false;
-                    var row = SqliteRows.Read(select, table, _path);
-                    if (!Follows(row.Key, previous, range)) throw Misplaced(table);
-                    page.Add(previous = row);
-                    bytes += row.Bytes.Length;
-                }
-
-                return true;
+                return Fill(page, link, select, table, range, most);
             }
             finally
             {
@@ -119,10 +115,28 @@ internal sealed class SqliteRowFile : IRowFile
         _writer.Dispose();
     }
 
-    // A corrupt page can lead to intact rows of another place.
-    static bool Follows(ReadOnlySpan<byte> key, Row previous, KeyRange range) =>
-        key.SequenceCompareTo(range.From) >= 0 && key.SequenceCompareTo(range.To) < 0
-        && (!previous.Exists || key.SequenceCompareTo(previous.Key) * (range.IsDescending ? -1 : 1) > 0);
+    bool Fill(List<Row> page, SqliteLink link, SQLitePCL.sqlite3_stmt select, int table, KeyRange range, int most)
+    {
+        for (var bytes = 0L; link.Step(select);)
+        {
+            var row = link == _machine || sqlite3_column_int(select, IsVisibleColumn) == 1
+                ? SqliteRows.Read(select, table, _path)
+                : SqliteRows.TombstoneOf(select);
+            var order = page is [.., var last] ? row.Key.SequenceCompareTo(last.Key) * (range.IsDescending ? -1 : 1)
+                : 1;
+            // A corrupt page can lead to intact rows of another place.
+            if (!range.Has(row.Key) || order < 0 || (order == 0 && !row.IsTombstone && !page[^1].IsTombstone))
+                throw Misplaced(table);
+            // All versions of a key are in one page.
+            if (order > 0 && (page.Count == most || bytes >= PageBytes)) return true;
+            if (order > 0) page.Add(row);
+            else if (!row.IsTombstone) page[^1] = row;
+            bytes += row.Bytes.Length;
+            if (link == _machine && (page.Count == most || bytes >= PageBytes)) return true;
+        }
+
+        return false;
+    }
 
     // One transaction for many reads: beginning one takes system calls.
     void BeginReads()

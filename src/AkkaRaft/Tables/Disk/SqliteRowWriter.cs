@@ -56,31 +56,33 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
     {
         lock (_link.Gate)
         {
+            var isCommitted = false;
             try
             {
                 _link.Execute("BEGIN IMMEDIATE");
                 work();
                 _link.Execute("COMMIT");
+                isCommitted = true;
             }
             finally
             {
                 if (_link.IsInTransaction) _link.Execute("ROLLBACK");
+                // A write that has filled the disk must not keep the space that the log needs.
+                Checkpoint(truncates: _isShrinking || !isCommitted);
             }
-
-            Checkpoint();
         }
     }
 
     // Every reader's transaction is short, so the WAL can begin anew after each write.
-    void Checkpoint()
+    void Checkpoint(bool truncates)
     {
         try
         {
-            _link.Execute(_isShrinking ? "PRAGMA wal_checkpoint(TRUNCATE)" : "PRAGMA wal_checkpoint(RESTART)");
+            _link.Execute(truncates ? "PRAGMA wal_checkpoint(TRUNCATE)" : "PRAGMA wal_checkpoint(RESTART)");
         }
         catch (IOException)
         {
-            // The commit is durable in the WAL, and the next checkpoint writes it again.
+            // A commit is durable in the WAL, and the next checkpoint writes it again.
         }
     }
 
@@ -117,7 +119,8 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         // A long reader keeps many rows. Searching them after each flush would take quadratic time.
         if (_addedRows + _keptRows == 0 || (_addedRows < _keptRows && oldest == _oldestKept)) return;
         _link.Execute(oldest >= _lastDeath ? "DELETE FROM old" : "DELETE FROM old WHERE " + string.Join(" AND ",
-            versions.Select(kept => string.Create(CultureInfo.InvariantCulture, $"(born > {kept} OR died <= {kept})"))));
+            versions.Select(kept =>
+                string.Create(CultureInfo.InvariantCulture, $"(born > {kept} OR died <= {kept})"))));
         (_addedRows, _keptRows, _oldestKept) = (0, _link.Number("SELECT count(*) FROM old"), oldest);
     }
 

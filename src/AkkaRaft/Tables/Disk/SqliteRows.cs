@@ -53,6 +53,12 @@ internal static class SqliteRows
                 : throw new InvalidDataException($"{path} is corrupt: a row of its table {table} has a wrong checksum");
     }
 
+    /// <summary>Only the key of a row.</summary>
+    public static Row TombstoneOf(sqlite3_stmt statement) =>
+        sqlite3_column_blob(statement, 0) is { Length: >= TableBytes and <= ushort.MaxValue } key
+            ? Row.Of(key[TableBytes..], Row.Removed, [])
+            : Row.Of(KeyRange.All.To, Row.Removed, []);
+
     static int ChecksumOf(int table, Row row, long born) =>
         (int)XxHash3.HashToUInt64(row.Bytes, ((long)table << 40) ^ born);
 }

@@ -6,10 +6,15 @@ namespace AkkaRaft.Tables;
 /// Which files of tables a node has found corrupt. It outlives the node's restarts within its process: a start reads
 /// only a few rows, and must know all the same that the file needs a repair.
 /// </summary>
-internal sealed class TableDamage
+internal sealed class TableDamage(TimeProvider time)
 {
+    /// <summary>Read errors that are closer together count as one.</summary>
+    static readonly TimeSpan Apart = TimeSpan.FromMilliseconds(500);
+
+    static readonly TimeSpan ForgottenAfter = TimeSpan.FromMinutes(2);
+
     readonly Lock _gate = new();
-    readonly Dictionary<int, (Exception Cause, int Count)> _found = [];
+    readonly Dictionary<int, (Exception Cause, int Count, long At)> _found = [];
 
     /// <summary>Null while the file counts as intact.</summary>
     public InvalidDataException? Of(int file)
@@ -22,17 +27,26 @@ internal sealed class TableDamage
         }
     }
 
-    /// <summary>A read error counts as corruption only when it has recurred.</summary>
+    /// <summary>
+    /// A read error counts as corruption only when it lasts. A repair discards the file, and an error that all nodes
+    /// have for a moment must not make them all do so.
+    /// </summary>
     public void Note(int file, Exception cause)
     {
         if (cause is not (InvalidDataException or ReadErrorException)) return;
         lock (_gate)
         {
-            _found[file] = (cause,
-                _found.GetValueOrDefault(file).Count + (cause is ReadErrorException ? 1 : ReadErrorException.MaxAttempts));
+            var (_, count, at) = _found.GetValueOrDefault(file);
+            var since = count == 0 ? ForgottenAfter : time.GetElapsedTime(at);
+            if (count >= ReadErrorException.MaxAttempts || (cause is ReadErrorException && since < Apart)) return;
+            _found[file] = (cause, cause is InvalidDataException ? ReadErrorException.MaxAttempts
+                : since < ForgottenAfter ? count + 1 : 1, time.GetTimestamp());
         }
     }
 }
+
+/// <summary>A read error that does not count as corruption yet. Another attempt will tell.</summary>
+internal sealed class DoubtfulReadException(string message) : IOException(message);
 
 /// <summary>The state machine could not read its tables, so its state is of no use any more.</summary>
 internal sealed class TablesUnreadableException(Exception cause) : Exception(cause.Message, cause);

@@ -56,7 +56,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
                 throw;
             }
 
-            foreach (var row in page) yield return row;
+            foreach (var row in page.Where(row => !row.IsTombstone)) yield return row;
             if (hasMore) range = range.After(page[^1].Key);
         }
     }

@@ -93,13 +93,13 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     public void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done)
     {
         if (slot.Tables is null) plain.Read(slot, offset, length, done);
-        else done(Try(slot, stream => stream.Read(offset, length), out var failure), failure);
+        else ReadVersion(slot, stream => stream.Read(offset, length), done);
     }
 
     public void ReadOn(SnapshotSlot slot, long offset, Action<ReadOnlyMemory<byte>, Exception?> done)
     {
         if (slot.Tables is null) plain.ReadOn(slot, offset, done);
-        else done(Try(slot, stream => stream.From(offset), out var failure), failure);
+        else ReadVersion(slot, stream => stream.From(offset), done);
     }
 
     public void EndReading() => plain.EndReading();
@@ -116,6 +116,8 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     public void DeleteStrays(Predicate<int> isStray)
     {
         plain.DeleteStrays(isStray);
+        // The last run may have ended before it had given all free space back.
+        if (_machine.File is { } used) Release(used);
         foreach (var number in _found.Where(number => isStray(number) && !_files.ContainsKey(number)).Order().ToList())
         {
             _found.Remove(number);
@@ -123,7 +125,9 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
         }
     }
 
-    /// <summary>What a machine with tables on disk takes in place of the snapshot's rows; null for a plain one.</summary>
+    /// <summary>
+    /// What a machine with tables on disk takes in place of the snapshot's rows; null for a plain one.
+    /// </summary>
     public TableVersion? ForMachine(SnapshotSlot slot) =>
         options.TablesOnDisk ? _versions.GetValueOrDefault(slot.Number).Version : null;
 
@@ -173,21 +177,31 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
         _fileOf[slot] = _files[number] =
             _files.GetValueOrDefault(number) ?? new TableFile(number, _folder, mode, options.TableDamage);
 
-    ReadOnlyMemory<byte> Try(SnapshotSlot slot, Func<TableStream, ReadOnlyMemory<byte>> read, out Exception? failure)
+    // One read may have to pass all the rows that were written after its version.
+    void ReadVersion(SnapshotSlot slot, Func<TableStream, ReadOnlyMemory<byte>> read,
+        Action<ReadOnlyMemory<byte>, Exception?> done)
     {
-        failure = _versions.TryGetValue(slot.Number, out var known) ? null : _unopened;
-        try
+        if (!_versions.TryGetValue(slot.Number, out var known))
         {
-            return failure is null ? read(known.Stream) : default;
+            done(default, _unopened!);
+            return;
         }
-        catch (Exception cause) when (cause is IOException or InvalidDataException)
+
+        var (file, holder, bytes) = (known.Version.File, new object(), ReadOnlyMemory<byte>.Empty);
+        // The slot may be deleted meanwhile, and its missing rows would be taken for corruption.
+        file.Pin(holder, known.Version);
+        disk.RunBeside(answer =>
         {
-            failure = cause;
-            // Unless the file counts as corrupt, the read is retried.
-            if (cause is ReadErrorException && known.Version.File.Fault is null)
-                failure = new IOException(cause.Message);
-            return default;
-        }
+            bytes = read(known.Stream);
+            answer(null);
+        }, failure =>
+        {
+            file.Unpin(holder);
+            if (!_versions.ContainsKey(slot.Number)) Release(file);
+            done(bytes, failure is ReadErrorException && options.TableDamage.Of(file.Number) is null
+                ? new DoubtfulReadException(failure.Message)
+                : failure);
+        });
     }
 
     void Release(TableFile file)

@@ -80,6 +80,8 @@ internal sealed class TableStream(TableVersion version, int blockBytes)
                     throw version.File.Corrupt($"row {seen.Count} of its table {part.Id} is missing");
                 SnapshotFrames.Write(block, part.MessageIn(row));
                 seen = seen.With(part.MessageIn(row));
+                // Any number of newer rows may follow.
+                if (seen.Count == part.Count) break;
             }
 
             if (seen != part)

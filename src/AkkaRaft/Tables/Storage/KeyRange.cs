@@ -7,6 +7,8 @@ internal readonly record struct KeyRange(byte[] From, byte[] To, bool IsDescendi
 
     public bool IsEmpty => From.AsSpan().SequenceCompareTo(To) >= 0;
 
+    public bool Has(ReadOnlySpan<byte> key) => key.SequenceCompareTo(From) >= 0 && key.SequenceCompareTo(To) < 0;
+
     /// <summary>The lowest key above this one.</summary>
     public static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
 

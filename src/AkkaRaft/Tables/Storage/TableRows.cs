@@ -28,6 +28,8 @@ internal sealed class TableRows
 
     // A handler often writes the key that it has just read.
     Row _lastRead;
+    long _replacedBytes;
+    int _flushes;
     int _id;
     ulong _sum;
 
@@ -36,8 +38,11 @@ internal sealed class TableRows
     /// <summary>Of all rows.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The memory of the rows that no flush has taken yet.</summary>
-    public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count);
+    /// <summary>
+    /// The memory of the rows that no flush has taken yet, and the rows that they replace: the flush copies those for
+    /// the readers of older versions.
+    /// </summary>
+    public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
 
     /// <summary>Its number in the file; 0 before its first flush.</summary>
     public int Id => _id;
@@ -55,7 +60,7 @@ internal sealed class TableRows
     /// <returns>The row that it replaces, or the default.</returns>
     public Row Put(Row row)
     {
-        var old = Visible(_recent.Put(row), row.Key);
+        var old = Overlay(row);
         if (!old.Exists) _empty?.Fill(row.Key);
         Account(row, 1);
         Account(old, -1);
@@ -66,7 +71,7 @@ internal sealed class TableRows
     public Row Remove(ReadOnlySpan<byte> key)
     {
         var old = MayBeBelow(key) ? Find(key) : _recent.Remove(key);
-        if (old.Exists && MayBeBelow(key)) _recent.Put(Row.Of(key, Row.Removed, []));
+        if (old.Exists && MayBeBelow(key)) Overlay(Row.Of(key, Row.Removed, []));
         Account(old, -1);
         return old;
     }
@@ -74,7 +79,7 @@ internal sealed class TableRows
     /// <summary>The rows of the moment at which an enumeration begins.</summary>
     public IEnumerable<Row> Scan(KeyRange range)
     {
-        var (skipped, hasFound) = (0, false);
+        var (skipped, hasFound, flushes) = (0, false, _flushes);
         foreach (var row in Freeze().WithTombstones(_empty?.Narrow(range) ?? range))
         {
             if (row.IsTombstone)
@@ -87,6 +92,9 @@ internal sealed class TableRows
             if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range.Before(row.Key));
             hasFound = true;
             yield return row;
+            if (_flushes != flushes)
+                throw new InvalidOperationException("An enumeration of a table on disk was continued after its handler "
+                    + "had ended, and its rows are no longer kept. Finish it in the handler, or use Page.");
         }
 
         if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range);
@@ -115,7 +123,7 @@ internal sealed class TableRows
             _end = KeyRange.Successor(last.Key);
         if (_flushing is null) _flushing = _recent;
         else foreach (var row in recent.Scan()) _flushing.Put(row);
-        (_recent, _lastRead) = (new RowTree(), default);
+        (_recent, _lastRead, _replacedBytes, _flushes) = (new RowTree(), default, 0, _flushes + 1);
         return (new TablePart(_id, header, Count, Bytes, _sum), _flushing.Freeze());
     }
 
@@ -125,6 +133,14 @@ internal sealed class TableRows
     }
 
     bool MayBeBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_end) < 0;
+
+    Row Overlay(Row row)
+    {
+        var buffered = _recent.Put(row);
+        var old = Visible(buffered, row.Key);
+        if (old.Exists && !buffered.Exists) _replacedBytes += old.Bytes.Length;
+        return old;
+    }
 
     Row Visible(Row recent, ReadOnlySpan<byte> key)
     {
