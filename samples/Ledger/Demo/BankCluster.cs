@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using AkkaRaft.Samples.ClusterLauncher.Processes;
+
+namespace AkkaRaft.Samples.Ledger.Demo;
+
+/// <summary>Three processes of the sample on loopback. Each is a cluster member and a voter.</summary>
+internal sealed class BankCluster(string folder, string hocon) : IAsyncDisposable
+{
+    public static readonly int[] Nodes = [1, 2, 3];
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    readonly int _firstPort = FreePorts.InARow(Nodes.Length);
+    readonly Dictionary<int, ChildProcess> _running = [];
+    readonly Audit _audit = new();
+
+    /// <summary>It joins a running member, or starts the cluster.</summary>
+    public void Start(int node) => _running[node] = ChildProcess.Start(new ProcessStartInfo("dotnet",
+    [
+        typeof(Account).Assembly.Location, "node", "--Raft:ClusterId=bank", $"--Raft:NodeId={node}",
+        $"--Raft:DataDir={folder}/{node}", .. Nodes.Select(one => $"--Raft:Members:{one}={one}={AddressOf(one)}"),
+        $"--Seeds:0=akka.tcp://bank@{AddressOf(_running.Keys.FirstOrDefault(node))}", $"--Hocon=akka {{}}\n{hocon}",
+    ]) { WorkingDirectory = folder }, onOutput: line => _audit.Read(node, line));
+
+    public async Task Kill(int node)
+    {
+        _running.Remove(node, out var child);
+        await child!.DisposeAsync();
+    }
+
+    /// <summary>Waits until each running node has made and projected new deposits into all accounts.</summary>
+    /// <returns>The sum of the balances.</returns>
+    /// <exception cref="InvalidOperationException">The audit or a node has failed, or it took too long.</exception>
+    public async Task<long> Progress()
+    {
+        // A killed process may have stored a deposit of each teller that nobody has printed yet.
+        var before = _audit.Balances().ToDictionary(one => one.Key, one => one.Value + Nodes.Length);
+        for (var clock = Stopwatch.StartNew();; await Task.Delay(100))
+        {
+            if (_audit.Fault is { } fault) throw new InvalidOperationException(fault);
+            if (_running.Keys.All(node => _audit.HasPassed(node, before))) return _audit.Balances().Values.Sum();
+            if (clock.Elapsed > Patience || _running.Values.Any(child => child.HasExited))
+                throw new InvalidOperationException("The deposits have stopped." + string.Concat(_running.Select(one =>
+                    $"\nNode {one.Key} {(one.Value.HasExited ? "has ended" : "runs")}; its log ends:\n  "
+                    + string.Join("\n  ", one.Value.Errors.Last(10)))));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var child in _running.Values) await child.DisposeAsync();
+    }
+
+    string AddressOf(int node) => $"127.0.0.1:{_firstPort + node - 1}";
+}

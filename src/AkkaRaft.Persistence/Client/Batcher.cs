@@ -1,0 +1,97 @@
+namespace AkkaRaft.Persistence.Client;
+
+/// <summary>Puts the operations of many actors into one command. It never waits for more to come.</summary>
+internal sealed class Batcher(GroupLink link)
+{
+    /// <summary>Operations accumulate while this many commands are in flight.</summary>
+    const int Window = 2;
+
+    /// <summary>A full command gains nothing by waiting.</summary>
+    const int WindowOfFull = 16;
+
+    readonly Lock _lock = new();
+    readonly Queue<Waiting> _queue = [];
+
+    long _queuedCost;
+    int _inFlight;
+
+    /// <param name="operation">It has no order with other operations in flight.</param>
+    /// <param name="since">The timestamp at which Akka asked for it.</param>
+    /// <param name="removedBytes">What it removes, which the machine also holds in memory during the command.</param>
+    /// <returns>False if the machine refused it.</returns>
+    public Task<bool> Send(ReadOnlyMemory<byte> operation, long since, long removedBytes = 0)
+    {
+        var waiting = new Waiting(operation, since, operation.Length + sizeof(int) + removedBytes / 64);
+        if (waiting.Cost > link.BatchBytes)
+        {
+            // Outside the window, so that small writes pass it.
+            _ = Propose([waiting]);
+            return waiting.Task;
+        }
+
+        lock (_lock)
+        {
+            _queue.Enqueue(waiting);
+            _queuedCost += waiting.Cost;
+            if (!MaySend()) return waiting.Task;
+            _inFlight++;
+        }
+
+        _ = Drain();
+        return waiting.Task;
+    }
+
+    bool MaySend() => _inFlight < (_queuedCost >= link.BatchBytes ? WindowOfFull : Window);
+
+    async Task Drain()
+    {
+        while (Next() is { } batch) await Propose(batch);
+    }
+
+    List<Waiting>? Next()
+    {
+        lock (_lock)
+        {
+            _inFlight--;
+            if (_queue.Count == 0 || !MaySend()) return null;
+            _inFlight++;
+            List<Waiting> batch = [];
+            var room = (long)link.BatchBytes;
+            do
+            {
+                batch.Add(_queue.Dequeue());
+                (room, _queuedCost) = (room - batch[^1].Cost, _queuedCost - batch[^1].Cost);
+            }
+            while (_queue.TryPeek(out var next) && next.Cost <= room);
+            return batch;
+        }
+    }
+
+    async Task Propose(List<Waiting> batch)
+    {
+        var now = TimeProvider.System.GetTimestamp();
+        batch.RemoveAll(waiting => TimeProvider.System.GetElapsedTime(waiting.Since, now) > link.Timeouts.Request
+            && waiting.TrySetException(new TimeoutException($"A write waited more than {link.Timeouts.Request} for "
+                + "earlier ones, and was not sent. The persistence group is overloaded or has no majority.")));
+        if (batch.Count == 0) return;
+        try
+        {
+            var refused = await link.Write(batch.ConvertAll(waiting => waiting.Operation));
+            for (var place = 0; place < batch.Count; place++) batch[place].SetResult(!refused.Contains(place));
+        }
+        catch (Exception error)
+        {
+            foreach (var waiting in batch) waiting.TrySetException(error);
+        }
+    }
+
+    /// <summary>Its continuations run inline: they only send Akka's confirmations.</summary>
+    sealed class Waiting(ReadOnlyMemory<byte> operation, long since, long cost) : TaskCompletionSource<bool>
+    {
+        public ReadOnlyMemory<byte> Operation => operation;
+
+        public long Since => since;
+
+        public long Cost => cost;
+    }
+}

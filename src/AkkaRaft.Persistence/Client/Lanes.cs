@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaRaft.Persistence.Client;
+
+/// <summary>
+/// Runs the requests of each persistence id one after another, since concurrent commands have no order. So an actor
+/// that restarts during a write also recovers that write.
+/// </summary>
+internal sealed class Lanes
+{
+    readonly Lock _lock = new();
+    readonly Dictionary<string, Task> _last = [];
+
+    public async Task<T> Run<T>(string id, Func<Task<T>> request)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Enter(id, done.Task) is { } previous) await previous;
+        try
+        {
+            return await request();
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                if (_last[id] == done.Task) _last.Remove(id);
+            }
+
+            done.SetResult();
+        }
+    }
+
+    Task? Enter(string id, Task done)
+    {
+        lock (_lock)
+        {
+            ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_last, id, out _);
+            (var previous, last) = (last, done);
+            return previous;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Akka.Actor;
+using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Copying;
+
+/// <summary>
+/// Writes imported events past the journal plug-in, which would lose their timestamps, and their order across ids.
+/// </summary>
+internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
+{
+    public async Task Append(IReadOnlyList<CopiedEvent> events)
+    {
+        var (batch, bytes, body) = (new List<(string Id, ReadOnlyMemory<byte> Operation)>(), 0, new ByteWriter());
+        foreach (var (stored, tags, timestamp) in events)
+        {
+            var (id, writer) = (stored.PersistenceId, stored.WriterGuid ?? "");
+            new EventBody(tags, timestamp, writer, stored.Manifest ?? "", Payload.Of(system, stored.Payload))
+                .Write(body.Clear());
+            var append = Operation.AddEvent(Operation.Append(id, null, Names.Hash(writer), body.Length + 128),
+                stored.SequenceNr, body.Written.Span);
+            if (append.Length > link.MaxOperationBytes)
+                throw link.TooLarge($"Event {stored.SequenceNr} of \"{id}\"", append.Length);
+            if (bytes + append.Length > link.BatchBytes)
+            {
+                await Write(batch);
+                (batch, bytes) = ([], 0);
+            }
+
+            batch.Add((id, append.Written));
+            bytes += append.Length + sizeof(int);
+        }
+
+        await Write(batch);
+    }
+
+    async Task Write(List<(string Id, ReadOnlyMemory<byte> Operation)> batch)
+    {
+        if (batch.Count > 0 && await link.Write(batch.ConvertAll(one => one.Operation)) is { Count: > 0 } refused)
+            throw new JournalMismatchException(batch[refused.Min()].Id, "the target was written during the copy");
+    }
+}

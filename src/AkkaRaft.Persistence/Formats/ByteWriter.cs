@@ -1,0 +1,61 @@
+using System.Buffers.Binary;
+
+namespace AkkaRaft.Persistence.Formats;
+
+/// <summary>Writes the fields of which all formats consist (docs/persistence.md).</summary>
+internal sealed class ByteWriter(int capacity = 64)
+{
+    /// <summary>Throws at an unpaired surrogate, which would else turn two ids into one.</summary>
+    public static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
+
+    byte[] _buffer = new byte[capacity];
+
+    /// <summary>Lowering it discards what was written last.</summary>
+    public int Length { get; set; }
+
+    public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Length);
+
+    public ByteWriter Number(long value)
+    {
+        var rest = (ulong)value;
+        for (; rest >= 0x80; rest >>= 7) Take(1)[0] = (byte)(rest | 0x80);
+        Take(1)[0] = (byte)rest;
+        return this;
+    }
+
+    public ByteWriter Fixed(ulong value)
+    {
+        BinaryPrimitives.WriteUInt64LittleEndian(Take(sizeof(ulong)), value);
+        return this;
+    }
+
+    public ByteWriter Text(string value)
+    {
+        var length = Utf8.GetByteCount(value);
+        Utf8.GetBytes(value, Number(length).Take(length));
+        return this;
+    }
+
+    public ByteWriter Block(ReadOnlySpan<byte> value) => Number(value.Length).Raw(value);
+
+    public ByteWriter Raw(ReadOnlySpan<byte> value)
+    {
+        value.CopyTo(Take(value.Length));
+        return this;
+    }
+
+    public ByteWriter Clear()
+    {
+        Length = 0;
+        return this;
+    }
+
+    public byte[] ToArray() => Written.ToArray();
+
+    Span<byte> Take(int count)
+    {
+        if (count > _buffer.Length - Length) Array.Resize(ref _buffer, Math.Max(checked(Length + count), 2 * Length));
+        Length += count;
+        return _buffer.AsSpan(Length - count, count);
+    }
+}

@@ -1,0 +1,27 @@
+namespace AkkaRaft.Persistence.Formats;
+
+/// <summary>
+/// Identifies the last event of a persistence id. The number alone does not: after a recovery of the group, another
+/// writer may use a lost event's number.
+/// </summary>
+/// <param name="Highest">The highest sequence number, also if that event is deleted.</param>
+/// <param name="Writer">The hash of the id of its writer.</param>
+internal readonly record struct LastEvent(long Highest, ulong Writer);
+
+/// <summary>What is stored for each persistence id.</summary>
+/// <param name="Last">What a writer must have seen.</param>
+/// <param name="Offset">Where the chain of events ends.</param>
+/// <param name="DeletedTo">Events up to this number are deleted, even if their rows still exist.</param>
+/// <param name="Unindexed">The weight of the events after the last one with an index row.</param>
+internal readonly record struct Head(LastEvent Last, long Offset, long DeletedTo, long Unindexed)
+{
+    public static Head Read(ReadOnlyMemory<byte> row)
+    {
+        var reader = new ByteReader(row);
+        return new Head(new LastEvent(reader.Number(), reader.Fixed()), reader.Number(), reader.Number(),
+            reader.Number());
+    }
+
+    public ReadOnlyMemory<byte> Write(ByteWriter writer) =>
+        writer.Number(Last.Highest).Fixed(Last.Writer).Number(Offset).Number(DeletedTo).Number(Unindexed).Written;
+}

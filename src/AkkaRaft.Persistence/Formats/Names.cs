@@ -1,0 +1,30 @@
+using System.IO.Hashing;
+
+namespace AkkaRaft.Persistence.Formats;
+
+/// <summary>Persistence ids, tags and writer ids.</summary>
+internal static class Names
+{
+    const int MaxBytes = 1024;
+
+    /// <summary>A name that cannot be a key would fail a whole command, with the writes of other actors.</summary>
+    public static string Checked(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return ByteWriter.Utf8.GetByteCount(name) is var bytes and > MaxBytes
+            ? throw new ArgumentException($"The persistence id or tag \"{name[..40]}...\" has {bytes} bytes in UTF-8. "
+                + $"Nothing was sent. Use at most {MaxBytes}.")
+            : name;
+    }
+
+    /// <summary>The same in every process.</summary>
+    public static ulong Hash(string name)
+    {
+        var most = Encoding.UTF8.GetMaxByteCount(name.Length);
+        var bytes = most <= 256 ? stackalloc byte[most] : new byte[most];
+        return XxHash3.HashToUInt64(bytes[..Encoding.UTF8.GetBytes(name, bytes)]);
+    }
+
+    /// <summary>The bit that stands for an id or tag in a change of the feed. Many names share each bit.</summary>
+    public static int WakeBit(string name) => (int)(Hash(name) % 64);
+}

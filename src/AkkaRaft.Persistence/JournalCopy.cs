@@ -1,0 +1,57 @@
+using Akka.Actor;
+using Akka.Configuration;
+using AkkaRaft.Persistence.Copying;
+
+namespace AkkaRaft.Persistence;
+
+/// <summary>Copies events and snapshots between the persistence group and another Akka.Persistence plug-in.</summary>
+/// <remarks>
+/// <para>A copy keeps the order of all events, their sequence numbers, tags and manifests, and each id's highest
+/// number. Offsets change. It ends by comparing both sides.</para>
+/// <para>Run it again after any interruption: it skips what the target has. No actor or projection may use the target
+/// until it has completed.</para>
+/// </remarks>
+public static class JournalCopy
+{
+    static readonly OtherJournal Own =
+        new(RaftPersistence.JournalPluginId, RaftPersistence.SnapshotPluginId, RaftReadJournal.Identifier);
+
+    /// <summary>Copies another journal into the group. Events keep their timestamps and writer ids.</summary>
+    /// <param name="system">Has both sets of plug-ins and the events' serializers, but no event adapters.</param>
+    /// <param name="source">The other journal.</param>
+    /// <param name="unlistedIds">Ids that the source's <c>CurrentPersistenceIds</c> may omit. Akka.Persistence.Sql
+    /// omits those whose events are all deleted, and those with only snapshots. Listed ids may be among them.</param>
+    /// <param name="progress">Is told after each page of events and each id.</param>
+    /// <param name="cancellationToken">Interrupts the copy.</param>
+    /// <exception cref="JournalMismatchException">The journals differ.</exception>
+    /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
+    public static Task<CopyProgress> Import(ActorSystem system, OtherJournal source, IEnumerable<string> unlistedIds,
+        IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        ArgumentNullException.ThrowIfNull(unlistedIds);
+        var import = new ImportWriter((ExtendedActorSystem)system, RaftPersistence.Get(system).Link);
+        return new CopyRun(new JournalAccess(system, source, cancellationToken),
+            new JournalAccess(system, Own, cancellationToken), import.Append, ignoreManifests: false, progress)
+            .Run(unlistedIds);
+    }
+
+    /// <summary>Copies the group's journal into another one, which gives the events new timestamps.</summary>
+    /// <param name="system">Has both sets of plug-ins and the events' serializers, but no event adapters.</param>
+    /// <param name="target">The other journal.</param>
+    /// <param name="ignoreManifests">Accepts a target that does not store the manifests of event adapters, such as
+    /// Akka.Persistence.Sql.</param>
+    /// <param name="progress">Is told after each page of events and each id.</param>
+    /// <param name="cancellationToken">Interrupts the copy.</param>
+    /// <exception cref="JournalMismatchException">The journals differ.</exception>
+    /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
+    public static Task<CopyProgress> Export(ActorSystem system, OtherJournal target, bool ignoreManifests = false,
+        IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        RaftPersistence.Get(system);
+        var other = new JournalAccess(system, target, cancellationToken);
+        return new CopyRun(new JournalAccess(system, Own, cancellationToken), other, other.Append, ignoreManifests,
+            progress).Run([]);
+    }
+}

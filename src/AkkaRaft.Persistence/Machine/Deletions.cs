@@ -1,0 +1,56 @@
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Machine;
+
+/// <summary>The timer's command that continues the deletions.</summary>
+internal sealed record PurgeEvents;
+
+/// <summary>A deletion hides its events at once, and removes their rows in steps of bounded size.</summary>
+/// <param name="heads">Have the number up to which an id is deleted.</param>
+/// <param name="chains">The events.</param>
+/// <param name="pending">The same number, for the ids that still have such rows.</param>
+internal sealed class Deletions(Heads heads, EventChains chains, Table<string, long> pending)
+{
+    const int LeastCost = 1024;
+
+    public bool ArePending => pending.Count > 0;
+
+    public void Delete(Operation delete, CommandScope scope)
+    {
+        if (heads.Find(delete.Id) is not { } head) return;
+        var to = Math.Min(new ByteReader(delete.Arguments).Number(), head.Last.Highest);
+        if (to <= head.DeletedTo) return;
+        heads.Put(delete.Id, head = head with { DeletedTo = to }, scope);
+        Purge(delete.Id, head, scope);
+    }
+
+    public void Continue(CommandScope scope)
+    {
+        foreach (var id in pending.Keys.TakeWhile(_ => scope.PurgeBudget > 0)) Purge(id, heads.Find(id)!.Value, scope);
+    }
+
+    public bool Hides(PageEntry stored) => ArePending && EventRow.Read(stored.Bytes) is var row
+        && row.Number <= pending.GetValueOrDefault(row.Id);
+
+    void Purge(string id, Head head, CommandScope scope)
+    {
+        scope.PurgeBudget -= LeastCost;
+        if (scope.PurgeBudget > 0 && RemoveRows(id, head, scope)) pending.Remove(id);
+        else pending[id] = head.DeletedTo;
+    }
+
+    /// <returns>Whether none is left.</returns>
+    bool RemoveRows(string id, Head head, CommandScope scope)
+    {
+        foreach (var (offset, bytes) in chains.OfId(id, head, after: 0))
+        {
+            var row = EventRow.Read(bytes);
+            if (row.Number > head.DeletedTo) break;
+            if (scope.PurgeBudget <= 0) return false;
+            chains.Remove(id, offset, row);
+            scope.PurgeBudget -= Math.Max(bytes.Length, LeastCost);
+        }
+
+        return true;
+    }
+}

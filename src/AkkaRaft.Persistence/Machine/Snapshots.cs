@@ -1,0 +1,61 @@
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Machine;
+
+/// <summary>The actors' snapshots.</summary>
+/// <param name="heads">They also list the ids that have only snapshots.</param>
+/// <param name="times">The time and size of each, so that a search reads no payload.</param>
+/// <param name="payloads">The time and payload of each.</param>
+internal sealed class Snapshots(Heads heads, Table<(string Id, long Number), ReadOnlyMemory<byte>> times,
+    Table<(string Id, long Number), ReadOnlyMemory<byte>> payloads)
+{
+    /// <returns>False if it includes events that the group has lost.</returns>
+    public bool Save(Operation save, CommandScope scope)
+    {
+        var (id, reader) = (save.Id, new ByteReader(save.Arguments));
+        var (number, ticks, covered) = (reader.Number(), reader.Number(), reader.Number());
+        var head = heads.Find(id);
+        if (covered > (head?.Last.Highest ?? 0)) return false;
+        if (head is null)
+        {
+            heads.Put(id, heads.Introduce(id, scope), scope);
+            scope.Wake(id);
+        }
+
+        times[(id, number)] = scope.NewRow().Number(ticks).Number(reader.Rest.Length).Written;
+        payloads[(id, number)] = scope.NewRow().Number(ticks).Raw(reader.Rest.Span).Written;
+        return true;
+    }
+
+    public void Delete(Operation delete)
+    {
+        for (var reader = new ByteReader(delete.Arguments); reader.HasMore;)
+        {
+            var (key, ticks) = ((delete.Id, reader.Number()), reader.Number());
+            // Another time means that it was overwritten after the caller had listed it.
+            if (!times.TryGetValue(key, out var row) || new ByteReader(row).Number() != ticks) continue;
+            times.Remove(key);
+            payloads.Remove(key);
+        }
+    }
+
+    public Page List(PageQuery query) => Paging.Take(query, long.MaxValue, Rows(query), row => IsInTime(row, query));
+
+    public Page Newest(PageQuery query)
+    {
+        foreach (var row in Rows(query).Take(Paging.MaxRows))
+        {
+            if (IsInTime(row, query))
+                return new Page(query.After, [row with { Bytes = payloads[(query.Name, row.Position)] }]);
+        }
+
+        return List(query);
+    }
+
+    static bool IsInTime(PageEntry row, PageQuery query) =>
+        new ByteReader(row.Bytes).Number() is var ticks && ticks >= query.Ticks.Min && ticks <= query.Ticks.Max;
+
+    IEnumerable<PageEntry> Rows(PageQuery query) =>
+        times.After((query.Name, query.After)).Through((query.Name, query.Through)).Reverse()
+            .Select(row => new PageEntry(row.Key.Number, row.Value));
+}

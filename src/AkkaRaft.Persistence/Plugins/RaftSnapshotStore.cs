@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Persistence.Snapshot;
+using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Plugins;
+
+/// <summary>The snapshot store plug-in. Akka creates it from its configuration.</summary>
+internal sealed class RaftSnapshotStore : SnapshotStore
+{
+    const int BytesPerDelete = 4 * 1024 * 1024;
+
+    readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
+    readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
+
+    public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken) =>
+        GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
+
+    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken) => _shared.SnapshotLanes.Run(persistenceId, async () =>
+    {
+        for (var query = QueryOf(PageKind.NewestSnapshot, persistenceId, criteria); !query.IsEmpty;)
+        {
+            var page = await _shared.Link.Read(query, cancellationToken);
+            if (page.Entries is [var found])
+            {
+                var reader = new ByteReader(found.Bytes);
+                var time = new DateTime(reader.Number(), DateTimeKind.Utc);
+                return new SelectedSnapshot(new SnapshotMetadata(persistenceId, found.Position, time),
+                    Payload.Read(reader).ToObject(_system));
+            }
+
+            query = query.Following(page);
+        }
+
+        return null;
+    });
+
+    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    {
+        var (id, since) = (metadata.PersistenceId, TimeProvider.System.GetTimestamp());
+        // 0 if the actor's events are in another journal.
+        var covered = Math.Min(metadata.SequenceNr, _shared.Writers.Find(Sender, id)?.Seen?.Highest ?? 0);
+        var save = Operation.SaveSnapshot(id, new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), covered,
+            Payload.Of(_system, snapshot));
+        if (save.Length > _shared.Link.MaxOperationBytes)
+            throw _shared.Link.TooLarge($"A snapshot of \"{id}\"", save.Length);
+        return _shared.SnapshotLanes.Run(id,
+            async () => await _shared.Batcher.Send(save, since) ? true : throw new WriterFencedException(id));
+    }
+
+    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
+        DeleteAsync(metadata.PersistenceId, new SnapshotSelectionCriteria(metadata.SequenceNr,
+            metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp, metadata.SequenceNr),
+            cancellationToken);
+
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken) => _shared.SnapshotLanes.Run(persistenceId, async () =>
+    {
+        for (var query = QueryOf(PageKind.Snapshots, persistenceId, criteria); !query.IsEmpty;)
+        {
+            var page = await _shared.Link.Read(query, cancellationToken);
+            await Delete(persistenceId, page.Entries);
+            query = query.Following(page);
+        }
+
+        return true;
+    });
+
+    static PageQuery QueryOf(PageKind kind, string id, SnapshotSelectionCriteria criteria) =>
+        new(kind, id, Math.Max(criteria.MinSequenceNr, 0) - 1, criteria.MaxSequenceNr)
+            { IsBackward = true, Ticks = (criteria.MinTimestamp?.Ticks ?? 0, criteria.MaxTimeStamp.Ticks) };
+
+    /// <summary>In steps of bounded size.</summary>
+    async Task Delete(string id, IReadOnlyList<PageEntry> listed)
+    {
+        var (step, bytes) = (new List<SnapshotKey>(), 0L);
+        for (var place = 0; place < listed.Count; place++)
+        {
+            var reader = new ByteReader(listed[place].Bytes);
+            step.Add(new SnapshotKey(listed[place].Position, reader.Number()));
+            bytes += reader.Number();
+            if (bytes < BytesPerDelete && place < listed.Count - 1) continue;
+            await _shared.Batcher.Send(Operation.DeleteSnapshots(id, step), TimeProvider.System.GetTimestamp(), bytes);
+            (step, bytes) = ([], 0);
+        }
+    }
+}

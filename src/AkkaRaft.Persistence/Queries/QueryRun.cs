@@ -1,0 +1,71 @@
+using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Queries;
+
+/// <summary>One materialization of a query. Each page continues at the cursor of the last.</summary>
+/// <param name="link">The way to the group.</param>
+/// <param name="wakeups">Null for a query that ends with what was stored at its start.</param>
+/// <param name="query">The range to read.</param>
+/// <param name="fromEnd">If above 0, it starts this many events before the end.</param>
+internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query, int fromEnd) : IDisposable
+{
+    // Never disposed, since a read may still use its token. It has no timer.
+    readonly CancellationTokenSource _stopped = new();
+
+    PageQuery _rest = query;
+    int _fromEnd = fromEnd;
+    long? _history;
+
+    /// <returns>Null at the end.</returns>
+    public async Task<IReadOnlyList<PageEntry>?> Next()
+    {
+        if (_fromEnd > 0) await SeekFromEnd();
+        while (!_rest.IsEmpty)
+        {
+            var written = wakeups?.Next(_rest.Kind is PageKind.EventsOfId or PageKind.EventsOfTag ? _rest.Name : null);
+            var page = await Read(_rest);
+            if (_rest.Kind == PageKind.EventsOfId && page.History != (_history ??= page.History))
+                throw new InvalidOperationException("The persistence group was restored or recovered during a query "
+                    + $"of \"{_rest.Name}\", so sequence numbers may be used again. Check the last events that the "
+                    + "query gave, and start it again.");
+            _rest = _rest.Following(page);
+            if (page.Entries.Count > 0) return page.Entries;
+            if (written is not null && !_rest.IsEmpty && page.Cursor >= page.End)
+                await written.WaitAsync(_stopped.Token);
+        }
+
+        return null;
+    }
+
+    public void Dispose() => _stopped.Cancel();
+
+    async Task SeekFromEnd()
+    {
+        for (var back = _rest with { IsBackward = true }; _fromEnd > 0 && !back.IsEmpty;)
+        {
+            var page = await Read(back);
+            if (page.Entries.Count >= _fromEnd) _rest = _rest with { After = page.Entries[_fromEnd - 1].Position - 1 };
+            (back, _fromEnd) = (back.Following(page), _fromEnd - page.Entries.Count);
+        }
+
+        _fromEnd = 0;
+    }
+
+    async Task<Page> Read(PageQuery next)
+    {
+        while (true)
+        {
+            try
+            {
+                var page = await link.Read(next, _stopped.Token);
+                if (wakeups is null) _rest = _rest with { Through = Math.Min(_rest.Through, page.End) };
+                return page;
+            }
+            catch (RaftException error) when (wakeups is not null && GroupLink.IsTransient(error))
+            {
+                // A live query outlasts any outage. The link has already waited.
+            }
+        }
+    }
+}

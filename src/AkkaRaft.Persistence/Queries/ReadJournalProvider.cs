@@ -1,0 +1,11 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence.Query;
+
+namespace AkkaRaft.Persistence.Queries;
+
+/// <summary>Akka creates it from its configuration.</summary>
+internal sealed class ReadJournalProvider(ExtendedActorSystem system, Config config) : IReadJournalProvider
+{
+    public IReadJournal GetReadJournal() => new RaftReadJournal(system, config.GetString("write-plugin"));
+}

@@ -1,0 +1,26 @@
+using Akka.Configuration;
+
+namespace AkkaRaft.Persistence.Setup;
+
+/// <summary>How the persistence group's defaults differ from those of <c>akka.raft</c>.</summary>
+internal static class GroupDefaults
+{
+    public const string Group = "persistence";
+
+    public const int MaxPayloadSize = 16 * 1024 * 1024;
+
+    /// <summary>Each with its name in <c>RaftOptions</c> and in HOCON.</summary>
+    static readonly (string Option, string Key, string Value)[] OfNode =
+    [
+        ("MaxPayloadSize", "max-payload-size", $"{MaxPayloadSize}"),
+        ("SnapshotBytes", "snapshot.bytes", "16MiB"),
+        // The feed only wakes queries, which lose nothing if it has been trimmed.
+        ("FeedMaxChanges", "feed.max-changes", "2048"),
+    ];
+
+    /// <param name="group">The group's name.</param>
+    /// <param name="isGiven">Whether the application sets an option. HOCON must not contradict it.</param>
+    public static Config ForNode(string group, Func<string, bool> isGiven) => ConfigurationFactory.ParseString(
+        $"akka.raft.groups.\"{group}\" {{\n"
+        + string.Concat(OfNode.Where(one => !isGiven(one.Option)).Select(one => $"{one.Key} = {one.Value}\n")) + "}");
+}

@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.DependencyInjection;
+using AkkaRaft.Hosting;
+using AkkaRaft.Persistence.Plugins;
+
+namespace AkkaRaft.Persistence.Setup;
+
+/// <summary>Starts or finds an ActorSystem's node or client of the group, and refuses what cannot work.</summary>
+internal static class GroupStart
+{
+    public static Func<TimeSpan, CancellationToken, Task<RaftClient>> For(ActorSystem system)
+    {
+        var own = system.Settings.Config.GetConfig(RaftPersistence.ConfigPath);
+        var (mode, group) = (own.GetString("mode"), own.GetString("group") is { Length: > 0 } name
+            ? name
+            : GroupDefaults.Group);
+        if (mode == "host")
+        {
+            var hosted = Hosted(system);
+            return (timeout, cancel) => hosted.GetClient(timeout, cancel);
+        }
+
+        var client = Task.FromResult(mode switch
+        {
+            "node" => StartNode(system, group),
+            "client" => StartClient(system, group),
+            _ => throw new ConfigurationException($"{RaftPersistence.ConfigPath}.mode = {mode}: use node or client."),
+        });
+        return (_, _) => client;
+    }
+
+    public static IRaft<PersistenceMachine> Hosted(ActorSystem system) =>
+        system.Settings.Setup.Get<DependencyResolverSetup>() is { HasValue: true } setup
+        && setup.Value.DependencyResolver.GetService<IRaft<PersistenceMachine>>() is { } hosted
+            ? hosted
+            : throw new ConfigurationException("The persistence group is not among the host's services. Call "
+                + "services.AddRaft() as well as WithRaftPersistence or WithRaftPersistenceClient.");
+
+    public static void Check(ActorSystem system, RaftSettings node)
+    {
+        foreach (var plugin in (string[])[node.JournalPluginId, node.SnapshotPluginId])
+        {
+            if (plugin.Length > 0 && Type.GetType(system.Settings.Config.GetString($"{plugin}.class", "")) is var type
+                && (type == typeof(RaftJournal) || type == typeof(RaftSnapshotStore)))
+                throw new ConfigurationException($"Group \"{node.GroupId}\" cannot keep its own log or snapshots in "
+                    + $"{plugin}, which stores them in that group. Leave out akka.raft.journal.plugin-id and "
+                    + "akka.raft.snapshot.plugin-id, and set akka.raft.data-dir.");
+        }
+    }
+
+    public static void Check(RaftClientSettings client)
+    {
+        if (!client.Sessions)
+            throw new ConfigurationException("akka.raft.client.sessions is off, so each change of the leader would "
+                + "stop the persistent actors that are writing. Turn it on.");
+    }
+
+    static RaftClient StartNode(ActorSystem system, string group)
+    {
+        system.Settings.InjectTopLevelFallback(GroupDefaults.ForNode(group, _ => false));
+        var settings = RaftSettings.Create(system, group);
+        Check(system, settings);
+        Check(RaftClientSettings.Create(system));
+        return Raft.Get(system).Start(Props.Create(() => new PersistenceMachine()), settings).Client;
+    }
+
+    static RaftClient StartClient(ActorSystem system, string group)
+    {
+        var settings = RaftClientSettings.Create(system).WithGroupId(GroupId.Parse(group));
+        Check(settings);
+        return RaftClient.Create(system,
+            settings.MaxPayloadSize == 0 ? settings.WithMaxPayloadSize(GroupDefaults.MaxPayloadSize) : settings);
+    }
+}

@@ -1,0 +1,19 @@
+namespace AkkaRaft.Persistence;
+
+/// <summary>
+/// A write was refused, because its actor's state does not match the stored events: another actor has written with the
+/// same persistence id, or a restore or recovery of the group has lost events. Start the actor again.
+/// </summary>
+public sealed class WriterFencedException : Exception
+{
+    /// <summary>Makes the error for one persistence id.</summary>
+    /// <param name="persistenceId">The id that was written.</param>
+    public WriterFencedException(string persistenceId)
+        : base($"A write of \"{persistenceId}\" was refused and not stored: the journal does not end with the event "
+            + "that this actor saw last. Another actor has written with this id, or a restore or recovery of the group "
+            + "has lost events. Start the actor again, and run only one actor for each persistence id.") =>
+        PersistenceId = persistenceId;
+
+    /// <summary>The id that was written.</summary>
+    public string PersistenceId { get; }
+}

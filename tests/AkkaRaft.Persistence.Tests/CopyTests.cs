@@ -1,0 +1,154 @@
+using Akka.Persistence.Journal;
+using Npgsql;
+
+namespace AkkaRaft.Persistence.Tests;
+
+[Collection(nameof(SqlPlugins))]
+public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
+{
+    const int Many = 1100;
+
+    Group? _group;
+    string _database = "";
+    ActorSystem _system = null!;
+
+    public async Task InitializeAsync()
+    {
+        _database = sql.Server.ConnectionString(sql.Server.CreateDatabase());
+        _group = new Group(1, SqlPlugins.Hocon(_database));
+        await SqlPlugins.Open(_system = _group.Node());
+    }
+
+    public async Task DisposeAsync() => await _group!.DisposeAsync();
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_import_resumes_after_an_interruption_and_keeps_everything()
+    {
+        await Fill("sql");
+        (await _system.ReadJournalFor<ICurrentPersistenceIdsQuery>(SqlPlugins.Paths.ReadJournalPluginId)
+            .CurrentPersistenceIds().All(_system)).ShouldBe(["many", "mixed"], ignoreOrder: true, "two are unlisted");
+        await ShouldBeInterrupted((progress, cancel) =>
+            JournalCopy.Import(_system, SqlPlugins.Paths, [], progress, cancel));
+
+        List<CopyPhase> phases = [];
+        await using var database = NpgsqlDataSource.Create(_database);
+        var result = await ManualExamples.Import(_system, database, new Reports(now => phases.Add(now.Phase)));
+
+        phases.Distinct().ShouldBe(Enum.GetValues<CopyPhase>());
+        (await AllEvents("raft")).Select(one => one.Timestamp)
+            .ShouldBe((await AllEvents("sql")).Select(one => one.Timestamp));
+        await ShouldBeCopied(result, "raft");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_export_resumes_after_an_interruption_and_keeps_everything()
+    {
+        await Fill("raft");
+        await ShouldBeInterrupted((progress, cancel) =>
+            JournalCopy.Export(_system, SqlPlugins.Paths, ignoreManifests: true, progress, cancel));
+
+        var result = await JournalCopy.Export(_system, SqlPlugins.Paths, ignoreManifests: true);
+
+        (await Should.ThrowAsync<JournalMismatchException>(JournalCopy.Export(_system, SqlPlugins.Paths)))
+            .Message.ShouldContain("has not kept the manifest \"v2\" of event 4");
+        await ShouldBeCopied(result, "sql");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task A_target_with_other_events_of_an_id_is_refused_before_anything_is_written()
+    {
+        await new Entity(_system, "new", plugins: "sql").Write("a");
+        await new Entity(_system, "both", plugins: "sql").Write("a", "b");
+        await new Entity(_system, "both").Write("own");
+
+        (await Should.ThrowAsync<JournalMismatchException>(JournalCopy.Import(_system, SqlPlugins.Paths, [])))
+            .PersistenceId.ShouldBe("both");
+
+        (await _system.Queries().CurrentAllEvents(null).Events(_system)).ShouldBe(["own"]);
+    }
+
+    [TheoryWith(Needs.PostgreSql)]
+    [InlineData("DELETE FROM journal WHERE sequence_number = 1")]
+    [InlineData("UPDATE journal SET message = '\\x227a22' WHERE sequence_number = 1")]
+    [InlineData("DELETE FROM tags")]
+    public async Task The_verification_finds_a_changed_event(string change)
+    {
+        await new Entity(_system, "one").Write(new Tagged("a", ["tag"]), "b");
+        await JournalCopy.Export(_system, SqlPlugins.Paths);
+        await using var database = NpgsqlDataSource.Create(_database);
+        (await database.CreateCommand(change).ExecuteNonQueryAsync()).ShouldBe(1);
+
+        (await Should.ThrowAsync<JournalMismatchException>(JournalCopy.Export(_system, SqlPlugins.Paths)))
+            .Message.ShouldContain("event 1 is not the same");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public void A_system_with_event_adapters_is_refused()
+    {
+        var client = _group!.Client(PairAdapter.Hocon("sql"));
+
+        Should.Throw<ConfigurationException>(() => JournalCopy.Export(client, SqlPlugins.Paths))
+            .Message.ShouldContain("without event adapters");
+    }
+
+    static async Task ShouldBeInterrupted(Func<IProgress<CopyProgress>, CancellationToken, Task> copy)
+    {
+        using var cancel = new CancellationTokenSource();
+        await Should.ThrowAsync<OperationCanceledException>(() => copy(new Reports(now =>
+        {
+            if (now.CopiedEvents > 0) cancel.Cancel();
+        }), cancel.Token));
+    }
+
+    /// <summary>Through a system with the application's event adapter.</summary>
+    async Task Fill(string plugins)
+    {
+        var application = await Application();
+        Entity Of(string id) => new(application, id, plugins: plugins);
+        var (many, mixed) = (Of("many"), Of("mixed"));
+        await mixed.Write("deleted", "deleted");
+        await mixed.Snapshot("old");
+        await mixed.Write(new Tagged("first", ["tag", "second tag"]));
+        await many.Write(Streams.Texts(Many));
+        await mixed.Snapshot("new");
+        await mixed.Write(new Pair("tag", "x", "y"));
+        await mixed.DeleteTo(2);
+        await (await Of("emptied").Write("a", "b", "c")).DeleteTo(3);
+        await Of("only snapshot").Snapshot("state");
+    }
+
+    async Task ShouldBeCopied(CopyProgress result, string plugins)
+    {
+        (result.TotalIds, result.VerifiedEvents, result.CopiedSnapshots).ShouldBe((4, Many + 2, 3));
+        (result.SkippedEvents, result.CopiedEvents).ShouldBe((500, Many + 2 - 500));
+        (await AllEvents("raft")).Select(Facts).ShouldBe((await AllEvents("sql")).Select(Facts));
+
+        var application = await Application();
+        Entity Of(string id, Recovery? recovery = null) => new(application, id, recovery, plugins);
+        (await Of("mixed", new Recovery(SnapshotSelectionCriteria.None)).State()).Events
+            .ShouldBe(["first", "x", "y"]);
+        (await Of("mixed").State()).Snapshot!.Snapshot.ShouldBe("new");
+        (await Of("only snapshot").State()).Snapshot!.Snapshot.ShouldBe("state");
+        (await Of("emptied").State()).Events.ShouldBeEmpty();
+        (await Of("emptied").TryWrite("d")).ShouldBe(4L);
+
+        static string Facts(EventEnvelope one) =>
+            $"{one.PersistenceId} {one.SequenceNr} {one.Event} {string.Join(',', one.Tags.Order())}";
+    }
+
+    async Task<ActorSystem> Application()
+    {
+        var client = _group!.Client($"{PairAdapter.Hocon("sql")}\n{PairAdapter.Hocon("raft")}");
+        await SqlPlugins.Open(client);
+        return client;
+    }
+
+    Task<List<EventEnvelope>> AllEvents(string plugins) => _system
+        .ReadJournalFor<ICurrentAllEventsQuery>($"akka.persistence.query.journal.{plugins}")
+        .CurrentAllEvents(Offset.NoOffset()).All(_system);
+
+    sealed class Reports(Action<CopyProgress> report) : IProgress<CopyProgress>
+    {
+        public void Report(CopyProgress value) => report(value);
+    }
+}

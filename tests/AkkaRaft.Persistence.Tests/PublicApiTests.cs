@@ -1,0 +1,8 @@
+namespace AkkaRaft.Persistence.Tests;
+
+public sealed class PublicApiTests
+{
+    [Fact]
+    public void The_public_API_is_the_approved_one() =>
+        PublicApi.ShouldBeAsApproved(typeof(RaftPersistence).Assembly, "tests/AkkaRaft.Persistence.Tests");
+}

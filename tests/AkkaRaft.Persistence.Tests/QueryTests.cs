@@ -1,0 +1,132 @@
+using Akka.Persistence.Journal;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+
+namespace AkkaRaft.Persistence.Tests;
+
+/// <summary>What the read journal promises beyond the contract.</summary>
+public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
+{
+    readonly ActorSystem _system = plugins.System;
+    readonly RaftReadJournal _queries = plugins.System.Queries();
+    readonly string _tag = Entity.NewName();
+
+    [Fact]
+    public async Task A_query_that_resumes_at_its_offsets_skips_no_event_of_concurrent_writers()
+    {
+        const int Actors = 40, Each = 25;
+        var live = _queries.EventsByTag(_tag, Offset.NoOffset()).Take(Actors * Each).All(_system);
+        var writers = Task.WhenAll(Enumerable.Range(0, Actors).Select(async _ =>
+        {
+            var entity = new Entity(_system);
+            foreach (var one in Streams.Texts(Each)) await entity.Write(new Tagged(one, [_tag]));
+        }));
+
+        List<EventEnvelope> resumed = [];
+        while (resumed.Count < Actors * Each)
+            resumed.AddRange(await _queries.EventsByTag(_tag, resumed.LastOrDefault()?.Offset)
+                .Take(Math.Min(37, Actors * Each - resumed.Count)).All(_system));
+
+        await writers;
+        var current = await _queries.CurrentEventsByTag(_tag, Offset.NoOffset()).All(_system);
+        foreach (var seen in (List<EventEnvelope>[])[resumed, await live])
+            seen.Select(envelope => envelope.Offset).ShouldBe(current.Select(envelope => envelope.Offset));
+        foreach (var ofId in resumed.GroupBy(envelope => envelope.PersistenceId))
+            ofId.Select(envelope => envelope.Event).ShouldBe(Streams.Texts(Each));
+    }
+
+    [Fact]
+    public async Task The_offsets_of_a_query_by_id_are_sequence_numbers()
+    {
+        var entity = await new Entity(_system).Write("a", "b");
+
+        (await _queries.CurrentEventsByPersistenceId(entity.Id, 0, long.MaxValue).All(_system))
+            .Select(envelope => envelope.Offset).ShouldBe([Offset.Sequence(1), Offset.Sequence(2)]);
+    }
+
+    [Theory, InlineData(1), InlineData(1500), InlineData(2000), InlineData(2001)]
+    public async Task FromEnd_starts_that_many_events_before_the_end(int count)
+    {
+        var events = Streams.Texts(2000);
+        var entity = await new Entity(_system).Write([.. events.Select(object (one) => new Tagged(one, [_tag]))]);
+        await entity.Write("untagged");
+
+        (await _queries.CurrentEventsByTag(_tag, Offset.FromEnd(count)).Events(_system))
+            .ShouldBe(events.TakeLast(count));
+        var live = _queries.AllEvents(Offset.FromEnd(1)).Take(2).Open(_system);
+        (await live.Next())!.Event.ShouldBe("untagged");
+        await entity.Write("new");
+        (await live.Next())!.Event.ShouldBe("new");
+    }
+
+    [Fact]
+    public void Another_kind_of_offset_is_refused_at_once() =>
+        Should.Throw<ArgumentException>(() => _queries.AllEvents(Offset.TimeBasedUuid(Guid.NewGuid())));
+
+    [Fact]
+    public async Task A_current_query_ends_with_what_was_stored_at_its_start()
+    {
+        // Each event fills a page.
+        object Large() => new Tagged(new byte[70_000], [_tag]);
+        var entity = await new Entity(_system).Write([.. Enumerable.Range(0, 8).Select(_ => Large())]);
+        var events = _queries.CurrentEventsByTag(_tag, Offset.NoOffset()).Open(_system);
+
+        (await events.Next()).ShouldNotBeNull();
+        await entity.Write(Large());
+
+        for (var number = 2; number <= 8; number++) (await events.Next())!.SequenceNr.ShouldBe(number);
+        (await events.Next()).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_current_query_completes_without_further_demand()
+    {
+        var entity = await new Entity(_system).Write("a");
+
+        // The sink asks for one element, and nobody takes it from there.
+        await _queries.CurrentEventsByPersistenceId(entity.Id, 0, long.MaxValue).WatchTermination((_, done) => done)
+            .To(Sink.Queue<EventEnvelope>().WithAttributes(Attributes.CreateInputBuffer(1, 1)))
+            .Run(_system.Materializer()).WaitAsync(Entity.Patience);
+    }
+
+    [Fact]
+    public async Task Live_queries_are_woken_by_the_writes_of_their_id_or_tag_only()
+    {
+        var wakeups = RaftPersistence.Get(_system).Wakeups;
+        var other = Enumerable.Range(0, 100).Select(number => $"{_tag}{number}")
+            .First(name => Formats.Names.WakeBit(name) != Formats.Names.WakeBit(_tag));
+        var (entity, writer) = (new Entity(_system, _tag), new Entity(_system, other));
+        // The feed's reader wakes all queries once, when it starts.
+        await Eventually.Holds("a write that wakes only its own queries", async () =>
+        {
+            var (own, foreign) = (wakeups.Next(other), wakeups.Next(_tag));
+            await writer.Write("a");
+            await own.WaitAsync(Entity.Patience);
+            return !foreign.IsCompleted;
+        });
+
+        var woken = wakeups.Next(_tag);
+        await entity.Write("a");
+        await woken.WaitAsync(Entity.Patience);
+    }
+
+    [Fact]
+    public async Task An_event_that_cannot_be_read_fails_the_query_instead_of_being_skipped()
+    {
+        await using var group = new Group();
+        var node = group.Node(1, $$"""
+            akka.actor.serializers.own = "{{typeof(OwnSerializer).AssemblyQualifiedName}}"
+            akka.actor.serialization-bindings { "{{typeof(StoredPair).AssemblyQualifiedName}}" = own }
+            """);
+        await new Entity(node).Write("a", new StoredPair("b"), "c");
+
+        var client = group.Client();
+        await Should.ThrowAsync<System.Runtime.Serialization.SerializationException>(
+            client.Queries().CurrentAllEvents(Offset.NoOffset()).All(client));
+    }
+
+    public sealed class OwnSerializer(ExtendedActorSystem system) : Akka.Serialization.NewtonSoftJsonSerializer(system)
+    {
+        public override int Identifier => 4242;
+    }
+}

@@ -1,0 +1,27 @@
+namespace AkkaRaft.Process.Tests.Persisting;
+
+/// <summary>Sharded persistent actors and projections, in processes of samples/Ledger.</summary>
+public sealed class LedgerSampleTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    // A busy machine pauses processes for seconds.
+    const string Times = """
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 6s
+        akka.cluster.split-brain-resolver.down-all-when-unstable = 1m
+        """;
+
+    [Fact]
+    public Task The_sample_survives_the_kill_of_each_node() => WithFolder(async folder =>
+    {
+        new ManualPage("docs/persistence.md")["the sample"].ShouldBe("dotnet run --project samples/Ledger\n");
+        var program =
+            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net10.0", "ledger.dll");
+        await using var demo = ChildProcess.Start(new ProcessStartInfo("dotnet", [program, $"--Hocon={Times}"])
+            { Environment = { ["TMPDIR"] = folder, ["TMP"] = folder } });
+
+        (await demo.Exited.WaitAsync(10 * Patience)).ShouldBe(0, string.Join('\n', demo.Errors.Lines));
+
+        demo.Output.Lines.Count(line => line.EndsWith("work on the other two.", StringComparison.Ordinal)).ShouldBe(3);
+        demo.Output.Lines[^1].ShouldEndWith("No deposit was lost, and every projection agrees.");
+        Directory.GetDirectories(folder, "akkaraft-*").ShouldBeEmpty();
+    });
+}
