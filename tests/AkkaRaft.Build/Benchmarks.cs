@@ -34,6 +34,7 @@ internal sealed class Benchmarks(Shell shell, Installer installer)
         "floors" => Needs.None,
         "compare" => Needs.IpRoute | Needs.Etcd | Needs.Nats,
         _ => Needs.IpRoute | (arguments.Any(word => word is "etcd" or "coordination") ? Needs.Etcd : Needs.None)
+            | (arguments.Contains("persistence") ? Needs.PostgreSql : Needs.None)
             | (arguments.Contains("nats") ? Needs.Nats : Needs.None),
     };
 }

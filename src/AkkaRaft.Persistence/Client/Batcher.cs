@@ -3,8 +3,11 @@ namespace AkkaRaft.Persistence.Client;
 /// <summary>Puts the operations of many actors into one command. It never waits for more to come.</summary>
 internal sealed class Batcher(GroupLink link)
 {
-    /// <summary>Operations accumulate while this many commands are in flight.</summary>
-    const int Window = 2;
+    /// <summary>
+    /// Operations accumulate while this many commands are in flight. A second one would take only the first actor of
+    /// each round, at the cost of a whole command.
+    /// </summary>
+    const int Window = 1;
 
     /// <summary>A full command gains nothing by waiting.</summary>
     const int WindowOfFull = 16;

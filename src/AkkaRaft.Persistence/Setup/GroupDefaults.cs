@@ -13,7 +13,11 @@ internal static class GroupDefaults
     static readonly (string Option, string Key, string Value)[] OfNode =
     [
         ("MaxPayloadSize", "max-payload-size", $"{MaxPayloadSize}"),
+        ("TableStore", "table-store", "disk"),
         ("SnapshotBytes", "snapshot.bytes", "16MiB"),
+        ("SnapshotTrailingBytes", "snapshot.trailing-bytes", "16MiB"),
+        // The log for a peer that receives a snapshot may reach 768 MiB, as with the usual defaults.
+        ("SnapshotMaxIntervals", "snapshot.max-intervals", "48"),
         // The feed only wakes queries, which lose nothing if it has been trimmed.
         ("FeedMaxChanges", "feed.max-changes", "2048"),
     ];

@@ -8,7 +8,7 @@ internal static class BarCommands
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
-            Allocations(), Process() };
+            Persistence(), LargeJournal(), Allocations(), Process() };
 
     static Command Recovery()
     {
@@ -44,6 +44,18 @@ internal static class BarCommands
 
     static Command Leases() => New(OwnBar.Leases, "What 1,000 leases of 20 clients cost the leader.", [],
         (run, _) => LeasesBar.Measure(run));
+
+    static Command Persistence() => New(OwnBar.Persistence,
+        "Persistent actors, beside Akka.Persistence.Sql on PostgreSQL with two standbys.", [],
+        (run, _) => PersistenceBar.Measure(run));
+
+    static Command LargeJournal()
+    {
+        var millions = new Option<int>("--millions")
+            { DefaultValueFactory = _ => LargeJournalBar.Millions, Description = "Million events of 256 bytes." };
+        return New(OwnBar.LargeJournal, "A node with a journal beyond its memory: its memory, rate and restart.",
+            [millions], (run, parsed) => LargeJournalBar.Measure(run, Math.Max(1, parsed.GetValue(millions))));
+    }
 
     static Command Builds()
     {

@@ -14,6 +14,8 @@ internal static class BarProgram
         LongLog.Kind => LongLog.Run(arguments[0], arguments[1], arguments[2]),
         RecoveringNode.Kind => RecoveringNode.Run(arguments[0], arguments[1]),
         LargeTable.Kind => LargeTable.Run(arguments[0]),
+        Persisting.PersistingNode.Kind =>
+            Persisting.PersistingNode.Run(arguments[0], arguments[1], arguments[2], arguments[3]),
         GroupsProgram.Node => GroupsProgram.RunNode(arguments[0], arguments[1], arguments[2], arguments[3], arguments[4]),
         GroupsProgram.Client => GroupsProgram.RunClient(arguments[0], arguments[1]),
         _ => throw new ArgumentException($"There is no process \"{kind}\" of a bar."),

@@ -28,6 +28,12 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Leases { get; } = new("leases", 1, 20, LeasesBar.Measure);
 
+    public static OwnBar Persistence { get; } = new("persistence", 5, 3, PersistenceBar.Measure);
+
+    /// <summary>Not in <see cref="All"/>: it needs more than 10 GB of disk.</summary>
+    public static OwnBar LargeJournal { get; } =
+        new("large-journal", 1, 0, run => LargeJournalBar.Measure(run, LargeJournalBar.Millions));
+
     public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
 
     public static OwnBar Groups { get; } = new("groups", 5, 5, run => GroupsBar.Measure(run, GroupsCount, ""));
@@ -35,7 +41,7 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
     public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
-        Coordination, Leases, Idle, Groups];
+        Coordination, Leases, Persistence, Idle, Groups];
 
     /// <summary>Writes under way; the bar is for the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -44,6 +44,9 @@ internal sealed class WorkerProcess : INodeProcess
 
     public async Task<LoadReport> Run(LoadRequest load) => (await Ask(new WorkerRequest { Load = load }, load.WarmUp + load.Measured + s_patience)).Load!;
 
+    public async Task<long> Run(Persisting.PersistOrder order) =>
+        (await Ask(new WorkerRequest { Order = order }, s_patience)).Events;
+
     public async Task<ProcessCost> Cost() => (await Ask(new WorkerRequest { Cost = true }, s_patience)).Cost!;
 
     public void Kill() => _child.Kill();

@@ -2,6 +2,7 @@ using System.Runtime;
 using System.Text.Json;
 using AkkaRaft.Benchmarks.Contenders;
 using AkkaRaft.Benchmarks.Load;
+using AkkaRaft.Benchmarks.Persisting;
 
 namespace AkkaRaft.Benchmarks.Workers;
 
@@ -11,7 +12,7 @@ internal static class WorkerProgram
     public const string Ready = "ready";
 
     /// <summary>Without a store it only reports its costs.</summary>
-    public static async Task Serve(IStoreClient? store)
+    public static async Task Serve(IStoreClient? store, Func<PersistOrder, Task<long>>? persist = null)
     {
         await Console.Out.WriteLineAsync(Ready);
         while (await Console.In.ReadLineAsync() is { } line)
@@ -20,6 +21,7 @@ internal static class WorkerProgram
             var answer = new WorkerAnswer
             {
                 Load = request.Load is { } load ? await LoadRunner.Run(store ?? throw new InvalidOperationException("This process has no client."), load) : null,
+                Events = request.Order is { } order ? await persist!(order) : 0,
                 Cost = request.Cost ? ProcessCost.Now() : null,
             };
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer));
@@ -38,12 +40,16 @@ internal sealed record WorkerRequest
 {
     public LoadRequest? Load { get; init; }
 
+    public PersistOrder? Order { get; init; }
+
     public bool Cost { get; init; }
 }
 
 internal sealed record WorkerAnswer
 {
     public LoadReport? Load { get; init; }
+
+    public long Events { get; init; }
 
     public ProcessCost? Cost { get; init; }
 }
