@@ -79,6 +79,16 @@ public sealed class HostTests : IAsyncLifetime
         .Message.ShouldContain("AddRaft");
 
     [Fact]
+    public async Task A_host_whose_group_would_be_stored_in_itself_does_not_start()
+    {
+        var start = Start(builder => builder.Services.AddRaft().AddAkka("bank", akka => akka
+            .AddHocon($"akka.raft.journal.plugin-id = {RaftPersistence.JournalPluginId}", HoconAddMode.Prepend)
+            .WithRaftPersistence(builder.Configuration.GetSection("Raft"))));
+
+        (await Should.ThrowAsync<ConfigurationException>(start)).Message.ShouldContain("cannot keep its own log");
+    }
+
+    [Fact]
     public async Task Shardings_coordinator_and_remembered_entities_survive_a_restart()
     {
         var started = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -147,6 +147,17 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     }
 
     [Fact]
+    public async Task A_failed_save_leaves_an_earlier_snapshot_of_the_same_number()
+    {
+        var entity = await new Entity(_system).Write("a");
+        await entity.Snapshot("intact");
+
+        (await entity.Do(puppet => puppet.SaveSnapshot(new Unwritable()))).ShouldBeOfType<SaveSnapshotFailure>();
+
+        (await entity.Again().State()).Snapshot.ShouldNotBeNull().Snapshot.ShouldBe("intact");
+    }
+
+    [Fact]
     public async Task A_recovery_fails_if_a_deletion_overtakes_it()
     {
         await using var group = new Group(1, $$"""
@@ -157,7 +168,8 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
             """);
         var entity = await new Entity(group.Node()).Write("first", new byte[100_000], new byte[100_000], new byte[1]);
 
-        var recovery = entity.Again().State();
+        // In another system, since the gate may block the journal's actor.
+        var recovery = new Entity(group.Client(), entity.Id).State();
         await Gate.Reached.Task.WaitAsync(Entity.Patience);
         await entity.DeleteTo(3);
         Gate.Open.Set();

@@ -14,6 +14,8 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
 
+    SnapshotMetadata? _failedSave;
+
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken) =>
         GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
 
@@ -50,10 +52,20 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             async () => await _shared.Batcher.Send(save, since) ? true : throw new WriterFencedException(id));
     }
 
-    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) =>
-        DeleteAsync(metadata.PersistenceId, new SnapshotSelectionCriteria(metadata.SequenceNr,
-            metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp, metadata.SequenceNr),
-            cancellationToken);
+    protected override bool ReceivePluginInternal(object message)
+    {
+        _failedSave = (message as SaveSnapshotFailure)?.Metadata;
+        return false;
+    }
+
+    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
+    {
+        // Akka cleans up after a failed save. Ours are atomic, so that could only delete an intact snapshot.
+        if (ReferenceEquals(metadata, Interlocked.Exchange(ref _failedSave, null))) return Task.CompletedTask;
+        var upTo = metadata.Timestamp == DateTime.MinValue ? DateTime.MaxValue : metadata.Timestamp;
+        return DeleteAsync(metadata.PersistenceId,
+            new SnapshotSelectionCriteria(metadata.SequenceNr, upTo, metadata.SequenceNr), cancellationToken);
+    }
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria,
         CancellationToken cancellationToken) => _shared.SnapshotLanes.Run(persistenceId, async () =>

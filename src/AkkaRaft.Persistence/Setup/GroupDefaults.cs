@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Persistence.Setup;
 
@@ -12,14 +13,14 @@ internal static class GroupDefaults
     /// <summary>Each with its name in <c>RaftOptions</c> and in HOCON.</summary>
     static readonly (string Option, string Key, string Value)[] OfNode =
     [
-        ("MaxPayloadSize", "max-payload-size", $"{MaxPayloadSize}"),
-        ("TableStore", "table-store", "disk"),
-        ("SnapshotBytes", "snapshot.bytes", "16MiB"),
-        ("SnapshotTrailingBytes", "snapshot.trailing-bytes", "16MiB"),
+        (nameof(RaftOptions.MaxPayloadSize), "max-payload-size", $"{MaxPayloadSize}"),
+        (nameof(RaftOptions.TableStore), "table-store", "disk"),
+        (nameof(RaftOptions.SnapshotBytes), "snapshot.bytes", "16MiB"),
+        (nameof(RaftOptions.SnapshotTrailingBytes), "snapshot.trailing-bytes", "16MiB"),
         // The log for a peer that receives a snapshot may reach 768 MiB, as with the usual defaults.
-        ("SnapshotMaxIntervals", "snapshot.max-intervals", "48"),
+        (nameof(RaftOptions.SnapshotMaxIntervals), "snapshot.max-intervals", "48"),
         // The feed only wakes queries, which lose nothing if it has been trimmed.
-        ("FeedMaxChanges", "feed.max-changes", "2048"),
+        (nameof(RaftOptions.FeedMaxChanges), "feed.max-changes", "2048"),
     ];
 
     /// <param name="group">The group's name.</param>

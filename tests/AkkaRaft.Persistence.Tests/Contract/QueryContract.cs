@@ -86,11 +86,11 @@ internal static class QueryContract
             await ShouldContinue(on, ((IAllEventsQuery)on.Queries).AllEvents(Offset.NoOffset())
                 .Where(envelope => envelope.PersistenceId == entity.Id), entity, text => text);
         },
-        ["queries apply event adapters"] = async on =>
+        // JournalTests has the query by id, in which Akka.Persistence.Sql gives the stored event.
+        ["a query by tag applies event adapters"] = async on =>
         {
             var tag = Entity.NewName();
-            var entity = await new Entity(on.System).Write(new Pair(tag, "x", "y"));
-            await Settled(on, CurrentOf(on, entity), "x", "y");
+            await new Entity(on.System).Write(new Pair(tag, "x", "y"));
             await Settled(on, Tagged(on, tag, Offset.NoOffset()), "x", "y");
         },
     };
