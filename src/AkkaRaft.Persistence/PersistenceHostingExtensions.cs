@@ -24,8 +24,8 @@ public static class PersistenceHostingExtensions
         ArgumentNullException.ThrowIfNull(akka);
         ArgumentNullException.ThrowIfNull(section);
         var group = section[nameof(RaftOptions.GroupId)] ?? GroupDefaults.Group;
-        return akka.AddHocon(GroupDefaults.ForNode(group, option => section[option] is not null), HoconAddMode.Append)
-            .WithRaft<PersistenceMachine>(section, group).WithPlugins(journal, isDefaultPlugin, hasNode: true);
+        return akka.BeforeNode(group, option => section[option]).WithRaft<PersistenceMachine>(section, group)
+            .WithPlugins(journal, isDefaultPlugin);
     }
 
     /// <inheritdoc cref="WithRaftPersistence(AkkaConfigurationBuilder, IConfigurationSection,
@@ -39,9 +39,9 @@ public static class PersistenceHostingExtensions
         bool isDefaultPlugin = true) => akka.WithRaft<PersistenceMachine>(options =>
     {
         configure?.Invoke(options);
-        akka.AddHocon(GroupDefaults.ForNode(options.GroupId ??= GroupDefaults.Group,
-            option => typeof(RaftOptions).GetProperty(option)!.GetValue(options) is not null), HoconAddMode.Append);
-    }).WithPlugins(journal, isDefaultPlugin, hasNode: true);
+        akka.BeforeNode(options.GroupId ??= GroupDefaults.Group,
+            option => typeof(RaftOptions).GetProperty(option)!.GetValue(options)?.ToString());
+    }).WithPlugins(journal, isDefaultPlugin);
 
     /// <summary>The same plug-ins for a process that holds no replica, and connects to the group's nodes.</summary>
     /// <param name="akka">The builder of <c>AddAkka</c>. Call <c>WithClustering</c> first.</param>
@@ -58,20 +58,22 @@ public static class PersistenceHostingExtensions
                 new($"{section.Path}:{nameof(RaftClientOptions.GroupId)}", GroupDefaults.Group),
                 new($"{section.Path}:{nameof(RaftClientOptions.MaxPayloadSize)}", $"{GroupDefaults.MaxPayloadSize}"),
             ]).AddInMemoryCollection(section.AsEnumerable()).Build().GetSection(section.Path);
-        return akka.WithRaftClient<PersistenceMachine>(withDefaults)
-            .WithPlugins(journal, isDefaultPlugin, hasNode: false);
+        return akka.WithRaftClient<PersistenceMachine>(withDefaults).WithPlugins(journal, isDefaultPlugin);
     }
 
+    static AkkaConfigurationBuilder BeforeNode(this AkkaConfigurationBuilder akka, string group,
+        Func<string, string?> option) => akka
+        .AddHocon(GroupDefaults.ForNode(group, name => option(name) is not null), HoconAddMode.Append)
+        .WithActors((system, _) => GroupStart.CheckStorage(system, RaftSettings.Create(system, group),
+            option(nameof(RaftOptions.JournalPluginId)), option(nameof(RaftOptions.SnapshotPluginId))));
+
     static AkkaConfigurationBuilder WithPlugins(this AkkaConfigurationBuilder akka,
-        Action<AkkaPersistenceJournalBuilder>? journal, bool isDefault, bool hasNode) => akka
+        Action<AkkaPersistenceJournalBuilder>? journal, bool isDefault) => akka
         .AddHocon($"{RaftPersistence.ConfigPath}.mode = host", HoconAddMode.Prepend)
         .AddHocon(RaftPersistence.PluginConfig(), HoconAddMode.Append)
         .WithJournal(new RaftJournalOptions(isDefault), builder => (journal ?? (_ => { }))(builder.WithHealthCheck()))
         .WithSnapshot(new RaftSnapshotOptions(isDefault), builder => builder.WithHealthCheck())
         // So that wrong settings fail the host's start, and not the first actor.
         .WithActors(async (system, _) =>
-        {
-            GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None)).Settings);
-            if (hasNode) GroupStart.Check(system, (await GroupStart.Hosted(system).GetGroup()).Settings);
-        });
+            GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None)).Settings));
 }

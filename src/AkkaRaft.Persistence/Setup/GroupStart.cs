@@ -30,16 +30,11 @@ internal static class GroupStart
         return (_, _) => client;
     }
 
-    public static IRaft<PersistenceMachine> Hosted(ActorSystem system) =>
-        system.Settings.Setup.Get<DependencyResolverSetup>() is { HasValue: true } setup
-        && setup.Value.DependencyResolver.GetService<IRaft<PersistenceMachine>>() is { } hosted
-            ? hosted
-            : throw new ConfigurationException("The persistence group is not among the host's services. Call "
-                + "services.AddRaft() as well as WithRaftPersistence or WithRaftPersistenceClient.");
-
-    public static void Check(ActorSystem system, RaftSettings node)
+    /// <summary>A host's options may name plug-ins in place of those in the settings.</summary>
+    public static void CheckStorage(ActorSystem system, RaftSettings node, string? journal = null,
+        string? snapshots = null)
     {
-        foreach (var plugin in (string[])[node.JournalPluginId, node.SnapshotPluginId])
+        foreach (var plugin in (string[])[journal ?? node.JournalPluginId, snapshots ?? node.SnapshotPluginId])
         {
             if (plugin.Length > 0 && Type.GetType(system.Settings.Config.GetString($"{plugin}.class", "")) is var type
                 && (type == typeof(RaftJournal) || type == typeof(RaftSnapshotStore)))
@@ -56,11 +51,18 @@ internal static class GroupStart
                 + "stop the persistent actors that are writing. Turn it on.");
     }
 
+    static IRaft<PersistenceMachine> Hosted(ActorSystem system) =>
+        system.Settings.Setup.Get<DependencyResolverSetup>() is { HasValue: true } setup
+        && setup.Value.DependencyResolver.GetService<IRaft<PersistenceMachine>>() is { } hosted
+            ? hosted
+            : throw new ConfigurationException("The persistence group is not among the host's services. Call "
+                + "services.AddRaft() as well as WithRaftPersistence or WithRaftPersistenceClient.");
+
     static RaftClient StartNode(ActorSystem system, string group)
     {
         system.Settings.InjectTopLevelFallback(GroupDefaults.ForNode(group, _ => false));
         var settings = RaftSettings.Create(system, group);
-        Check(system, settings);
+        CheckStorage(system, settings);
         Check(RaftClientSettings.Create(system));
         return Raft.Get(system).Start(Props.Create(() => new PersistenceMachine()), settings).Client;
     }
