@@ -20,7 +20,8 @@ internal static class Usage
                                  kill its leader repeatedly, and measure the time to the next acknowledged write
           bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
           bench bar NAME [OPTIONS]
-                                 measure recovery, snapshot, sizes, tls, tables, actions, idle, groups, allocations
+                                 measure recovery, snapshot, sizes, tls, tables, actions, coordination,
+                                 leases, persistence, large-journal, idle, groups, allocations
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak
