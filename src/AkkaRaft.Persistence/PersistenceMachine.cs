@@ -14,6 +14,7 @@ public sealed class PersistenceMachine : TableStateMachine
     internal const string Feed = "appends";
 
     readonly Cell<long> _lastOffset;
+    readonly Cell<long> _purgeSetAt;
     readonly ChangeFeed<byte[]> _feed;
     readonly Heads _heads;
     readonly EventChains _chains;
@@ -24,6 +25,7 @@ public sealed class PersistenceMachine : TableStateMachine
     public PersistenceMachine()
     {
         _lastOffset = Cell("last offset", 0L);
+        _purgeSetAt = Cell("purge set at", 0L);
         _feed = ChangeFeed<byte[]>(Feed);
         _heads = new Heads(Table<string, Bytes>("heads"), Table<long, Bytes>("ids"));
         _chains = new EventChains(_heads, Table<long, Bytes>("events"), Table<(string, long), Bytes>("event index"),
@@ -53,12 +55,13 @@ public sealed class PersistenceMachine : TableStateMachine
             if (!Apply(Operation.Read(reader.Block()), scope)) refused.Number(place);
         }
 
-        // Setting the timer again would postpone it.
-        if (!wasPurging && _deletions.ArePending) SchedulePurge();
-        if (scope.WakeMask != 0)
+        // Setting the timer again postpones it. But an operator may have dropped one that is long overdue.
+        if (_deletions.ArePending
+            && (!wasPurging || Entry.GroupClock.Ticks - _purgeSetAt.Value > TimeSpan.TicksPerSecond)) SchedulePurge();
+        if (!scope.Written.IsEmpty)
         {
             _lastOffset.Value = scope.LastOffset;
-            _feed.Publish(scope.NewRow().Fixed(scope.WakeMask).ToArray());
+            _feed.Publish(scope.Written.ToBytes());
         }
 
         return refused.ToArray();
@@ -66,12 +69,13 @@ public sealed class PersistenceMachine : TableStateMachine
 
     bool Apply(Operation operation, CommandScope scope)
     {
+        if (operation.Kind == OperationKind.Append) return _chains.Append(operation, scope);
+        if (!operation.Fence.Admits(_heads.Find(operation.Id)?.Last ?? default)) return false;
         switch (operation.Kind)
         {
-            case OperationKind.Append:
-                return _chains.Append(operation, scope);
             case OperationKind.SaveSnapshot:
-                return _snapshots.Save(operation, scope);
+                _snapshots.Save(operation, scope);
+                return true;
             case OperationKind.DeleteEvents:
                 _deletions.Delete(operation, scope);
                 return true;
@@ -107,7 +111,11 @@ public sealed class PersistenceMachine : TableStateMachine
 
     bool IsLive(PageEntry row) => !_deletions.Hides(row);
 
-    void SchedulePurge() => After(TimeSpan.FromMilliseconds(10), "purge", new PurgeEvents(), holdAfterRestore: false);
+    void SchedulePurge()
+    {
+        _purgeSetAt.Value = Entry.GroupClock.Ticks;
+        After(TimeSpan.FromMilliseconds(10), "purge", new PurgeEvents(), holdAfterRestore: false);
+    }
 
     static NotSupportedException Unknown(string what, int kind) => new(
         $"This version of AkkaRaft.Persistence has no {what} of kind {kind}. Upgrade the nodes before their clients.");

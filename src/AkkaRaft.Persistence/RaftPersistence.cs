@@ -27,7 +27,7 @@ public sealed class RaftPersistence : IExtension
         var terminated = new CancellationTokenSource();
         system.RegisterOnTermination(terminated.Cancel);
         Link = new GroupLink(GroupStart.For(system), timeouts);
-        Batcher = new Batcher(Link);
+        Batcher = new Batcher(Link, TimeProvider.System);
         Wakeups = new Wakeups(Link, terminated.Token);
     }
 
@@ -38,6 +38,8 @@ public sealed class RaftPersistence : IExtension
     internal Wakeups Wakeups { get; }
 
     internal Writers Writers { get; } = new();
+
+    internal SnapshotLoads SnapshotLoads { get; } = new();
 
     internal Lanes EventLanes { get; } = new();
 

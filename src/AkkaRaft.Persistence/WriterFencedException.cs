@@ -1,8 +1,9 @@
 namespace AkkaRaft.Persistence;
 
 /// <summary>
-/// A write was refused, because its actor's state does not match the stored events: another actor has written with the
-/// same persistence id, or a restore or recovery of the group has lost events. Start the actor again.
+/// An event, a snapshot or a deletion was refused, because its actor's state does not match the stored events: another
+/// actor has written with the same persistence id, or a restore or recovery of the group has lost events. Start the
+/// actor again.
 /// </summary>
 public sealed class WriterFencedException : Exception
 {

@@ -82,6 +82,36 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
             .Message.ShouldContain("event 1 is not the same");
     }
 
+    [TheoryWith(Needs.PostgreSql), InlineData("sql", "raft"), InlineData("raft", "sql")]
+    public async Task A_second_run_deletes_the_snapshots_that_the_source_no_longer_has(string from, string to)
+    {
+        Task Copy() => from == "sql"
+            ? JournalCopy.Import(_system, SqlPlugins.Paths, [])
+            : JournalCopy.Export(_system, SqlPlugins.Paths);
+        var entity = await new Entity(_system, plugins: from).Write("a");
+        await entity.Snapshot("kept");
+        await (await entity.Write("b")).Snapshot("deleted");
+        await Copy();
+        (await entity.Do(puppet => puppet.DeleteSnapshot(2))).ShouldBeOfType<DeleteSnapshotSuccess>();
+
+        await Copy();
+
+        (await new Entity(_system, entity.Id, plugins: to).State()).Snapshot!.Snapshot.ShouldBe("kept");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task Large_events_are_copied_a_few_at_a_time()
+    {
+        await new Entity(_system).Write([.. Enumerable.Range(0, 6).Select(_ => new byte[1_000_000])]);
+        HashSet<long> copied = [];
+
+        var result = await JournalCopy.Export(_system, SqlPlugins.Paths,
+            progress: new Reports(now => copied.Add(now.CopiedEvents)));
+
+        copied.Order().ShouldBe([0, 2, 4, 6]);
+        result.VerifiedEvents.ShouldBe(6);
+    }
+
     [FactWith(Needs.PostgreSql)]
     public void A_system_with_event_adapters_is_refused()
     {

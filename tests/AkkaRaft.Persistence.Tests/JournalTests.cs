@@ -1,5 +1,8 @@
 using System.Security.Cryptography;
 using Akka.Persistence.Journal;
+using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
+using AkkaRaft.Persistence.Plugins;
 using AkkaRaft.Persistence.Tests.Contract;
 
 namespace AkkaRaft.Persistence.Tests;
@@ -99,7 +102,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     public async Task Small_and_large_writes_of_one_id_keep_their_order()
     {
         var entity = new Entity(_system);
-        int[] sizes = [1, 200_000, 2, 50_000, 50_001, 3, 300_000, 4];
+        int[] sizes = [1, 3_000_000, 2, 50_000, 50_001, 3, 2_000_000, 4];
         await entity.Do(puppet => puppet.PersistEach([.. sizes.Select(size => new byte[size])]));
 
         (await entity.Again().State()).Events.Select(one => ((byte[])one).Length).ShouldBe(sizes);
@@ -178,6 +181,53 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     }
 
     [Fact]
+    public async Task A_recovery_fails_if_a_deletion_precedes_its_first_page()
+    {
+        var entity = await new Entity(_system).Write("a", "b");
+        var replay = new Replay(RaftPersistence.Get(_system), ActorRefs.Nobody, entity.Id);
+        await replay.ReadHighest(0, CancellationToken.None);
+
+        await entity.DeleteTo(1);
+
+        await Should.ThrowAsync<InvalidOperationException>(replay.ReadEvents(1, 2, 2, _ => { }));
+    }
+
+    [Fact]
+    public async Task A_batch_may_take_longer_than_the_request_timeout_while_it_progresses()
+    {
+        var (link, writer) = (RaftPersistence.Get(_system).Link, new Writer(Entity.NewName()));
+        var batch = new AppendBatch((ExtendedActorSystem)_system, link, writer);
+        for (var number = 1; number <= 200; number++)
+            batch.Add(new AtomicWrite(new Persistent(new byte[40_000], number, writer.Id)));
+        var batcher = new Batcher(link, new RacingClock(link.Timeouts.Request / 2));
+
+        await batch.Send(batcher, batcher.Now, null);
+
+        (await new Entity(_system, writer.Id).State()).Events.Count.ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task A_purge_continues_after_its_timer_was_dropped()
+    {
+        await using var group = new Group();
+        var node = group.Node();
+        var entity = new Entity(node);
+        await Eventually.Holds("a timer to drop", async () =>
+        {
+            await (await entity.Write(Streams.Texts(20_000))).DeleteTo(long.MaxValue);
+            return await Group.NodeOf(node).Client.DropTimers(RaftSelection.Named("purge"), Entity.Patience) == 1;
+        });
+
+        await Eventually.Holds("a first page without hidden rows", async () =>
+        {
+            await entity.DeleteTo(long.MaxValue);
+            var page = await RaftPersistence.Get(node).Link
+                .Read(new PageQuery(PageKind.AllEvents, "", 0, long.MaxValue), CancellationToken.None);
+            return page.Cursor == page.End;
+        });
+    }
+
+    [Fact]
     public async Task Snapshots_are_selected_by_lower_bounds_and_across_pages()
     {
         var store = await SnapshotContract.Store.With(plugins, 1, 2);
@@ -191,6 +241,16 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
 
         (await store.Numbers()).ShouldBe([1]);
         (await _system.Queries().CurrentPersistenceIds().All(_system)).ShouldContain(store.Id);
+    }
+
+    /// <summary>Advances at each look.</summary>
+    sealed class RacingClock(TimeSpan step) : TimeProvider
+    {
+        long _ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Interlocked.Add(ref _ticks, step.Ticks);
     }
 
     /// <summary>Holds a recovery at its first page.</summary>

@@ -22,7 +22,7 @@ public sealed class MachineTests : IDisposable
             if (random.Next(12) == 0)
             {
                 var to = random.NextInt64(highest[id] + 3);
-                Apply(Operation.DeleteEvents($"{id}", to));
+                Apply(Operation.DeleteEvents($"{id}", default, to));
                 model[id].RemoveAll(number => number <= to);
             }
             else
@@ -49,7 +49,7 @@ public sealed class MachineTests : IDisposable
         Apply(Append("a", Enumerable.Range(1, 7000).Select(number => (long)number)));
         var last = Read(AllEvents)[^1].Position;
 
-        Apply(Operation.DeleteEvents("a", long.MaxValue));
+        Apply(Operation.DeleteEvents("a", default, long.MaxValue));
 
         _machine.Timers().ShouldBe(["purge"]);
         Read(new PageQuery(PageKind.EventsOfId, "a", 0, long.MaxValue)).ShouldBeEmpty();
@@ -64,6 +64,20 @@ public sealed class MachineTests : IDisposable
     }
 
     [Fact]
+    public void A_purge_pays_for_the_rows_that_it_reads_and_always_progresses()
+    {
+        string[] ids = ["a", "b", "c"];
+        foreach (var id in ids) Apply(Append(id, [1]), Append(id, [2], size: 3_000_000));
+
+        Apply([.. ids.Select(id => Operation.DeleteEvents(id, default, 1))]);
+
+        _machine.Timers().ShouldBe(["purge"]);
+        _machine.AdvanceTime(TimeSpan.FromSeconds(1));
+        _machine.Timers().ShouldBeEmpty();
+        Read(Tagged).Count.ShouldBe(3);
+    }
+
+    [Fact]
     public void Offsets_jump_ahead_after_a_restore_and_writers_that_saw_lost_events_are_refused()
     {
         Apply(Append("a", [1], writer: 1));
@@ -74,11 +88,17 @@ public sealed class MachineTests : IDisposable
         _machine.AdvanceTime(TimeSpan.FromSeconds(1));
         _machine.RestoreBackup(backup);
 
-        var stale = Append("a", [4], new LastEvent(3, 1), writer: 1);
-        Apply(stale, Operation.SaveSnapshot("a", new SnapshotKey(3, 0), 3, new Payload(1, "", default)))
-            .ShouldBe([0, 1]);
+        var fence = new Fence(new LastEvent(3, 1), 1);
+        ReadOnlyMemory<byte>[] stale =
+        [
+            Append("a", [4], fence.Seen, fence.Writer),
+            Operation.SaveSnapshot("a", fence, new SnapshotKey(3, 0), new Payload(1, "", default)),
+            Operation.DeleteEvents("a", fence, 3),
+            Operation.DeleteSnapshots("a", fence, []),
+        ];
+        Apply(stale).ShouldBe([0, 1, 2, 3]);
         Apply(Append("a", [2, 3], new LastEvent(1, 1), writer: 2)).ShouldBeEmpty();
-        Apply(stale).ShouldBe([0], "the number is the same again, but the event is another");
+        Apply(stale).ShouldBe([0, 1, 2, 3], "the number is the same again, but the event is another");
         Read(AllEvents with { After = lost }).Count.ShouldBe(2);
     }
 
@@ -88,7 +108,15 @@ public sealed class MachineTests : IDisposable
         Apply(Append("a", [1]), Append("a", [1]), Append("b", [1])).ShouldBe([1]);
 
         Read(AllEvents).Select(entry => EventRow.Read(entry.Bytes).Id).ShouldBe(["a", "b"]);
-        _machine.Changes<byte[]>(PersistenceMachine.Feed).ShouldHaveSingleItem().Length.ShouldBe(8);
+        _machine.Changes<byte[]>(PersistenceMachine.Feed).ShouldHaveSingleItem().Length.ShouldBe(3 * 4);
+    }
+
+    [Theory, InlineData(4095, 4096 * 4), InlineData(20_000, 0)]
+    public void A_change_with_too_many_names_stands_for_all(int ids, int bytes)
+    {
+        Apply([.. Enumerable.Range(0, ids).Select(id => Append($"{id}", [1]))]).ShouldBeEmpty();
+
+        _machine.Changes<byte[]>(PersistenceMachine.Feed).ShouldHaveSingleItem().Length.ShouldBe(bytes);
     }
 
     [Fact]
@@ -97,7 +125,8 @@ public sealed class MachineTests : IDisposable
         var body = new ByteWriter();
         new EventBody(["t"], 300, "00000001-0002-0003-0405-060708090a0b", "m", new Payload(-6, "s", new byte[] { 255 }))
             .Write(body);
-        var append = Operation.AddEvent(Operation.Append("a", new LastEvent(0, 0), 7, 0), 1, body.Written.Span).Written;
+        var append = Operation.AddEvent(Operation.Append("a", new Fence(new LastEvent(0, 0), 7), 0), 1,
+            body.Written.Span).Written;
         const string Body = "010174" + "AC02" + "01" + "0100000002000300" + "0405060708090A0B" + "016D" + "FAFFFFFF0F"
             + "0173" + "FF";
 
@@ -118,7 +147,7 @@ public sealed class MachineTests : IDisposable
     static ReadOnlyMemory<byte> Append(string id, IEnumerable<long> numbers, LastEvent? expected = null,
         ulong writer = 0, int size = 10)
     {
-        var (append, body) = (Operation.Append(id, expected, writer, 0), new ByteWriter());
+        var (append, body) = (Operation.Append(id, new Fence(expected, writer), 0), new ByteWriter());
         new EventBody(["tag"], 0, "", "", new Payload(1, "", new byte[size])).Write(body);
         foreach (var number in numbers) Operation.AddEvent(append, number, body.Written.Span);
         return append.Written;

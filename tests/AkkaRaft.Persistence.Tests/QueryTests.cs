@@ -90,24 +90,33 @@ public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
     }
 
     [Fact]
-    public async Task Live_queries_are_woken_by_the_writes_of_their_id_or_tag_only()
+    public async Task A_query_that_ends_frees_its_signal_and_leaves_the_others_of_its_name_live()
     {
-        var wakeups = RaftPersistence.Get(_system).Wakeups;
-        var other = Enumerable.Range(0, 100).Select(number => $"{_tag}{number}")
-            .First(name => Formats.Names.WakeBit(name) != Formats.Names.WakeBit(_tag));
-        var (entity, writer) = (new Entity(_system, _tag), new Entity(_system, other));
+        var entity = await new Entity(_system).Write("a");
+        var other = _queries.EventsByPersistenceId(entity.Id, 2, 2).Open(_system);
+        var signal = RaftPersistence.Get(_system).Wakeups.Next(entity.Id);
+
+        (await _queries.EventsByPersistenceId(entity.Id, 1, 9).Take(1).Events(_system)).ShouldBe(["a"]);
+
+        await signal.WaitAsync(Entity.Patience);
+        await entity.Write("b");
+        (await other.Next())!.Event.ShouldBe("b");
+    }
+
+    [Fact]
+    public async Task A_write_with_many_names_wakes_no_query_of_another()
+    {
+        var (wakeups, entity) = (RaftPersistence.Get(_system).Wakeups, new Entity(_system, "many names"));
+        var tags = Enumerable.Range(0, 1000).Select(number => $"tag {number}").ToList();
         // The feed's reader wakes all queries once, when it starts.
         await Eventually.Holds("a write that wakes only its own queries", async () =>
         {
-            var (own, foreign) = (wakeups.Next(other), wakeups.Next(_tag));
-            await writer.Write("a");
+            var (own, foreign) = (wakeups.Next(tags[^1]), wakeups.Next("another tag"));
+            await entity.Write(new Tagged("a", tags));
             await own.WaitAsync(Entity.Patience);
-            return !foreign.IsCompleted;
+            // This waits for the lock under which the signals are set.
+            return wakeups.Next("another tag") == foreign;
         });
-
-        var woken = wakeups.Next(_tag);
-        await entity.Write("a");
-        await woken.WaitAsync(Entity.Patience);
     }
 
     [Fact]

@@ -17,6 +17,7 @@ public sealed class SetupTests
             var system = ManualExamples.WithoutHost(file);
             var settings = Group.NodeOf(system).Settings;
             (settings.MaxPayloadSize, settings.SnapshotBytes).ShouldBe((16 << 20, 16 << 20));
+            (settings.TableStore, settings.FeedMaxBytes).ShouldBe((RaftTableStore.Disk, 512 << 10));
             (await new Entity(system, "a").TryWrite("event")).ShouldBe(number);
             await system.Terminate();
         }

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Persistence.Client;
 
 /// <summary>Puts the operations of many actors into one command. It never waits for more to come.</summary>
-internal sealed class Batcher(GroupLink link)
+internal sealed class Batcher(GroupLink link, TimeProvider time)
 {
     /// <summary>
     /// Operations accumulate while this many commands are in flight. A second one would take only the first actor of
@@ -18,8 +18,10 @@ internal sealed class Batcher(GroupLink link)
     long _queuedCost;
     int _inFlight;
 
+    public long Now => time.GetTimestamp();
+
     /// <param name="operation">It has no order with other operations in flight.</param>
-    /// <param name="since">The timestamp at which Akka asked for it.</param>
+    /// <param name="since">What <see cref="Now"/> was when it began to wait.</param>
     /// <param name="removedBytes">What it removes, which the machine also holds in memory during the command.</param>
     /// <returns>False if the machine refused it.</returns>
     public Task<bool> Send(ReadOnlyMemory<byte> operation, long since, long removedBytes = 0)
@@ -72,8 +74,8 @@ internal sealed class Batcher(GroupLink link)
 
     async Task Propose(List<Waiting> batch)
     {
-        var now = TimeProvider.System.GetTimestamp();
-        batch.RemoveAll(waiting => TimeProvider.System.GetElapsedTime(waiting.Since, now) > link.Timeouts.Request
+        var now = Now;
+        batch.RemoveAll(waiting => time.GetElapsedTime(waiting.Since, now) > link.Timeouts.Request
             && waiting.TrySetException(new TimeoutException($"A write waited more than {link.Timeouts.Request} for "
                 + "earlier ones, and was not sent. The persistence group is overloaded or has no majority.")));
         if (batch.Count == 0) return;

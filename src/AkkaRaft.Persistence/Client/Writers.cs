@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Akka.Actor;
 using AkkaRaft.Persistence.Formats;
 
@@ -7,13 +8,27 @@ namespace AkkaRaft.Persistence.Client;
 /// <summary>One incarnation of a persistent actor.</summary>
 internal sealed class Writer(string id)
 {
+    LastEvent? _recovered;
+    long _confirmed;
+
     public string Id => id;
+
+    /// <summary>Not from Akka's writer id, which only a write reveals: a snapshot may be sent before that.</summary>
+    public ulong Mark { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     /// <summary>
     /// The last event that it has recovered or sent. If that was not stored, its next write is refused too. Null for
     /// code that writes without a recovery.
     /// </summary>
     public LastEvent? Seen { get; set; }
+
+    /// <summary>For snapshots and deletions. It leaves out events in flight, which a snapshot may overtake.</summary>
+    public Fence Confirmed =>
+        new(Volatile.Read(ref _confirmed) is var number and > 0 ? new LastEvent(number, Mark) : _recovered, Mark);
+
+    public void Recover(LastEvent last) => Seen = _recovered = last;
+
+    public void Confirm(long number) => Volatile.Write(ref _confirmed, number);
 }
 
 /// <summary>The writers of one ActorSystem. An entry is collected together with its actor.</summary>
@@ -31,4 +46,7 @@ internal sealed class Writers
 
     public Writer? Find(IActorRef actor, string id) =>
         _byActor.TryGetValue(actor, out var writer) && writer.Id == id ? writer : null;
+
+    /// <summary>It admits anything if the actor is no persistent one, or has its events in another journal.</summary>
+    public Fence FenceOf(IActorRef actor, string id) => Find(actor, id)?.Confirmed ?? default;
 }

@@ -22,35 +22,45 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
         var (highest, copied) = (await source.Highest(id), await target.Highest(id));
         if (highest != copied)
             throw new JournalMismatchException(id, $"the source's highest number is {highest}, the target's {copied}");
-        var count = 0L;
-        for (var from = 1L; from <= highest;)
-        {
-            var (ours, theirs) = (await source.Events(id, from), await target.Events(id, from));
-            var equal = ours.TakeWhile((one, place) => place < theirs.Count
-                && AreEqual(one.Stored, theirs[place].Stored) && one.Tags.ToHashSet().SetEquals(theirs[place].Tags))
-                .Count();
-            if ((ours.ElementAtOrDefault(equal) ?? theirs.ElementAtOrDefault(equal)) is { } odd)
-                throw new JournalMismatchException(id, $"event {odd.Stored.SequenceNr} is not the same in both");
-            if (equal == 0) break;
-            foreach (var (one, other) in Enumerable.Zip(ours, theirs)) RequireManifest(one.Stored, other.Stored);
-            (count, from) = (count + equal, ours[^1].Stored.SequenceNr + 1);
-        }
-
-        await foreach (var snapshot in MissingSnapshots(id))
-            throw new JournalMismatchException(id, $"snapshot {snapshot.Metadata.SequenceNr} is not the same in both");
+        var count = highest == 0 ? 0 : await RequireEqualEvents(id, highest);
+        await foreach (var (number, _) in DifferentSnapshots(id))
+            throw new JournalMismatchException(id, $"snapshot {number} is not the same in both");
         return count;
     }
 
-    /// <summary>The source's snapshots that the target lacks, or has with another content.</summary>
-    public async IAsyncEnumerable<SelectedSnapshot> MissingSnapshots(string id)
+    /// <summary>The numbers at which the two differ, each with the source's snapshot if it has one.</summary>
+    public async IAsyncEnumerable<(long Number, SelectedSnapshot? OfSource)> DifferentSnapshots(string id)
     {
-        for (var upTo = long.MaxValue; upTo >= 0 && await source.Snapshot(id, upTo) is { } ours;)
+        var (ours, theirs) = (await source.Snapshot(id, long.MaxValue), await target.Snapshot(id, long.MaxValue));
+        while (Math.Max(NumberOf(ours), NumberOf(theirs)) is var number and >= 0)
         {
-            var number = ours.Metadata.SequenceNr;
-            if (await target.Snapshot(id, number) is not { } theirs || theirs.Metadata.SequenceNr != number
-                || !source.AreEqual(ours.Snapshot, theirs.Snapshot)) yield return ours;
-            upTo = number - 1;
+            var (one, other) = (NumberOf(ours) == number ? ours : null, NumberOf(theirs) == number ? theirs : null);
+            if (one is null || other is null || !source.AreEqual(one.Snapshot, other.Snapshot))
+                yield return (number, one);
+            if (number == 0) break;
+            if (one is not null) ours = await source.Snapshot(id, number - 1);
+            if (other is not null) theirs = await target.Snapshot(id, number - 1);
         }
+
+        static long NumberOf(SelectedSnapshot? snapshot) => snapshot?.Metadata.SequenceNr ?? -1;
+    }
+
+    async Task<long> RequireEqualEvents(string id, long highest)
+    {
+        var count = 0L;
+        await using var theirs = target.Events(id, highest).GetAsyncEnumerator();
+        await foreach (var one in source.Events(id, highest))
+        {
+            if (!await theirs.MoveNextAsync() || !AreEqual(one.Stored, theirs.Current.Stored)
+                || !one.Tags.ToHashSet().SetEquals(theirs.Current.Tags)) throw Differs(one);
+            RequireManifest(one.Stored, theirs.Current.Stored);
+            count++;
+        }
+
+        return await theirs.MoveNextAsync() ? throw Differs(theirs.Current) : count;
+
+        JournalMismatchException Differs(CopiedEvent odd) =>
+            new(id, $"event {odd.Stored.SequenceNr} is not the same in both");
     }
 
     bool AreEqual(IPersistentRepresentation one, IPersistentRepresentation other) =>

@@ -42,7 +42,7 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
         {
             var (from, to) = (await target.Highest(ofId.Key) + 1, ofId.Max(envelope => envelope.SequenceNr));
             if (from > to) return;
-            var replayed = (await source.Replay(ofId.Key, from, to, JournalAccess.PageSize)).Events;
+            var replayed = (await source.Replay(ofId.Key, from, to, ofId.Count() + 1)).Events;
             // An event that is written after a later one cannot be copied any more.
             if (!replayed.Select(stored => stored.SequenceNr)
                 .SequenceEqual(ofId.Select(envelope => envelope.SequenceNr).Where(number => number >= from)))
@@ -75,8 +75,15 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
 
     async Task CopySnapshots(string id)
     {
-        await foreach (var snapshot in _comparison.MissingSnapshots(id))
+        await foreach (var (number, snapshot) in _comparison.DifferentSnapshots(id))
         {
+            if (snapshot is null)
+            {
+                // An earlier run has copied it, and the application has deleted it since.
+                await target.DeleteSnapshot(id, number);
+                continue;
+            }
+
             await target.Save(snapshot);
             Report(now => now with { CopiedSnapshots = now.CopiedSnapshots + 1 });
         }

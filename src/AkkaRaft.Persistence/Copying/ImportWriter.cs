@@ -17,8 +17,8 @@ internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
             var (id, writer) = (stored.PersistenceId, stored.WriterGuid ?? "");
             new EventBody(tags, timestamp, writer, stored.Manifest ?? "", Payload.Of(system, stored.Payload))
                 .Write(body.Clear());
-            var append = Operation.AddEvent(Operation.Append(id, null, Names.Hash(writer), body.Length + 128),
-                stored.SequenceNr, body.Written.Span);
+            var append = Operation.AddEvent(Operation.Append(id, default, body.Length + 128), stored.SequenceNr,
+                body.Written.Span);
             if (append.Length > link.MaxOperationBytes)
                 throw link.TooLarge($"Event {stored.SequenceNr} of \"{id}\"", append.Length);
             if (bytes + append.Length > link.BatchBytes)

@@ -16,7 +16,8 @@ internal sealed record CopiedEvent(IPersistentRepresentation Stored, string[] Ta
 /// <summary>Reads and writes any journal and snapshot store, by the protocol of persistent actors.</summary>
 internal sealed class JournalAccess
 {
-    public const int PageSize = 500;
+    const int PageEvents = 500;
+    const int PageBytes = 2 * 1024 * 1024;
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
@@ -47,25 +48,37 @@ internal sealed class JournalAccess
 
     public CancellationToken Cancel { get; }
 
-    public Task<IImmutableList<string>> Ids() => All(_ids.CurrentPersistenceIds());
+    public Task<IImmutableList<string>> Ids() =>
+        _ids.CurrentPersistenceIds().RunWith(Sink.Seq<string>(), _system.Materializer()).WaitAsync(Cancel);
 
-    public IAsyncEnumerable<IEnumerable<EventEnvelope>> Pages() =>
-        _all.CurrentAllEvents(Offset.NoOffset()).Grouped(PageSize).RunAsAsyncEnumerable(_system.Materializer());
+    public IAsyncEnumerable<IEnumerable<EventEnvelope>> Pages() => Paged(_all.CurrentAllEvents(Offset.NoOffset()));
 
     public async Task<long> Highest(string id) => (await Replay(id, 1, 0, 0)).Highest;
 
     public Task<JournalRequest.Answer> Replay(string id, long from, long to, long max) =>
         Send(actor => new ReplayMessages(from, to, max, id, actor));
 
-    /// <summary>One page.</summary>
-    public async Task<List<CopiedEvent>> Events(string id, long from)
+    /// <summary>The query leads, since only it can be paged by size. A replay has no backpressure.</summary>
+    public async IAsyncEnumerable<CopiedEvent> Events(string id, long highest)
     {
-        if ((await Replay(id, from, long.MaxValue, PageSize)).Events is not [.., var last] events) return [];
-        var queried = (await All(_byId.CurrentEventsByPersistenceId(id, from, last.SequenceNr)))
-            .ToDictionary(envelope => envelope.SequenceNr);
-        return events.ConvertAll(stored => queried.TryGetValue(stored.SequenceNr, out var envelope)
-            ? new CopiedEvent(stored, envelope.Tags, envelope.Timestamp)
-            : throw new JournalMismatchException(id, $"event {stored.SequenceNr} is replayed, but no query gives it"));
+        var from = 1L;
+        await foreach (var page in Paged(_byId.CurrentEventsByPersistenceId(id, 1, highest)).WithCancellation(Cancel))
+        {
+            var queried = page.ToDictionary(envelope => envelope.SequenceNr);
+            var to = queried.Keys.Max();
+            foreach (var stored in (await Replay(id, from, to, queried.Count + 1)).Events)
+            {
+                var envelope = queried.GetValueOrDefault(stored.SequenceNr) ?? throw Unqueried(stored);
+                yield return new CopiedEvent(stored, envelope.Tags, envelope.Timestamp);
+            }
+
+            from = to + 1;
+        }
+
+        if (from <= highest && (await Replay(id, from, highest, 1)).Events is [var beyond]) throw Unqueried(beyond);
+
+        JournalMismatchException Unqueried(IPersistentRepresentation stored) =>
+            new(id, $"event {stored.SequenceNr} is replayed, but no query gives it");
     }
 
     /// <summary>One id after another, since a journal gives concurrent writes any order.</summary>
@@ -99,6 +112,12 @@ internal sealed class JournalAccess
             throw failure.Cause;
     }
 
+    public async Task DeleteSnapshot(string id, long number)
+    {
+        if (await Ask(new DeleteSnapshot(new SnapshotMetadata(id, number, DateTime.MinValue)))
+            is DeleteSnapshotFailure failure) throw failure.Cause;
+    }
+
     /// <summary>By their serialized forms, since most events have no equality.</summary>
     public bool AreEqual(object one, object other)
     {
@@ -126,8 +145,11 @@ internal sealed class JournalAccess
         }
     }
 
-    Task<object> Ask(object request) => _snapshots.Ask<object>(request, Patience, Cancel);
+    /// <summary>Akka groups by weight only within a time, which is of no use here.</summary>
+    IAsyncEnumerable<IEnumerable<EventEnvelope>> Paged(Source<EventEnvelope, NotUsed> events) => events
+        .GroupedWeightedWithin(PageBytes, PageEvents, TimeSpan.FromHours(1),
+            envelope => Payload.Of((ExtendedActorSystem)_system, envelope.Event).Bytes.Length)
+        .RunAsAsyncEnumerableBuffer(_system.Materializer(), minBuffer: 1, maxBuffer: 1);
 
-    Task<IImmutableList<T>> All<T>(Source<T, NotUsed> source) =>
-        source.RunWith(Sink.Seq<T>(), _system.Materializer()).WaitAsync(Cancel);
+    Task<object> Ask(object request) => _snapshots.Ask<object>(request, Patience, Cancel);
 }

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>Persistence ids, tags and writer ids.</summary>
+/// <summary>Persistence ids and tags.</summary>
 internal static class Names
 {
     const int MaxBytes = 1024;
@@ -18,13 +18,10 @@ internal static class Names
     }
 
     /// <summary>The same in every process.</summary>
-    public static ulong Hash(string name)
+    public static uint Hash(string name)
     {
         var most = Encoding.UTF8.GetMaxByteCount(name.Length);
         var bytes = most <= 256 ? stackalloc byte[most] : new byte[most];
-        return XxHash3.HashToUInt64(bytes[..Encoding.UTF8.GetBytes(name, bytes)]);
+        return (uint)XxHash3.HashToUInt64(bytes[..Encoding.UTF8.GetBytes(name, bytes)]);
     }
-
-    /// <summary>The bit that stands for an id or tag in a change of the feed. Many names share each bit.</summary>
-    public static int WakeBit(string name) => (int)(Hash(name) % 64);
 }

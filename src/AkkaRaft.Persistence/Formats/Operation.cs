@@ -13,43 +13,34 @@ internal enum OperationKind
 /// One atomic change of one persistence id. A command is a series of them, each as a block. Its result lists the
 /// places of those that were refused, so it is usually empty.
 /// </summary>
-internal readonly record struct Operation(OperationKind Kind, string Id, ReadOnlyMemory<byte> Arguments)
+internal readonly record struct Operation(OperationKind Kind, string Id, Fence Fence, ReadOnlyMemory<byte> Arguments)
 {
     public static Operation Read(ReadOnlyMemory<byte> bytes)
     {
         var reader = new ByteReader(bytes);
-        return new Operation((OperationKind)reader.Number(), reader.Text(), reader.Rest);
+        return new Operation((OperationKind)reader.Number(), reader.Text(), Fence.Read(ref reader), reader.Rest);
     }
 
     /// <summary>Call <see cref="AddEvent"/> next.</summary>
-    /// <param name="id">The persistence id.</param>
-    /// <param name="expected">Null if any last event with a lower number will do.</param>
-    /// <param name="writer">The hash of the writer's id.</param>
-    /// <param name="capacity">The expected size.</param>
-    public static ByteWriter Append(string id, LastEvent? expected, ulong writer, int capacity) =>
-        Begin(OperationKind.Append, id, capacity).Number(expected?.Highest ?? -1).Fixed(expected?.Writer ?? 0)
-            .Fixed(writer);
+    public static ByteWriter Append(string id, Fence fence, int capacity) =>
+        Begin(OperationKind.Append, id, fence, capacity);
 
     public static ByteWriter AddEvent(ByteWriter append, long number, ReadOnlySpan<byte> body) =>
         append.Number(number).Block(body);
 
-    public static ReadOnlyMemory<byte> DeleteEvents(string id, long to) =>
-        Begin(OperationKind.DeleteEvents, id).Number(to).Written;
+    public static ReadOnlyMemory<byte> DeleteEvents(string id, Fence fence, long to) =>
+        Begin(OperationKind.DeleteEvents, id, fence).Number(to).Written;
 
-    /// <param name="id">The persistence id.</param>
-    /// <param name="snapshot">Its number and time.</param>
-    /// <param name="covered">An event that the snapshot includes, so that the journal must have had it.</param>
-    /// <param name="payload">The actor's state.</param>
-    public static ReadOnlyMemory<byte> SaveSnapshot(string id, SnapshotKey snapshot, long covered, Payload payload)
+    public static ReadOnlyMemory<byte> SaveSnapshot(string id, Fence fence, SnapshotKey snapshot, Payload payload)
     {
-        var writer = Begin(OperationKind.SaveSnapshot, id, payload.Bytes.Length + 256);
-        payload.Write(writer.Number(snapshot.Number).Number(snapshot.Ticks).Number(covered));
+        var writer = Begin(OperationKind.SaveSnapshot, id, fence, payload.Bytes.Length + 256);
+        payload.Write(writer.Number(snapshot.Number).Number(snapshot.Ticks));
         return writer.Written;
     }
 
-    public static ReadOnlyMemory<byte> DeleteSnapshots(string id, IEnumerable<SnapshotKey> snapshots)
+    public static ReadOnlyMemory<byte> DeleteSnapshots(string id, Fence fence, IEnumerable<SnapshotKey> snapshots)
     {
-        var writer = Begin(OperationKind.DeleteSnapshots, id);
+        var writer = Begin(OperationKind.DeleteSnapshots, id, fence);
         foreach (var snapshot in snapshots) writer.Number(snapshot.Number).Number(snapshot.Ticks);
         return writer.Written;
     }
@@ -68,8 +59,8 @@ internal readonly record struct Operation(OperationKind Kind, string Id, ReadOnl
         return refused;
     }
 
-    static ByteWriter Begin(OperationKind kind, string id, int capacity = 64) =>
-        new ByteWriter(capacity).Number((long)kind).Text(Names.Checked(id));
+    static ByteWriter Begin(OperationKind kind, string id, Fence fence, int capacity = 64) =>
+        fence.Write(new ByteWriter(capacity).Number((long)kind).Text(Names.Checked(id)));
 }
 
 /// <summary>The sequence number and the time of a snapshot.</summary>

@@ -9,16 +9,14 @@ internal sealed class CommandScope(long lastOffset)
 
     public long LastOffset { get; private set; } = lastOffset;
 
-    /// <summary>The bits of the ids and tags that have new events.</summary>
-    public ulong WakeMask { get; private set; }
+    /// <summary>The ids and tags that have new events.</summary>
+    public WrittenNames Written { get; } = new();
 
-    /// <summary>The bytes of events that the command may still remove.</summary>
+    /// <summary>The bytes of events that the command may still read in order to remove them.</summary>
     public long PurgeBudget { get; set; } = 2 * 1024 * 1024;
 
     /// <summary>An empty buffer for the next row. A table copies what it is given.</summary>
     public ByteWriter NewRow() => _row.Clear();
 
     public long NextOffset() => ++LastOffset;
-
-    public void Wake(string name) => WakeMask |= 1UL << Names.WakeBit(name);
 }

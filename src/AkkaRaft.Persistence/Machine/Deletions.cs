@@ -34,21 +34,27 @@ internal sealed class Deletions(Heads heads, EventChains chains, Table<string, l
 
     void Purge(string id, Head head, CommandScope scope)
     {
-        scope.PurgeBudget -= LeastCost;
         if (scope.PurgeBudget > 0 && RemoveRows(id, head, scope)) pending.Remove(id);
         else pending[id] = head.DeletedTo;
     }
 
+    /// <summary>A segment is finished whatever it costs, so that each step progresses.</summary>
     /// <returns>Whether none is left.</returns>
     bool RemoveRows(string id, Head head, CommandScope scope)
     {
-        foreach (var (offset, bytes) in chains.OfId(id, head, after: 0))
+        scope.PurgeBudget -= LeastCost;
+        foreach (var segment in chains.SegmentsOf(id, head, after: 0))
         {
-            var row = EventRow.Read(bytes);
-            if (row.Number > head.DeletedTo) break;
-            if (scope.PurgeBudget <= 0) return false;
-            chains.Remove(id, offset, row);
-            scope.PurgeBudget -= Math.Max(bytes.Length, LeastCost);
+            var isLast = false;
+            foreach (var (offset, bytes) in segment)
+            {
+                var row = EventRow.Read(bytes);
+                if (row.Number <= head.DeletedTo) chains.Remove(id, offset, row);
+                isLast = row.Number >= head.DeletedTo;
+                scope.PurgeBudget -= Math.Max(bytes.Length, LeastCost);
+            }
+
+            if (isLast || scope.PurgeBudget <= 0) return isLast;
         }
 
         return true;

@@ -18,12 +18,11 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
     /// <returns>False if the writer has not seen the id's last event; then nothing is written.</returns>
     public bool Append(Operation append, CommandScope scope)
     {
-        var (id, reader) = (append.Id, new ByteReader(append.Arguments));
-        var (expected, writer) = (new LastEvent(reader.Number(), reader.Fixed()), reader.Fixed());
+        var (id, (expected, writer), reader) = (append.Id, append.Fence, new ByteReader(append.Arguments));
         var found = heads.Find(id);
         var last = found?.Last ?? default;
         var first = new ByteReader(reader.Rest).Number();
-        if (first <= last.Highest || (expected.Highest >= 0 && expected != last)) return false;
+        if (first <= last.Highest || (expected ?? last) != last) return false;
 
         var head = found ?? heads.Introduce(id, scope);
         var idBytes = ByteWriter.Utf8.GetBytes(id);
@@ -35,7 +34,7 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
             foreach (var tag in EventBody.TagsIn(body))
             {
                 tags[(tag, offset)] = default;
-                scope.Wake(tag);
+                scope.Written.Add(tag);
             }
 
             var weight = head.Unindexed + Math.Max(body.Length, LeastWeight);
@@ -44,18 +43,23 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
         }
 
         heads.Put(id, head, scope);
-        scope.Wake(id);
+        scope.Written.Add(id);
         return true;
     }
 
     /// <summary>The stored events of an id with a higher number, in order, at their offsets.</summary>
-    public IEnumerable<PageEntry> OfId(string id, Head head, long after)
+    public IEnumerable<PageEntry> OfId(string id, Head head, long after) =>
+        SegmentsOf(id, head, after).SelectMany(segment => segment);
+
+    /// <summary>The same, in the portions in which they are read.</summary>
+    public IEnumerable<IEnumerable<PageEntry>> SegmentsOf(string id, Head head, long after)
     {
-        var (segment, done) = (new Stack<PageEntry>(), 0L);
+        var done = 0L;
         var ends = index.After((id, after)).Before((id, head.Last.Highest)).Values
             .Select(row => new ByteReader(row).Number()).Append(head.Offset);
         foreach (var end in ends)
         {
+            var segment = new Stack<PageEntry>();
             // A missing row is where the deleted events end.
             for (var offset = end; offset > done && events.TryGetValue(offset, out var bytes);)
             {
@@ -65,7 +69,7 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
                 offset = row.Distance == 0 ? 0 : offset - row.Distance;
             }
 
-            while (segment.TryPop(out var entry)) yield return entry;
+            yield return segment;
             done = end;
         }
     }

@@ -9,22 +9,18 @@ namespace AkkaRaft.Persistence.Machine;
 internal sealed class Snapshots(Heads heads, Table<(string Id, long Number), ReadOnlyMemory<byte>> times,
     Table<(string Id, long Number), ReadOnlyMemory<byte>> payloads)
 {
-    /// <returns>False if it includes events that the group has lost.</returns>
-    public bool Save(Operation save, CommandScope scope)
+    public void Save(Operation save, CommandScope scope)
     {
         var (id, reader) = (save.Id, new ByteReader(save.Arguments));
-        var (number, ticks, covered) = (reader.Number(), reader.Number(), reader.Number());
-        var head = heads.Find(id);
-        if (covered > (head?.Last.Highest ?? 0)) return false;
-        if (head is null)
+        var (number, ticks) = (reader.Number(), reader.Number());
+        if (heads.Find(id) is null)
         {
             heads.Put(id, heads.Introduce(id, scope), scope);
-            scope.Wake(id);
+            scope.Written.Add(id);
         }
 
         times[(id, number)] = scope.NewRow().Number(ticks).Number(reader.Rest.Length).Written;
         payloads[(id, number)] = scope.NewRow().Number(ticks).Raw(reader.Rest.Span).Written;
-        return true;
     }
 
     public void Delete(Operation delete)

@@ -12,6 +12,9 @@ internal sealed class RaftJournal : AsyncWriteJournal
     readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
 
+    /// <summary>Flows with Akka's handling of a recovery, whose two calls have no argument that links them.</summary>
+    readonly AsyncLocal<Replay?> _replay = new();
+
     /// <summary>Whose request is being handled. Akka calls the methods below within it, but does not say.</summary>
     IActorRef _actor = ActorRefs.Nobody;
 
@@ -19,44 +22,31 @@ internal sealed class RaftJournal : AsyncWriteJournal
         GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
 
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr,
-        CancellationToken cancellationToken)
-    {
-        var writer = _shared.Writers.Begin(_actor, persistenceId);
-        return _shared.EventLanes.Run(persistenceId, async () =>
+        CancellationToken cancellationToken) => _replay.Value!.ReadHighest(fromSequenceNr, cancellationToken);
+
+    public override Task ReplayMessagesAsync(IActorContext context, string persistenceId, long fromSequenceNr,
+        long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback) =>
+        _replay.Value!.ReadEvents(fromSequenceNr, toSequenceNr, max, entry =>
         {
-            var head = await _shared.Link.Read(PageQuery.HeadOf(persistenceId), cancellationToken);
-            writer.Seen = new LastEvent(head.End, head.Writer);
-            return head.End;
+            var body = EventBody.Read(EventRow.Read(entry.Bytes).Body);
+            recoveryCallback(new Persistent(body.Payload.ToObject(_system), entry.Position, persistenceId,
+                body.Manifest, false, ActorRefs.NoSender, body.Writer, body.Timestamp));
         });
-    }
-
-    public override async Task ReplayMessagesAsync(IActorContext context, string persistenceId, long fromSequenceNr,
-        long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
-    {
-        var query = new PageQuery(PageKind.EventsOfId, persistenceId, Math.Max(fromSequenceNr, 1) - 1, toSequenceNr);
-        for (long? history = null; max > 0 && !query.IsEmpty;)
-        {
-            var page = await _shared.Link.Read(query, CancellationToken.None);
-            if (page.End < toSequenceNr || (history is not null && (page.History != history
-                || page.DeletedTo > query.After)))
-                throw new InvalidOperationException($"Events of \"{persistenceId}\" were deleted or lost during its "
-                    + "recovery, which would have skipped them. Start the actor again.");
-            foreach (var entry in page.Entries.TakeWhile(_ => max-- > 0))
-            {
-                var body = EventBody.Read(EventRow.Read(entry.Bytes).Body);
-                recoveryCallback(new Persistent(body.Payload.ToObject(_system), entry.Position, persistenceId,
-                    body.Manifest, false, ActorRefs.NoSender, body.Writer, body.Timestamp));
-            }
-
-            (query, history) = (query.Following(page), page.History);
-        }
-    }
 
     protected override bool AroundReceive(Receive receive, object message)
     {
-        _actor = (message as WriteMessages)?.PersistentActor ?? (message as ReplayMessages)?.PersistentActor
+        _actor = (message as WriteMessages)?.PersistentActor ?? (message as DeleteMessagesTo)?.PersistentActor
             ?? ActorRefs.Nobody;
-        return base.AroundReceive(receive, message);
+        if (message is not ReplayMessages replay) return base.AroundReceive(receive, message);
+        _replay.Value = new Replay(_shared, replay.PersistentActor ?? ActorRefs.Nobody, replay.PersistenceId);
+        try
+        {
+            return base.AroundReceive(receive, message);
+        }
+        finally
+        {
+            _replay.Value = null;
+        }
     }
 
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages,
@@ -65,19 +55,19 @@ internal sealed class RaftJournal : AsyncWriteJournal
         // Event adapters run here. One that throws fails the batch before the writer's state has changed.
         List<AtomicWrite> writes = [.. messages];
         if (writes.Count == 0) return Task.FromResult<IImmutableList<Exception?>?>(null);
-        var (id, since) = (writes[0].PersistenceId, TimeProvider.System.GetTimestamp());
+        var (id, since) = (writes[0].PersistenceId, _shared.Batcher.Now);
         if (writes.Exists(write => write.PersistenceId != id))
             throw new ArgumentException($"A batch has events of \"{id}\" and of another persistence id. Nothing was "
                 + "stored. Send one WriteMessages for each id.", nameof(messages));
 
         var writer = _shared.Writers.Find(_actor, id) ?? _shared.Writers.Begin(_actor, id);
-        var appends = new AppendBuilder(_system, _shared.Link);
+        var appends = new AppendBatch(_system, _shared.Link, writer);
         Exception?[]? rejections = null;
         for (var place = 0; place < writes.Count; place++)
         {
             try
             {
-                appends.Add(writes[place], writer);
+                appends.Add(writes[place]);
             }
             catch (Exception unwritable)
             {
@@ -86,21 +76,15 @@ internal sealed class RaftJournal : AsyncWriteJournal
             }
         }
 
-        return _shared.EventLanes.Run<IImmutableList<Exception?>?>(id, async () =>
-        {
-            foreach (var append in appends.Operations)
-            {
-                if (!await _shared.Batcher.Send(append.Written, since)) throw new WriterFencedException(id);
-            }
-
-            return rejections?.ToImmutableList();
-        });
+        return _shared.EventLanes.Run(id, () => appends.Send(_shared.Batcher, since, rejections));
     }
 
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr,
         CancellationToken cancellationToken)
     {
-        var (delete, since) = (Operation.DeleteEvents(persistenceId, toSequenceNr), TimeProvider.System.GetTimestamp());
-        return _shared.EventLanes.Run(persistenceId, () => _shared.Batcher.Send(delete, since));
+        var fence = _shared.Writers.FenceOf(_actor, persistenceId);
+        var (delete, since) = (Operation.DeleteEvents(persistenceId, fence, toSequenceNr), _shared.Batcher.Now);
+        return _shared.EventLanes.Run(persistenceId, async () =>
+            await _shared.Batcher.Send(delete, since) ? true : throw new WriterFencedException(persistenceId));
     }
 }

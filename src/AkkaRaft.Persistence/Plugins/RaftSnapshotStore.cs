@@ -20,32 +20,17 @@ internal sealed class RaftSnapshotStore : SnapshotStore
         GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
 
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken) => _shared.SnapshotLanes.Run(persistenceId, async () =>
+        CancellationToken cancellationToken)
     {
-        for (var query = QueryOf(PageKind.NewestSnapshot, persistenceId, criteria); !query.IsEmpty;)
-        {
-            var page = await _shared.Link.Read(query, cancellationToken);
-            if (page.Entries is [var found])
-            {
-                var reader = new ByteReader(found.Bytes);
-                var time = new DateTime(reader.Number(), DateTimeKind.Utc);
-                return new SelectedSnapshot(new SnapshotMetadata(persistenceId, found.Position, time),
-                    Payload.Read(reader).ToObject(_system));
-            }
-
-            query = query.Following(page);
-        }
-
-        return null;
-    });
+        var (actor, query) = (Sender, QueryOf(PageKind.NewestSnapshot, persistenceId, criteria));
+        return _shared.SnapshotLanes.Run(persistenceId, () => Load(actor, query, cancellationToken));
+    }
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var (id, since) = (metadata.PersistenceId, TimeProvider.System.GetTimestamp());
-        // 0 if the actor's events are in another journal.
-        var covered = Math.Min(metadata.SequenceNr, _shared.Writers.Find(Sender, id)?.Seen?.Highest ?? 0);
-        var save = Operation.SaveSnapshot(id, new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), covered,
-            Payload.Of(_system, snapshot));
+        var (id, since) = (metadata.PersistenceId, _shared.Batcher.Now);
+        var save = Operation.SaveSnapshot(id, _shared.Writers.FenceOf(Sender, id),
+            new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), Payload.Of(_system, snapshot));
         if (save.Length > _shared.Link.MaxOperationBytes)
             throw _shared.Link.TooLarge($"A snapshot of \"{id}\"", save.Length);
         return _shared.SnapshotLanes.Run(id,
@@ -68,24 +53,51 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     }
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken) => _shared.SnapshotLanes.Run(persistenceId, async () =>
+        CancellationToken cancellationToken)
     {
-        for (var query = QueryOf(PageKind.Snapshots, persistenceId, criteria); !query.IsEmpty;)
+        var fence = _shared.Writers.FenceOf(Sender, persistenceId);
+        return _shared.SnapshotLanes.Run(persistenceId, async () =>
         {
-            var page = await _shared.Link.Read(query, cancellationToken);
-            await Delete(persistenceId, page.Entries);
-            query = query.Following(page);
-        }
+            for (var query = QueryOf(PageKind.Snapshots, persistenceId, criteria); !query.IsEmpty;)
+            {
+                var page = await _shared.Link.Read(query, cancellationToken);
+                await Delete(persistenceId, fence, page.Entries);
+                query = query.Following(page);
+            }
 
-        return true;
-    });
+            return true;
+        });
+    }
 
     static PageQuery QueryOf(PageKind kind, string id, SnapshotSelectionCriteria criteria) =>
         new(kind, id, Math.Max(criteria.MinSequenceNr, 0) - 1, criteria.MaxSequenceNr)
             { IsBackward = true, Ticks = (criteria.MinTimestamp?.Ticks ?? 0, criteria.MaxTimeStamp.Ticks) };
 
+    async Task<SelectedSnapshot?> Load(IActorRef actor, PageQuery query, CancellationToken cancel)
+    {
+        var listing = query with { Kind = PageKind.Snapshots };
+        while (!query.IsEmpty)
+        {
+            var page = await _shared.Link.Read(query, cancel);
+            if (page.Entries is [var found])
+            {
+                _shared.SnapshotLoads.Put(actor,
+                    new SnapshotLoad(listing with { After = found.Position }, page.History));
+                var reader = new ByteReader(found.Bytes);
+                var time = new DateTime(reader.Number(), DateTimeKind.Utc);
+                return new SelectedSnapshot(new SnapshotMetadata(query.Name, found.Position, time),
+                    Payload.Read(reader).ToObject(_system));
+            }
+
+            query = query.Following(page);
+        }
+
+        _shared.SnapshotLoads.Put(actor, new SnapshotLoad(listing, null));
+        return null;
+    }
+
     /// <summary>In steps of bounded size.</summary>
-    async Task Delete(string id, IReadOnlyList<PageEntry> listed)
+    async Task Delete(string id, Fence fence, IReadOnlyList<PageEntry> listed)
     {
         var (step, bytes) = (new List<SnapshotKey>(), 0L);
         for (var place = 0; place < listed.Count; place++)
@@ -94,7 +106,8 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             step.Add(new SnapshotKey(listed[place].Position, reader.Number()));
             bytes += reader.Number();
             if (bytes < BytesPerDelete && place < listed.Count - 1) continue;
-            await _shared.Batcher.Send(Operation.DeleteSnapshots(id, step), TimeProvider.System.GetTimestamp(), bytes);
+            if (!await _shared.Batcher.Send(Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes))
+                throw new WriterFencedException(id);
             (step, bytes) = ([], 0);
         }
     }

@@ -12,6 +12,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
 {
     // Never disposed, since a read may still use its token. It has no timer.
     readonly CancellationTokenSource _stopped = new();
+    readonly string? _name = query.Kind is PageKind.EventsOfId or PageKind.EventsOfTag ? query.Name : null;
 
     PageQuery _rest = query;
     int _fromEnd = fromEnd;
@@ -23,7 +24,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
         if (_fromEnd > 0) await SeekFromEnd();
         while (!_rest.IsEmpty)
         {
-            var written = wakeups?.Next(_rest.Kind is PageKind.EventsOfId or PageKind.EventsOfTag ? _rest.Name : null);
+            var written = wakeups?.Next(_name, _stopped.Token);
             var page = await Read(_rest);
             if (_rest.Kind == PageKind.EventsOfId && page.History != (_history ??= page.History))
                 throw new InvalidOperationException("The persistence group was restored or recovered during a query "
@@ -38,7 +39,11 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
         return null;
     }
 
-    public void Dispose() => _stopped.Cancel();
+    public void Dispose()
+    {
+        _stopped.Cancel();
+        if (_name is not null) wakeups?.Forget(_name);
+    }
 
     async Task SeekFromEnd()
     {

@@ -7,11 +7,12 @@ namespace AkkaRaft.Persistence.Queries;
 /// <summary>Wakes the live queries of an ActorSystem, with one reader of the machine's feed.</summary>
 internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
 {
-    const int AnyBit = 64;
+    /// <summary>The key of the queries that every write wakes. It is no name's hash.</summary>
+    const long Any = -1;
 
     static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(200);
 
-    readonly TaskCompletionSource?[] _signals = new TaskCompletionSource?[AnyBit + 1];
+    readonly Dictionary<long, TaskCompletionSource> _signals = [];
     readonly Lock _lock = new();
 
     bool _isFollowing;
@@ -21,13 +22,16 @@ internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
     /// between the two.
     /// </summary>
     /// <param name="name">An id or tag; null for all.</param>
-    public Task Next(string? name)
+    /// <param name="stopped">Cancel it before <see cref="Forget"/>, so that no signal is added after that.</param>
+    public Task Next(string? name, CancellationToken stopped = default)
     {
-        TaskCompletionSource signal;
+        var key = name is null ? Any : Names.Hash(name);
+        TaskCompletionSource? signal;
         lock (_lock)
         {
-            signal = _signals[name is null ? AnyBit : Names.WakeBit(name)]
-                ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            stopped.ThrowIfCancellationRequested();
+            if (!_signals.TryGetValue(key, out signal))
+                _signals[key] = signal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             if (_isFollowing) return signal.Task;
             _isFollowing = true;
         }
@@ -36,15 +40,21 @@ internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
         return signal.Task;
     }
 
+    /// <summary>Frees the signal of a query that has ended. Other queries of the name read, and ask again.</summary>
+    public void Forget(string name)
+    {
+        lock (_lock) Signal(Names.Hash(name));
+    }
+
     async Task Follow()
     {
         try
         {
             var client = await link.Client(terminated);
             var start = await client.Query(new GetFeedStart(), cancellationToken: terminated);
-            Wake(ulong.MaxValue);
+            Wake(WrittenNames.All);
             await foreach (var change in client.Changes<byte[]>(PersistenceMachine.Feed, start.Position, terminated))
-                Wake(new ByteReader(change.Value).Fixed());
+                Wake(change.Value);
         }
         catch (Exception)
         {
@@ -53,19 +63,20 @@ internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
         }
 
         lock (_lock) _isFollowing = false;
-        Wake(ulong.MaxValue);
+        Wake(WrittenNames.All);
     }
 
-    void Wake(ulong mask)
+    void Wake(byte[] change)
     {
         lock (_lock)
         {
-            for (var bit = 0; bit <= AnyBit; bit++)
-            {
-                if (bit != AnyBit && (mask >> bit & 1) == 0) continue;
-                _signals[bit]?.SetResult();
-                _signals[bit] = null;
-            }
+            Signal(Any);
+            foreach (var key in WrittenNames.Read(change) ?? [.. _signals.Keys]) Signal(key);
         }
+    }
+
+    void Signal(long key)
+    {
+        if (_signals.Remove(key, out var signal)) signal.SetResult();
     }
 }

@@ -21,6 +21,8 @@ internal static class GroupDefaults
         (nameof(RaftOptions.SnapshotMaxIntervals), "snapshot.max-intervals", "48"),
         // The feed only wakes queries, which lose nothing if it has been trimmed.
         (nameof(RaftOptions.FeedMaxChanges), "feed.max-changes", "2048"),
+        // Each flush writes all of the feed.
+        (nameof(RaftOptions.FeedMaxBytes), "feed.max-bytes", "512KiB"),
     ];
 
     /// <param name="group">The group's name.</param>

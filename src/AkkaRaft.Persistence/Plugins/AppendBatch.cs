@@ -6,17 +6,17 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Plugins;
 
-/// <summary>Serializes a batch of one actor's atomic writes into as few operations as their size allows.</summary>
-internal sealed class AppendBuilder(ExtendedActorSystem system, GroupLink link)
+/// <summary>Stores a batch of one actor's atomic writes in as few operations as their size allows.</summary>
+internal sealed class AppendBatch(ExtendedActorSystem system, GroupLink link, Writer writer)
 {
+    /// <summary>Each operation waits for the commit of the one before, but a larger one would delay others.</summary>
+    const int MergedBytes = 2 * 1024 * 1024;
+
     readonly long _now = TimeProvider.System.GetUtcNow().UtcTicks;
-
-    ulong _writerHash;
-
-    public List<ByteWriter> Operations { get; } = [];
+    readonly List<(ByteWriter Bytes, long Highest)> _operations = [];
 
     /// <summary>Adds all of the write, or if it throws, nothing.</summary>
-    public void Add(AtomicWrite write, Writer writer)
+    public void Add(AtomicWrite write)
     {
         var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
         var bodies = new EventBody[events.Count];
@@ -28,8 +28,8 @@ internal sealed class AppendBuilder(ExtendedActorSystem system, GroupLink link)
         }
 
         if (payloadBytes > link.MaxOperationBytes) throw TooLarge(write, payloadBytes);
-        var hash = Names.Hash(bodies[^1].Writer);
-        var append = Operation.Append(writer.Id, writer.Seen, hash, (int)payloadBytes + 128 * bodies.Length);
+        var append =
+            Operation.Append(writer.Id, new Fence(writer.Seen, writer.Mark), (int)payloadBytes + 128 * bodies.Length);
         var (eventsAt, previous) = (append.Length, 0L);
         var body = new ByteWriter(bodies[0].Payload.Bytes.Length + 128);
         for (var place = 0; place < bodies.Length; place++)
@@ -40,10 +40,26 @@ internal sealed class AppendBuilder(ExtendedActorSystem system, GroupLink link)
         }
 
         if (append.Length > link.MaxOperationBytes) throw TooLarge(write, append.Length);
-        if (Operations is [.., var open] && open.Length + append.Length <= link.BatchBytes && hash == _writerHash
-            && write.LowestSequenceNr > writer.Seen?.Highest) open.Raw(append.Written.Span[eventsAt..]);
-        else Operations.Add(append);
-        writer.Seen = new LastEvent(write.HighestSequenceNr, _writerHash = hash);
+        if (_operations is [.., var (open, highest)] && write.LowestSequenceNr > highest
+            && open.Length + append.Length <= Math.Min(MergedBytes, link.MaxOperationBytes))
+            _operations[^1] = (open.Raw(append.Written.Span[eventsAt..]), previous);
+        else _operations.Add((append, previous));
+        writer.Seen = new LastEvent(previous, writer.Mark);
+    }
+
+    /// <returns>The rejections, as given.</returns>
+    public async Task<IImmutableList<Exception?>?> Send(Batcher batcher, long since, Exception?[]? rejections)
+    {
+        for (var place = 0; place < _operations.Count; place++)
+        {
+            // The time that its predecessors took is no sign of overload.
+            var (bytes, highest) = _operations[place];
+            if (!await batcher.Send(bytes.Written, place == 0 ? since : batcher.Now))
+                throw new WriterFencedException(writer.Id);
+            writer.Confirm(highest);
+        }
+
+        return rejections?.ToImmutableList();
     }
 
     EventBody BodyOf(IPersistentRepresentation one)

@@ -1,0 +1,21 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Client;
+
+/// <summary>What the load of a snapshot saw.</summary>
+/// <param name="Newer">Lists the snapshots that it would have preferred.</param>
+/// <param name="History">That of the snapshot; null if there was none.</param>
+internal sealed record SnapshotLoad(PageQuery Newer, long? History);
+
+/// <summary>Hands each actor's load to its replay, since Akka makes them two unrelated requests.</summary>
+internal sealed class SnapshotLoads
+{
+    readonly ConditionalWeakTable<IActorRef, SnapshotLoad> _byActor = [];
+
+    public void Put(IActorRef actor, SnapshotLoad load) => _byActor.AddOrUpdate(actor, load);
+
+    public SnapshotLoad? Take(IActorRef actor, string id) =>
+        _byActor.Remove(actor, out var load) && load.Newer.Name == id ? load : null;
+}

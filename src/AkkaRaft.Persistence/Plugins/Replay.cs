@@ -1,0 +1,56 @@
+using Akka.Actor;
+using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
+
+namespace AkkaRaft.Persistence.Plugins;
+
+/// <summary>The reads of one recovery. It fails if events disappear between them, instead of skipping those.</summary>
+internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
+{
+    readonly Writer _writer = shared.Writers.Begin(actor, id);
+    readonly SnapshotLoad? _load = shared.SnapshotLoads.Take(actor, id);
+
+    long _history;
+    long _deletedTo;
+
+    /// <param name="after">The number of the actor's snapshot, or 0.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public Task<long> ReadHighest(long after, CancellationToken cancel) => shared.EventLanes.Run(id, async () =>
+    {
+        var head = await shared.Link.Read(PageQuery.HeadOf(id), cancel);
+        (_history, _deletedTo) = (head.History, head.DeletedTo);
+        // Events may be deleted without a snapshot. So a gap is an error only if another load would narrow it.
+        if (_load is not null && ((_load.History ?? _history) != _history
+            || (_deletedTo > after && await HasAny(_load.Newer, cancel)))) throw Overtaken();
+        _writer.Recover(new LastEvent(head.End, head.Writer));
+        return head.End;
+    });
+
+    /// <summary>Call <see cref="ReadHighest"/> first.</summary>
+    public async Task ReadEvents(long from, long to, long max, Action<PageEntry> take)
+    {
+        for (var query = new PageQuery(PageKind.EventsOfId, id, Math.Max(from, 1) - 1, to); max > 0 && !query.IsEmpty;)
+        {
+            var page = await shared.Link.Read(query, CancellationToken.None);
+            if (page.End < to || page.History != _history || page.DeletedTo > Math.Max(query.After, _deletedTo))
+                throw Overtaken();
+            foreach (var entry in page.Entries.TakeWhile(_ => max-- > 0)) take(entry);
+            query = query.Following(page);
+        }
+    }
+
+    async Task<bool> HasAny(PageQuery query, CancellationToken cancel)
+    {
+        while (!query.IsEmpty)
+        {
+            var page = await shared.Link.Read(query, cancel);
+            if (page.Entries.Count > 0) return true;
+            query = query.Following(page);
+        }
+
+        return false;
+    }
+
+    InvalidOperationException Overtaken() => new($"Events of \"{id}\" were deleted or lost during its recovery, which "
+        + "would have given a wrong state. Start the actor again.");
+}
