@@ -108,8 +108,12 @@ public sealed class HuntTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met() =>
-        new Hunt("coordination", nameof(Faults.Members), seconds: 2).RunOne(402874, null, null).ShouldBe(0);
+    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met()
+    {
+        var scenario = Hunts.Of("coordination", Faults.Members) + (cluster => cluster.For(2.Seconds()));
+
+        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(402874).Failure.ShouldBeNull();
+    }
 
     static void HuntFixedSeeds(long count)
     {
