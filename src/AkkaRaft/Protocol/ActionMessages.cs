@@ -60,6 +60,9 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionPlace After,
     public bool HasMore { get; init; }
 }
 
+/// <summary>Follower to leader, each second while it has readers of a feed: announce commits at once.</summary>
+internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
+
 /// <summary>Leader to voter, while a timer waits for a time of day.</summary>
 internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 

@@ -61,6 +61,45 @@ public sealed class TableRowsTests : IDisposable
         folder.FindRows(SnapshotNames.OfTables(1))!.RowsRead.ShouldBeLessThan(2000 * 50);
     }
 
+    [Fact]
+    public void An_enumeration_that_outlives_a_flush_throws()
+    {
+        for (var key = 0; key < 2; key++) _rows.Put(RowOf(key, 0));
+        using var rows = _rows.Scan(KeyRange.All).GetEnumerator();
+        rows.MoveNext().ShouldBeTrue();
+
+        _rows.BeginFlush(() => 1, [1]);
+
+        Should.Throw<InvalidOperationException>(() => rows.MoveNext()).Message.ShouldContain("use Page");
+    }
+
+    [Fact]
+    public void A_removed_row_counts_as_buffered_since_the_flush_copies_it()
+    {
+        var (file, large) = (Open(isReal: false), RowOf(0, 1));
+        _rows.Put(large);
+        Write(file, _rows.BeginFlush(() => 1, [1]).Changes);
+        _rows.EndFlush(file);
+
+        _rows.Remove(KeyOf(0));
+
+        _rows.BufferedBytes.ShouldBeGreaterThan(large.Bytes.Length);
+    }
+
+    [Fact]
+    public void One_read_of_an_old_version_does_not_pass_all_newer_rows()
+    {
+        using var file = new SqliteRowFile(Path.Combine(_temp.FullName, "rows"), RowFileMode.Create);
+        file.Write(1, [(1, RowOf(5000, 0))], () => null, failure => failure.ShouldBeNull());
+        file.Write(2, Enumerable.Range(0, 5000).Select(key => (1, RowOf(key, 0))), () => null,
+            failure => failure.ShouldBeNull());
+        List<Row> page = [];
+
+        file.Read(1, KeyRange.All, version: 1, most: 10, page).ShouldBeTrue();
+
+        page.Select(row => row.IsTombstone).ShouldBe(Enumerable.Repeat(true, 10));
+    }
+
     static byte[] KeyOf(int number)
     {
         var key = new byte[sizeof(int)];

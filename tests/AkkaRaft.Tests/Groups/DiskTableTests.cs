@@ -88,6 +88,62 @@ public sealed class DiskTableTests
         (await (await copy.StartAll<Warehouse>()).Query(new Inventory(), timeout: Patience)).ShouldBe(20_100);
     }
 
+    [Fact]
+    public async Task A_large_backup_is_restored_as_a_file_of_tables_whatever_the_setting()
+    {
+        await using var original = new LocalCluster(1, more: OnDisk);
+        var client = await original.StartAll<Warehouse>();
+        for (var key = 0; key < 140; key += 20) await client.Propose(new Stock(key, 20, 1_000_000), Patience);
+        await client.Backup(original.FileNamed("backup"));
+        await using var copy = new LocalCluster(1, "copy");
+
+        await copy.Offline(1, async (system, settings) =>
+        {
+            await using var node = await RaftOfflineNode.Restore(system, settings, original.FileNamed("backup"));
+            return node.Report;
+        });
+
+        FilesOf(copy, 1, "tables-*").ShouldNotBeEmpty();
+        (await (await copy.StartAll<Warehouse>()).Query(new Inventory(), timeout: Patience)).ShouldBe(140);
+    }
+
+    [Fact]
+    public async Task A_node_is_resynced_and_restarts_from_its_new_file()
+    {
+        await using var cluster = new LocalCluster(3, more: OnDisk);
+        var client = await cluster.StartAll<Warehouse>();
+        await Fill(client, 0, 3000);
+        await cluster.UsesNewestFormat(3);
+
+        await client.Resync(NodeId.Parse("3"), NodeId.Parse("1"), cluster.FileNamed("old"), Patience);
+
+        await AreEqual(client, await Fill(client, 3000, 1000));
+        await cluster.Stop(3);
+        await AreEqual(cluster.Start<Warehouse>(3).Client, 4000);
+        using var old = RaftStoredData.Open(cluster.FileNamed("old"));
+        (await old.Rows().CountAsync()).ShouldBe(3000);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_version_step_renames_or_drops_a_table_in_the_file(bool renames)
+    {
+        await using var cluster = new LocalCluster(1, more: OnDisk);
+        await Fill(await cluster.StartAll<Warehouse>(), 0, 3000);
+        await cluster.Stop(1);
+
+        for (var start = 0; start < 2; start++)
+        {
+            var client = await (renames ? cluster.StartAll<Renaming>() : cluster.StartAll<Dropping>());
+            await Eventually.Holds("the step", async () => await client.Query(new Inventory(), timeout: Patience)
+                == (renames ? 3001 : 1));
+            await TakeSnapshots(cluster, client, 1);
+            await cluster.Stop(1);
+        }
+
+        using var data = RaftStoredData.Open(DataOf(cluster, 1));
+        (await data.Rows().CountAsync()).ShouldBe(renames ? 3001 : 1);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Removed_rows_give_their_space_back(bool atOnce)
     {
@@ -198,4 +254,24 @@ public sealed class DiskTableTests
 
     static string FileOf(LocalCluster cluster, int node) =>
         FilesOf(cluster, node, "tables-*").Single(file => char.IsAsciiDigit(file[^1]));
+
+    public abstract class Successor : TableStateMachine
+    {
+        protected Successor(bool renames)
+        {
+            var goods = Table<int, string>("goods");
+            Version(2, () =>
+            {
+                if (renames) RenameTable("items", "goods");
+                else DropTable("items");
+                goods[-1] = Warehouse.LabelOf(-1);
+            });
+            Command((Stock _) => 0);
+            Query((Inventory _) => goods.Count(item => item.Value.TrimEnd() == Warehouse.LabelOf(item.Key)));
+        }
+    }
+
+    public sealed class Renaming() : Successor(renames: true);
+
+    public sealed class Dropping() : Successor(renames: false);
 }

@@ -52,7 +52,7 @@ public sealed class FormatTests : IDisposable
         [
             "AE append-entries", "AR append-entries-reply-accepted", "CQ verify-request",
             "CR client-reply-batch", "CY verify-reply", "DQ digest-request", "DR digest-reply",
-            "EQ changes-request", "ER changes-reply", "FQ piece-request",
+            "EQ changes-request", "ER changes-reply", "EW readers-waiting", "FQ piece-request",
             "FR piece", "GR greeting", "HQ activity-request", "HR activity-reply",
                 "IR install-snapshot-reply-installed",
             "IS install-snapshot", "JP join-probe",

@@ -19,6 +19,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
 
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
+    (Term Term, TimeSpan At) _notified;
 
     /// <summary>A node that was removed still names its last leader, and would keep its readers for good.</summary>
     bool IsInTouch => node.State.Role == RaftRole.Leader
@@ -27,6 +28,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
     public void OnRequest(ChangesRequest request, IActorRef reader)
     {
         _waiting.RemoveAll(old => old.Request.Reader == request.Reader && old.Reader.Equals(reader));
+        NotifyLeader();
         if (TryAnswer(request, reader)) return;
         if (_waiting.Count < context.Settings.MaxPendingReads) _waiting.Add((request, reader, context.Now.Monotonic));
         else Reply(request, reader, ChangesOutcome.Unavailable);
@@ -36,7 +38,9 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
 
     public void OnTick()
     {
-        if (_waiting is not [var first, ..] || context.Now.Monotonic - first.Since < LongestWait) return;
+        if (_waiting is not [var first, ..]) return;
+        NotifyLeader();
+        if (context.Now.Monotonic - first.Since < LongestWait) return;
         OnChanged();
         var isCurrent = IsInTouch && node.State.Applied >= node.State.LeaderCommit;
         _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
@@ -45,6 +49,17 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
 
     public void Close() =>
         _waiting.RemoveAll(waiting => Reply(waiting.Request, waiting.Reader, ChangesOutcome.Unavailable));
+
+    // An announcement costs a round of messages for each lone write, so the leader makes it only on request.
+    void NotifyLeader()
+    {
+        var (state, now) = (node.State, context.Now.Monotonic);
+        if (state.Leader is not { } leader || leader == context.Id || state.LastMoment.Format < Formats.Actions
+            || (_notified.Term == state.Term && now - _notified.At < LongestWait)) return;
+        _notified = (state.Term, now);
+        context.Tell(node.Peers.AddressOf(leader),
+            new ReadersWaiting(context.Settings.ClusterId, context.Settings.GroupId));
+    }
 
     bool TryAnswer(ChangesRequest request, IActorRef reader)
     {

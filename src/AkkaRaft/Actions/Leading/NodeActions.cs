@@ -27,6 +27,7 @@ internal sealed class NodeActions
     // Null unless the node leads and has had something to do.
     (TimerFiring Timers, OutboxDelivery Outbox, FeedRetention Feeds)? _leading;
     TimeSpan _wakeAt = TimeSpan.MaxValue;
+    TimeSpan _announcesUntil = TimeSpan.MinValue;
     bool _mustLook;
     bool _hasPublished;
     bool _isBusy;
@@ -62,6 +63,10 @@ internal sealed class NodeActions
                 break;
             case AttemptEnded ended:
                 _leading?.Outbox.OnEnded(ended);
+                break;
+            case ReadersWaiting:
+                // Long enough for a lost notice. After more, a reader only waits for the next heartbeat.
+                _announcesUntil = Now + (5 * FeedReaders.LongestWait);
                 break;
             case Wake:
                 _wakeAt = TimeSpan.MaxValue;
@@ -99,7 +104,7 @@ internal sealed class NodeActions
         if (!_mustLook || !_node.MayPropose) return;
         _mustLook = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
-        if (_hasPublished && !_isBusy && _node.State.Applied == _node.State.Log.Last.Index)
+        if (_hasPublished && !_isBusy && Now < _announcesUntil && _node.State.Applied == _node.State.Log.Last.Index)
         {
             _hasPublished = false;
             _node.Step(AnnounceCommit.Instance);

@@ -53,6 +53,13 @@ internal static class ActionFormat
         HasMore = m.HasMore,
     };
 
+    public static IMessage Write(ReadersWaiting m) => new Proto.ReadersWaiting
+    {
+        Version = WireChecks.FormatVersion,
+        Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
+        Group = WireChecks.Group(m.Group.Value).Value,
+    };
+
     public static IMessage Write(ClockRequest m) => new Proto.ClockRequest
     {
         Version = WireChecks.FormatVersion,
@@ -100,6 +107,12 @@ internal static class ActionFormat
         return new ChangesReply(WireChecks.Node(m.From), m.Reader, Read(m.After),
             WireEnum<ChangesOutcome, Proto.ChangesOutcome>.Read(m.Outcome, "outcome of a read"))
             { History = m.History, Rows = Read(m.Rows), HasMore = m.HasMore };
+    }
+
+    public static ReadersWaiting Read(Proto.ReadersWaiting m)
+    {
+        WireChecks.Version(m.Version);
+        return new ReadersWaiting(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group));
     }
 
     public static ClockRequest Read(Proto.ClockRequest m)

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Tables;
 
-/// <summary>Writes a flush, in one transaction. It takes no bytes: it begins when it is told of their end.</summary>
+/// <summary>Writes a flush, in one transaction. It takes no bytes: it begins at their end.</summary>
 internal sealed class FlushWriter(int slot, SnapshotMark at, TableFlush flush, TableFile file, TableSlots slots)
     : ISlotWriter
 {
