@@ -21,7 +21,7 @@ public static class JournalCopy
     /// <param name="source">The other journal.</param>
     /// <param name="unlistedIds">Ids that the source's <c>CurrentPersistenceIds</c> may omit. Akka.Persistence.Sql
     /// omits those whose events are all deleted, and those with only snapshots. Listed ids may be among them.</param>
-    /// <param name="progress">Is told after each page of events and each id.</param>
+    /// <param name="progress">Gets a report after each page of events and each id.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
@@ -41,7 +41,7 @@ public static class JournalCopy
     /// <param name="target">The other journal.</param>
     /// <param name="ignoreManifests">Accepts a target that does not store the manifests of event adapters, such as
     /// Akka.Persistence.Sql.</param>
-    /// <param name="progress">Is told after each page of events and each id.</param>
+    /// <param name="progress">Gets a report after each page of events and each id.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>

@@ -100,6 +100,18 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
     }
 
     [FactWith(Needs.PostgreSql)]
+    public async Task An_id_that_ends_with_a_snapshot_after_a_rejection_is_exported()
+    {
+        var entity = await new Entity(_system).Write("a");
+        (await entity.TryWrite(new Unwritable())).ShouldBeOfType<Rejected>();
+        await entity.Snapshot("a");
+
+        await JournalCopy.Export(_system, SqlPlugins.Paths);
+
+        (await new Entity(_system, entity.Id, plugins: "sql").TryWrite("c")).ShouldBe(3L);
+    }
+
+    [FactWith(Needs.PostgreSql)]
     public async Task Large_events_are_copied_a_few_at_a_time()
     {
         await new Entity(_system).Write([.. Enumerable.Range(0, 6).Select(_ => new byte[1_000_000])]);

@@ -20,6 +20,21 @@ public sealed class FencingTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     }
 
     [Fact]
+    public async Task A_snapshot_after_a_rejection_fences_a_running_writer_that_would_use_its_number()
+    {
+        var first = await new Entity(_system).Write("a");
+        var second = first.Again();
+        await second.State();
+        (await first.TryWrite(new Unwritable())).ShouldBeOfType<Rejected>();
+        await first.Snapshot("a");
+
+        (await second.TryWrite("hidden")).ShouldBeOfType<Failed>().Cause.ShouldBeOfType<WriterFencedException>();
+
+        await first.Write("c");
+        (await first.Again().State()).Events.ShouldBe(["c"]);
+    }
+
+    [Fact]
     public async Task A_stale_writer_deletes_no_events()
     {
         var old = await new Entity(_system).Write("a");

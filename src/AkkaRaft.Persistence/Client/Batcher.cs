@@ -20,13 +20,14 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
 
     public long Now => time.GetTimestamp();
 
+    /// <param name="id">The persistence id.</param>
     /// <param name="operation">It has no order with other operations in flight.</param>
     /// <param name="since">What <see cref="Now"/> was when it began to wait.</param>
     /// <param name="removedBytes">What it removes, which the machine also holds in memory during the command.</param>
-    /// <returns>False if the machine refused it.</returns>
-    public Task<bool> Send(ReadOnlyMemory<byte> operation, long since, long removedBytes = 0)
+    /// <exception cref="WriterFencedException">The machine refused it.</exception>
+    public Task Send(string id, ReadOnlyMemory<byte> operation, long since, long removedBytes = 0)
     {
-        var waiting = new Waiting(operation, since, operation.Length + sizeof(int) + removedBytes / 64);
+        var waiting = new Waiting(id, operation, since, operation.Length + sizeof(int) + removedBytes / 64);
         if (waiting.Cost > link.BatchBytes)
         {
             // Outside the window, so that small writes pass it.
@@ -82,7 +83,11 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
         try
         {
             var refused = await link.Write(batch.ConvertAll(waiting => waiting.Operation));
-            for (var place = 0; place < batch.Count; place++) batch[place].SetResult(!refused.Contains(place));
+            foreach (var (place, waiting) in batch.Index())
+            {
+                if (refused.Contains(place)) waiting.SetException(new WriterFencedException(waiting.Id));
+                else waiting.SetResult();
+            }
         }
         catch (Exception error)
         {
@@ -91,8 +96,10 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
     }
 
     /// <summary>Its continuations run inline: they only send Akka's confirmations.</summary>
-    sealed class Waiting(ReadOnlyMemory<byte> operation, long since, long cost) : TaskCompletionSource<bool>
+    sealed class Waiting(string id, ReadOnlyMemory<byte> operation, long since, long cost) : TaskCompletionSource
     {
+        public string Id => id;
+
         public ReadOnlyMemory<byte> Operation => operation;
 
         public long Since => since;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Persistence.Formats;
 using AkkaRaft.Persistence.Setup;
 
@@ -60,6 +61,17 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
             _ => true, cancel);
         _hasAnswered = true;
         return Page.Read(answer);
+    }
+
+    /// <summary>All pages of a query. Each is read when the one before has been taken.</summary>
+    public async IAsyncEnumerable<Page> Pages(PageQuery query, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        while (!query.IsEmpty)
+        {
+            var page = await Read(query, cancel);
+            yield return page;
+            query = query.Following(page);
+        }
     }
 
     async Task<byte[]> Retried(TimeSpan timeout, Func<RaftClient, TimeSpan, Task<byte[]>> send,

@@ -11,6 +11,12 @@ internal sealed class Lanes
     readonly Lock _lock = new();
     readonly Dictionary<string, Task> _last = [];
 
+    public Task Run(string id, Func<Task> request) => Run(id, async () =>
+    {
+        await request();
+        return true;
+    });
+
     public async Task<T> Run<T>(string id, Func<Task<T>> request)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

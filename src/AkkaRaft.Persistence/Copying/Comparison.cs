@@ -20,7 +20,9 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     public async Task<long> RequireEqual(string id)
     {
         var (highest, copied) = (await source.Highest(id), await target.Highest(id));
-        if (highest != copied)
+        // The highest number may be that of a snapshot after a rejection, which other journals do not count.
+        if (highest != copied && (highest < copied || (await source.Replay(id, copied + 1, highest, 1)).Events.Count > 0
+            || (await source.Replay(id, 1, copied, 1)).Events.Count == 0))
             throw new JournalMismatchException(id, $"the source's highest number is {highest}, the target's {copied}");
         var count = highest == 0 ? 0 : await RequireEqualEvents(id, highest);
         await foreach (var (number, _) in DifferentSnapshots(id))

@@ -14,7 +14,7 @@ internal readonly record struct Fence(LastEvent? Seen, ulong Writer)
     public ByteWriter Write(ByteWriter writer) =>
         writer.Number(Seen?.Highest ?? -1).Fixed(Seen?.Writer ?? 0).Fixed(Writer);
 
-    /// <summary>Whether the id ends with that event, or with a later one of the sender, which has overtaken.</summary>
+    /// <summary>Whether the id ends with that event, or with a later number of the sender's own.</summary>
     public bool Admits(LastEvent last) =>
         Seen is not { } seen || last == seen || (last.Writer == Writer && last.Highest > seen.Highest);
 }

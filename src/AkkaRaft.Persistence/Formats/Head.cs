@@ -4,7 +4,7 @@ namespace AkkaRaft.Persistence.Formats;
 /// Identifies the last event of a persistence id. The number alone does not: after a recovery of the group, another
 /// writer may use a lost event's number.
 /// </summary>
-/// <param name="Highest">The highest sequence number, also if that event is deleted.</param>
+/// <param name="Highest">The highest sequence number, also if that event is deleted, or only a snapshot has it.</param>
 /// <param name="Writer">The random mark of the actor's incarnation that wrote it; 0 after an import.</param>
 internal readonly record struct LastEvent(long Highest, ulong Writer);
 

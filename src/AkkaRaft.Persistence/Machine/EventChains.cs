@@ -18,11 +18,11 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
     /// <returns>False if the writer has not seen the id's last event; then nothing is written.</returns>
     public bool Append(Operation append, CommandScope scope)
     {
-        var (id, (expected, writer), reader) = (append.Id, append.Fence, new ByteReader(append.Arguments));
+        var (id, writer, reader) = (append.Id, append.Fence.Writer, new ByteReader(append.Arguments));
         var found = heads.Find(id);
         var last = found?.Last ?? default;
         var first = new ByteReader(reader.Rest).Number();
-        if (first <= last.Highest || (expected ?? last) != last) return false;
+        if (first <= last.Highest || !append.Fence.Admits(last)) return false;
 
         var head = found ?? heads.Introduce(id, scope);
         var idBytes = ByteWriter.Utf8.GetBytes(id);

@@ -13,9 +13,14 @@ internal sealed class Snapshots(Heads heads, Table<(string Id, long Number), Rea
     {
         var (id, reader) = (save.Id, new ByteReader(save.Arguments));
         var (number, ticks) = (reader.Number(), reader.Number());
-        if (heads.Find(id) is null)
+        var found = heads.Find(id);
+        var head = found ?? heads.Introduce(id, scope);
+        // Such a number is that of a rejected event. Recoveries will start behind it, so no other writer may use it.
+        if (save.Fence.Seen is not null && number > head.Last.Highest)
+            head = head with { Last = new LastEvent(number, save.Fence.Writer) };
+        if (head != found)
         {
-            heads.Put(id, heads.Introduce(id, scope), scope);
+            heads.Put(id, head, scope);
             scope.Written.Add(id);
         }
 

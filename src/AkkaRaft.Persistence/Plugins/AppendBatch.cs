@@ -54,8 +54,7 @@ internal sealed class AppendBatch(ExtendedActorSystem system, GroupLink link, Wr
         {
             // The time that its predecessors took is no sign of overload.
             var (bytes, highest) = _operations[place];
-            if (!await batcher.Send(bytes.Written, place == 0 ? since : batcher.Now))
-                throw new WriterFencedException(writer.Id);
+            await batcher.Send(writer.Id, bytes.Written, place == 0 ? since : batcher.Now);
             writer.Confirm(highest);
         }
 

@@ -84,7 +84,6 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         var fence = _shared.Writers.FenceOf(_actor, persistenceId);
         var (delete, since) = (Operation.DeleteEvents(persistenceId, fence, toSequenceNr), _shared.Batcher.Now);
-        return _shared.EventLanes.Run(persistenceId, async () =>
-            await _shared.Batcher.Send(delete, since) ? true : throw new WriterFencedException(persistenceId));
+        return _shared.EventLanes.Run(persistenceId, () => _shared.Batcher.Send(persistenceId, delete, since));
     }
 }

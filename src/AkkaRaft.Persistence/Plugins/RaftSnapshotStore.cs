@@ -33,8 +33,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), Payload.Of(_system, snapshot));
         if (save.Length > _shared.Link.MaxOperationBytes)
             throw _shared.Link.TooLarge($"A snapshot of \"{id}\"", save.Length);
-        return _shared.SnapshotLanes.Run(id,
-            async () => await _shared.Batcher.Send(save, since) ? true : throw new WriterFencedException(id));
+        return _shared.SnapshotLanes.Run(id, () => _shared.Batcher.Send(id, save, since));
     }
 
     protected override bool ReceivePluginInternal(object message)
@@ -58,14 +57,9 @@ internal sealed class RaftSnapshotStore : SnapshotStore
         var fence = _shared.Writers.FenceOf(Sender, persistenceId);
         return _shared.SnapshotLanes.Run(persistenceId, async () =>
         {
-            for (var query = QueryOf(PageKind.Snapshots, persistenceId, criteria); !query.IsEmpty;)
-            {
-                var page = await _shared.Link.Read(query, cancellationToken);
+            var query = QueryOf(PageKind.Snapshots, persistenceId, criteria);
+            await foreach (var page in _shared.Link.Pages(query, cancellationToken))
                 await Delete(persistenceId, fence, page.Entries);
-                query = query.Following(page);
-            }
-
-            return true;
         });
     }
 
@@ -76,20 +70,14 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     async Task<SelectedSnapshot?> Load(IActorRef actor, PageQuery query, CancellationToken cancel)
     {
         var listing = query with { Kind = PageKind.Snapshots };
-        while (!query.IsEmpty)
+        await foreach (var page in _shared.Link.Pages(query, cancel))
         {
-            var page = await _shared.Link.Read(query, cancel);
-            if (page.Entries is [var found])
-            {
-                _shared.SnapshotLoads.Put(actor,
-                    new SnapshotLoad(listing with { After = found.Position }, page.History));
-                var reader = new ByteReader(found.Bytes);
-                var time = new DateTime(reader.Number(), DateTimeKind.Utc);
-                return new SelectedSnapshot(new SnapshotMetadata(query.Name, found.Position, time),
-                    Payload.Read(reader).ToObject(_system));
-            }
-
-            query = query.Following(page);
+            if (page.Entries is not [var found]) continue;
+            _shared.SnapshotLoads.Put(actor, new SnapshotLoad(listing with { After = found.Position }, page.History));
+            var reader = new ByteReader(found.Bytes);
+            var time = new DateTime(reader.Number(), DateTimeKind.Utc);
+            return new SelectedSnapshot(new SnapshotMetadata(query.Name, found.Position, time),
+                Payload.Read(reader).ToObject(_system));
         }
 
         _shared.SnapshotLoads.Put(actor, new SnapshotLoad(listing, null));
@@ -106,8 +94,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             step.Add(new SnapshotKey(listed[place].Position, reader.Number()));
             bytes += reader.Number();
             if (bytes < BytesPerDelete && place < listed.Count - 1) continue;
-            if (!await _shared.Batcher.Send(Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes))
-                throw new WriterFencedException(id);
+            await _shared.Batcher.Send(id, Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes);
             (step, bytes) = ([], 0);
         }
     }

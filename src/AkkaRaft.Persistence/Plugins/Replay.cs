@@ -21,34 +21,27 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
         (_history, _deletedTo) = (head.History, head.DeletedTo);
         // Events may be deleted without a snapshot. So a gap is an error only if another load would narrow it.
         if (_load is not null && ((_load.History ?? _history) != _history
-            || (_deletedTo > after && await HasAny(_load.Newer, cancel)))) throw Overtaken();
+            || (_deletedTo > after && await HasNewer(_load)))) throw Overtaken();
         _writer.Recover(new LastEvent(head.End, head.Writer));
         return head.End;
+
+        ValueTask<bool> HasNewer(SnapshotLoad load) =>
+            shared.Link.Pages(load.Newer, cancel).AnyAsync(page => page.Entries.Count > 0, cancel);
     });
 
     /// <summary>Call <see cref="ReadHighest"/> first.</summary>
     public async Task ReadEvents(long from, long to, long max, Action<PageEntry> take)
     {
-        for (var query = new PageQuery(PageKind.EventsOfId, id, Math.Max(from, 1) - 1, to); max > 0 && !query.IsEmpty;)
+        var after = Math.Max(from, 1) - 1;
+        if (max <= 0) return;
+        await foreach (var page in shared.Link.Pages(new(PageKind.EventsOfId, id, after, to), CancellationToken.None))
         {
-            var page = await shared.Link.Read(query, CancellationToken.None);
-            if (page.End < to || page.History != _history || page.DeletedTo > Math.Max(query.After, _deletedTo))
+            if (page.End < to || page.History != _history || page.DeletedTo > Math.Max(after, _deletedTo))
                 throw Overtaken();
             foreach (var entry in page.Entries.TakeWhile(_ => max-- > 0)) take(entry);
-            query = query.Following(page);
+            if (max <= 0) return;
+            after = page.Cursor;
         }
-    }
-
-    async Task<bool> HasAny(PageQuery query, CancellationToken cancel)
-    {
-        while (!query.IsEmpty)
-        {
-            var page = await shared.Link.Read(query, cancel);
-            if (page.Entries.Count > 0) return true;
-            query = query.Following(page);
-        }
-
-        return false;
     }
 
     InvalidOperationException Overtaken() => new($"Events of \"{id}\" were deleted or lost during its recovery, which "
