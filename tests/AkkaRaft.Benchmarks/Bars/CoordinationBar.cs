@@ -48,15 +48,8 @@ internal static class CoordinationBar
         List<(double[] Ours, double[] Etcd)> rounds = [];
         for (var round = 1; round <= run.Rounds; round++)
             rounds.Add((await Round(run, ours, rows, round), await Round(run, etcd, rows, round)));
-        return rows.Select((row, place) =>
-        {
-            var ratio = Spread.Of([.. rounds.Select(one => one.Ours[place] / one.Etcd[place])])!;
-            return new BarResult(row.Name,
-                BarRun.Text($"at {(row.IsLatency ? "most" : "least")} {row.Goal} x {etcd.Contender.Title}"),
-                BarRun.Text($"{ratio.Times}: {Spread.MedianOf(rounds.Select(one => one.Ours[place])):0.#} and ")
-                + BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Etcd[place])):0.#}"),
-                row.IsLatency ? ratio.Median <= row.Goal : ratio.Median >= row.Goal);
-        });
+        return rows.Select((row, place) => BarResult.Beside(etcd.Contender.Title, row.Name, row.Goal,
+            [.. rounds.Select(one => (one.Ours[place], one.Etcd[place]))], row.IsLatency));
     }
 
     static async Task<double[]> Round(BarRun run, RunningContender running, Row[] rows, int round)

@@ -73,7 +73,9 @@ internal static class LargeJournalBar
     static async Task<(WorkerProcess Node, double Seconds)> Start(BarRun run, int[] ports)
     {
         var began = Stopwatch.GetTimestamp();
-        var node = await PersistingNode.Start(run, ports, 0);
+        // As in a container with that limit. The garbage collector would otherwise leave garbage in the free memory.
+        var node = await PersistingNode.Start(run, ports, 0, "",
+            ("DOTNET_GCTotalPhysicalMemory", $"{MemoryGoal * 1_000_000:x}"));
         await node.Run(Order("first", PersistWork.Recover) with { Actors = 1 });
         return (node, Stopwatch.GetElapsedTime(began).TotalSeconds);
     }

@@ -15,6 +15,7 @@ internal sealed class PersistenceBar(BarRun run, List<WorkerProcess> nodes)
 {
     const string Ours = RaftPersistence.JournalPluginId;
     const int ReplayedEvents = 1000;
+    const int MostWarmUpTurns = 8;
     const double CpuGoal = 45;
 
     static readonly Row[] Rows =
@@ -54,15 +55,14 @@ internal sealed class PersistenceBar(BarRun run, List<WorkerProcess> nodes)
         for (var round = 1; round <= run.Rounds; round++)
             rounds.Add((await Round(Ours, round), await Round(PersistingNode.SqlJournal, round)));
         var cpu = Spread.MedianOf(rounds.Select(one => one.Ours[0].CpuMicroseconds));
-        return [.. Rows.Select((row, place) =>
-        {
-            var ratio = Spread.Of([.. rounds.Select(one => one.Ours[place].Rate / one.Sql[place].Rate)])!;
-            return new BarResult(row.Name, BarRun.Text($"at least {row.Goal} x {peer}"),
-                BarRun.Text($"{ratio.Times}: {Spread.MedianOf(rounds.Select(one => one.Ours[place].Rate)):0} and ")
-                + BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Sql[place].Rate)):0}"),
-                ratio.Median >= row.Goal);
-        }), new BarResult("CPU of all nodes for an event, 1000 actors", BarRun.Text($"at most {CpuGoal} µs"),
-            BarRun.Text($"{cpu:0} µs"), cpu <= CpuGoal)];
+        return
+        [
+            .. Rows.Select((row, place) => BarResult.Beside(peer, row.Name, row.Goal,
+                [.. rounds.Select(one => (one.Ours[place].Rate, one.Sql[place].Rate))])),
+            new BarResult("CPU of all nodes for an event, 1000 actors", BarRun.Text($"at most {CpuGoal} µs"),
+                BarRun.Text($"{cpu:0} µs"), cpu <= CpuGoal),
+            .. await new JournalProbesBar(run, nodes).Measure(),
+        ];
     }
 
     async Task WarmUp(string journal)
@@ -70,7 +70,18 @@ internal sealed class PersistenceBar(BarRun run, List<WorkerProcess> nodes)
         // One node after the other creates the SQL journal's tables, since concurrent attempts collide.
         for (var actor = 0; actor < 12; actor++) await Order(journal, $"first-{actor}", 1, PersistWork.Recover);
         await Order(journal, "replayed", 100, PersistWork.Fill, ReplayedEvents);
-        foreach (var row in Rows) await Measure(journal, row, 0, run.Measured * 2);
+        foreach (var row in Rows)
+        {
+            // On two cores the JIT of three processes needs several such turns.
+            var (turns, jit) = (0, 0d);
+            do
+            {
+                jit = -await Sum(cost => cost.JitSeconds);
+                await Measure(journal, row, 0, run.Measured);
+                jit += await Sum(cost => cost.JitSeconds);
+            }
+            while (jit > run.Measured.TotalSeconds / 10 && ++turns < MostWarmUpTurns);
+        }
     }
 
     async Task<Figure[]> Round(string journal, int round)
@@ -90,19 +101,28 @@ internal sealed class PersistenceBar(BarRun run, List<WorkerProcess> nodes)
         var isReplay = row.Work == PersistWork.Recover;
         // A single actor is another one in each round, since its node may or may not be the leader.
         var name = isReplay ? "replayed" : row.Actors == 1 ? $"single-{round}" : "writer";
-        await Order(journal, name, row.Actors, isReplay ? PersistWork.Stop : PersistWork.Recover);
-        var (cpu, began) = (await Cpu(), Stopwatch.GetTimestamp());
-        var events = await Order(journal, name, row.Actors, row.Work,
-            Environment.TickCount64 + (long)time.TotalMilliseconds);
-        if (isReplay && events != row.Actors * ReplayedEvents)
-            throw new InvalidOperationException($"{journal} has replayed {events} events.");
-        return new Figure(events / Stopwatch.GetElapsedTime(began).TotalSeconds, (await Cpu() - cpu) * 1e6 / events);
+        var (events, cpu, spent) = (0L, 0d, TimeSpan.Zero);
+        // A replay ends sooner, so it is repeated.
+        while (spent < time / 2)
+        {
+            await Order(journal, name, row.Actors, isReplay ? PersistWork.Stop : PersistWork.Recover);
+            var (before, began) = (await Sum(cost => cost.CpuSeconds), Stopwatch.GetTimestamp());
+            var done = await Order(journal, name, row.Actors, row.Work,
+                Environment.TickCount64 + (long)time.TotalMilliseconds);
+            if (isReplay && done != row.Actors * ReplayedEvents)
+                throw new InvalidOperationException($"{journal} has replayed {done} events.");
+            (events, spent) = (events + done, spent + Stopwatch.GetElapsedTime(began));
+            cpu += await Sum(cost => cost.CpuSeconds) - before;
+        }
+
+        return new Figure(events / spent.TotalSeconds, cpu * 1e6 / events);
     }
 
     Task<long> Order(string journal, string name, int actors, PersistWork work, long limit = 0) =>
         nodes[0].Run(new PersistOrder(journal, name, actors, work, limit));
 
-    async Task<double> Cpu() => (await Task.WhenAll(nodes.Select(node => node.Cost()))).Sum(cost => cost.CpuSeconds);
+    async Task<double> Sum(Func<ProcessCost, double> part) =>
+        (await Task.WhenAll(nodes.Select(node => node.Cost()))).Sum(part);
 
     sealed record Row(string Name, PersistWork Work, int Actors, double Goal);
 

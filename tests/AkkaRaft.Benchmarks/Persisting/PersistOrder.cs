@@ -16,6 +16,16 @@ internal enum PersistWork
     Recover,
 
     Stop,
+
+    /// <summary>The p99 from a confirmation to a live query, in microseconds.</summary>
+    Query,
+
+    /// <summary>The longest write, in microseconds.</summary>
+    Pause,
+
+    /// <summary>The bytes of a backup.</summary>
+    Backup,
+    FindLeader,
 }
 
 /// <summary>Work for the actors whose ids begin with <c>Name</c>, on a journal of that plug-in id.</summary>

@@ -23,9 +23,11 @@ internal static class PersistingNode
     /// <param name="ports">Of all nodes.</param>
     /// <param name="node">From 0.</param>
     /// <param name="database">A connection string; empty for none.</param>
-    public static Task<WorkerProcess> Start(BarRun run, int[] ports, int node, string database = "") =>
+    /// <param name="environment">Further variables.</param>
+    public static Task<WorkerProcess> Start(BarRun run, int[] ports, int node, string database = "",
+        params (string Name, string Value)[] environment) =>
         WorkerProcess.Start(Path.Combine(run.Folder, $"{Kind}-{node}.log"), ["bar", BarProgram.Command, Kind,
-            $"{node + 1}", string.Join(',', ports), Path.Combine(run.Folder, $"node-{node}"), database]);
+            $"{node + 1}", string.Join(',', ports), Path.Combine(run.Folder, $"node-{node}"), database], environment);
 
     public static async Task<int> Run(string id, string ports, string folder, string database)
     {
@@ -58,7 +60,8 @@ internal static class PersistingNode
             journal => ClusterSharding.Get(system).Start(journal,
                 entity => Props.Create(() => new WritingEntity(journal, entity)),
                 ClusterShardingSettings.Create(system), HashCodeMessageExtractor.Create(Shards, _ => null)));
-        await WorkerProgram.Serve(null, order => Carry(order, regions[order.Journal]));
+        var probes = new NodeProbes(system);
+        await WorkerProgram.Serve(null, order => probes.Run(order) ?? Carry(order, regions[order.Journal]));
         return 0;
     }
 
