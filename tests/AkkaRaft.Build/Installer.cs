@@ -16,6 +16,7 @@ internal sealed class Installer(Shell shell)
             {
                 Needs.IpRoute => Debian(["iproute2"]),
                 Needs.Strace when Machine.Find("strace") is null => Debian(["strace"]),
+                Needs.DiskImages when Machine.Find("mkfs.ext4") is null => Debian(["e2fsprogs"]),
                 Needs.PostgreSql => Debian(["postgresql"]),
                 Needs.Chromium => Debian(["chromium"]),
                 Needs.Promtool => Debian(["prometheus"], service: "prometheus"),

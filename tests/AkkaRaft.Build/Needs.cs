@@ -69,4 +69,7 @@ public enum Needs
 
     /// <summary>A NATS server.</summary>
     Nats = 1 << 20,
+
+    /// <summary><c>mkfs.ext4</c>, and the right to mount its images.</summary>
+    DiskImages = 1 << 21,
 }

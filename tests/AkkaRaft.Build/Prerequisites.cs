@@ -45,6 +45,8 @@ public sealed class Prerequisites(string root)
             "git, and a clone with the full history"),
         Needs.Mounts => (May(SysAdmin), "root on Linux, with CAP_SYS_ADMIN"),
         Needs.Networks => (May(SysAdmin) && May(NetAdmin), "root on Linux, with CAP_SYS_ADMIN and CAP_NET_ADMIN"),
+        Needs.DiskImages => (May(SysAdmin) && File.Exists("/dev/loop-control") && Has("mkfs.ext4"),
+            "root on Linux, with CAP_SYS_ADMIN, loop devices and mkfs.ext4"),
         Needs.IpRoute => (Has("ip", "tc", "ss"), "iproute2"),
         Needs.Strace when !Has("strace") => (false, "strace"),
         Needs.Strace => (May(SysPtrace) || Text("/proc/sys/kernel/yama/ptrace_scope") is ['0', ..] or "",

@@ -7,8 +7,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
     public const string ProcessTests = "tests/AkkaRaft.Process.Tests/AkkaRaft.Process.Tests.csproj";
     public const string WithoutSmoke = "Category!=Smoke";
 
-    public const Needs ForProcessTests =
-        Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd | Needs.NpmValidators | Needs.Curl;
+    public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
+        | Needs.NpmValidators | Needs.Curl | Needs.DiskImages;
 
     const Needs ForUnitTests = Needs.PostgreSql | Needs.Chromium | Needs.Promtool | Needs.OpenSsl;
 
@@ -52,7 +52,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
         _results.Print();
     }
 
-    static void Tune(bool compileNodesAhead)
+    public static void Tune(bool compileNodesAhead)
     {
         // No test process lives long enough to gain from PGO: without it the simulation needs 53 s of CPU, not 86 s.
         Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");

@@ -20,6 +20,8 @@ internal static class NodeWithClients
     {
         if (args is [Mistakes.MistakenNode.Verb, var node, var peers, var folder])
             return await Mistakes.MistakenNode.Run(node, peers, folder);
+        if (args is [.. var rest, Persisting.JournalNode.Flag])
+            return CommandLineProgram.Exit(await Persisting.JournalNode.Run(rest));
         var server = ServerCommand.Create(HashmapApp.App, options => ServerHost.Run(HashmapApp.App, options, Drive));
         return CommandLineProgram.Exit(await CommandLineProgram.Run(new RootCommand { server }, args));
     }

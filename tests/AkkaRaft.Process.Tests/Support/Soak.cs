@@ -11,6 +11,10 @@ internal static class Soak
 
     public static int ChaosSeed => Number("AKKARAFT_CHAOS_SEED", 20_261_123);
 
+    public static int JournalEvents => Number("AKKARAFT_JOURNAL_EVENTS", 4_000);
+
+    public static int JournalFaults => Number("AKKARAFT_JOURNAL_FAULTS", 5);
+
     public static string? ChaosLog => Environment.GetEnvironmentVariable("AKKARAFT_CHAOS_LOG") is { Length: > 0 } file ? file : null;
 
     static int Number(string variable, int unlessTold)
