@@ -15,7 +15,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         return new SmallDisk(folder);
     }
 
-    public void Fill()
+    public void Fill(int leaving = 0)
     {
         using var file = new FileStream(Ballast, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
         var page = new byte[4096];
@@ -27,6 +27,8 @@ internal sealed class SmallDisk : IAsyncDisposable
         {
             // Full, as wanted.
         }
+
+        file.SetLength(file.Length - leaving);
     }
 
     public void Free() => File.Delete(Ballast);
