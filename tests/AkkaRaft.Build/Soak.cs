@@ -16,6 +16,7 @@ internal sealed class Soak(Shell shell, Installer installer)
         ["process", .. var options] => Processes(Numbers(options, "--hours", "--rounds", "--operations", "--seed")),
         ["properties", .. var options] => Properties(Numbers(options, "--times").GetValueOrDefault("--times", 100)),
         ["leases", .. var options] => Leases(Numbers(options, "--rounds").GetValueOrDefault("--rounds", 20)),
+        ["persistence", .. var options] => Persistence(Numbers(options, "--events", "--faults", "--seed")),
         [] => Simulate(["--hours", "1"]),
         _ => Simulate(arguments),
     };
@@ -70,6 +71,24 @@ internal sealed class Soak(Shell shell, Installer installer)
         await shell.Dotnet([.. ProcessTests, "--filter", "Category=Downing", "--logger", "console;verbosity=normal"]);
     }
 
+    /// <summary>A journal whose nodes are killed and paused, and lose their power.</summary>
+    async Task Persistence(Dictionary<string, decimal> options)
+    {
+        var (events, faults) =
+            (options.GetValueOrDefault("--events", 1_000_000), options.GetValueOrDefault("--faults", 100));
+        if (events == 0 || faults == 0) throw BuildException.Usage("--events and --faults must be at least 1");
+        await installer.Provide(Needs.DiskImages);
+        // The test would be skipped, and so pass.
+        if (installer.Machine.Missing(Needs.DiskImages) is { } missing)
+            throw new BuildException(1, $"this soak {missing}");
+        // Most of the time goes into starting processes.
+        TestRun.Tune(compileNodesAhead: true);
+        await shell.Build(TestRun.ProcessTests);
+        Environment.SetEnvironmentVariable("AKKARAFT_JOURNAL_EVENTS", $"{events}");
+        Environment.SetEnvironmentVariable("AKKARAFT_JOURNAL_FAULTS", $"{faults}");
+        await LongTest("persistence", "Persisting.OutageTests", options.GetValueOrDefault("--seed"), "the logs");
+    }
+
     async Task Processes(Dictionary<string, decimal> options)
     {
         await shell.Build(TestRun.ProcessTests);
@@ -105,18 +124,24 @@ internal sealed class Soak(Shell shell, Installer installer)
     }
 
     /// <summary>One long history of a cluster whose processes are killed, paused and restarted.</summary>
-    async Task Chaos(decimal operations, decimal seed)
+    Task Chaos(decimal operations, decimal seed)
     {
-        var (progress, output) = (Path.Combine(Folder, "chaos.log"), Path.Combine(Folder, "chaos-test.log"));
         Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_OPERATIONS", $"{operations}");
+        return LongTest("chaos", "ChaosTests", seed, "history, counterexample and logs");
+    }
+
+    /// <summary>Runs a test that writes its progress to a file.</summary>
+    async Task LongTest(string name, string test, decimal seed, string evidence)
+    {
+        var (progress, output) = (Path.Combine(Folder, $"{name}.log"), Path.Combine(Folder, $"{name}-test.log"));
         Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_LOG", progress);
         if (seed != 0) Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_SEED", $"{seed}");
         File.Delete(progress);
         Log.Note($"the progress is in {progress}");
-        if (await Logged(output, [.. ProcessTests, "--filter", "FullyQualifiedName~ChaosTests"]) is not 0 and var code)
+        if (await Logged(output, [.. ProcessTests, "--filter", $"FullyQualifiedName~{test}"]) is not 0 and var code)
         {
             Console.Write(await File.ReadAllTextAsync(output));
-            throw new BuildException(code, "FAILED; history, counterexample and logs are in artifacts/process-tests");
+            throw new BuildException(code, $"FAILED; {evidence} are in artifacts/process-tests");
         }
 
         // The verdict and its figures.

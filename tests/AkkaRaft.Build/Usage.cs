@@ -33,6 +33,9 @@ internal static class Usage
                                  kill, pause and overload one real cluster under N operations, and check the history
           soak leases [--rounds N]
                                  kill two of five Akka.Cluster members in turn; three must stay up (default: 20)
+          soak persistence [--events N] [--faults N] [--seed S]
+                                 write a journal under kills, pauses and power cuts, and check every event and query
+                                 (defaults: 1000000 and 100); needs root on Linux
           simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
           mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
           pack                   build the NuGet packages into artifacts/packages
@@ -47,8 +50,8 @@ internal static class Usage
     /// <summary>False also for the verbs whose own program prints their help.</summary>
     public static bool IsAskedBy(string verb, string[] arguments) => (verb, arguments) switch
     {
-        ("test" or "smoke" or "pack" or "clean", _) or ("soak", ["process" or "properties" or "leases", ..]) =>
-            arguments.Any(IsHelp),
+        ("test" or "smoke" or "pack" or "clean", _)
+            or ("soak", ["process" or "properties" or "leases" or "persistence", ..]) => arguments.Any(IsHelp),
         _ => verb == "help" || IsHelp(verb),
     };
 }

@@ -27,6 +27,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [InlineData("help", 0), InlineData("clean --help", 0), InlineData("test -h", 0)]
     [InlineData("soak process --help", 0), InlineData("nonsense", 2), InlineData("test units", 2)]
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
+    [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {
         var built = Directory.CreateDirectory(Path.Combine(checkout.Folder, "src", "A", "bin")).FullName;
@@ -35,6 +36,22 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
 
         checkout.Calls.ShouldBeEmpty();
         Directory.Exists(built).ShouldBeTrue();
+    });
+
+    [TheoryWith(Needs.Shell | Needs.DiskImages)]
+    [InlineData("soak persistence", "1000000 100 ")]
+    [InlineData("soak persistence --events 500 --faults 3 --seed 9", "500 3 9")]
+    public Task The_soak_of_the_journal_gives_its_test_the_sizes(string line, string sizes) =>
+        WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", """
+            [ $1 = build ] ||
+              echo "$AKKARAFT_JOURNAL_EVENTS $AKKARAFT_JOURNAL_FAULTS $AKKARAFT_CHAOS_SEED" >"$AKKARAFT_CHAOS_LOG"
+            """);
+
+        (await checkout.Run(line)).Output.ShouldBe(sizes);
+
+        checkout.Calls[^1].ShouldEndWith($"~Persisting.{nameof(Persisting.OutageTests)}]");
     });
 
     [FactWith(Needs.Shell)]
