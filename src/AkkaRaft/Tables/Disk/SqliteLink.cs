@@ -74,6 +74,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         try
         {
             connection.Open();
+            PageChecksums.AddTo(connection.Handle!);
             var code = sqlite3_exec(connection.Handle, setup);
             if (code != SQLITE_OK) throw Failure(connection.Handle!);
             (_connection, connection) = (connection, null);
@@ -96,6 +97,8 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         var (code, text) = (sqlite3_extended_errcode(connection), sqlite3_errmsg(connection).utf8_to_string());
         return (code & byte.MaxValue) switch
         {
+            _ when code == PageChecksums.Mismatch =>
+                new InvalidDataException($"{path} is corrupt: a page has a wrong checksum"),
             // The statements are constants, so an error in one is an error in the stored schema.
             SQLITE_NOTADB or SQLITE_ERROR => new InvalidDataException($"{path} is corrupt: {text}"),
             // SQLite reports EIO as corruption, too, and that may pass.

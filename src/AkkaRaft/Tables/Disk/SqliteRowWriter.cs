@@ -11,8 +11,8 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
     /// <summary>16 MiB.</summary>
     const int PagesAtOnce = 2048;
 
-    const string Creation = "PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; "
-        + $"BEGIN; {SqliteRows.Schema} COMMIT;";
+    static readonly string Creation = $"PRAGMA page_size = {PageChecksums.PageBytes}; "
+        + $"PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; BEGIN; {SqliteRows.Schema} COMMIT;";
 
     // The timeout is how long a checkpoint waits for readers.
     const string Settings = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA cache_size = -16384; "

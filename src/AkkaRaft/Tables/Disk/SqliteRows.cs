@@ -5,7 +5,7 @@ using static SQLitePCL.raw;
 
 namespace AkkaRaft.Tables;
 
-/// <summary>How rows lie in a SQLite file (docs/formats.md). Each has a checksum, since SQLite has none.</summary>
+/// <summary>How rows lie in a SQLite file (docs/formats.md). Each has its own checksum.</summary>
 internal static class SqliteRows
 {
     // The values are in rowid tables: a table that is ordered by key would read a large value for each comparison.

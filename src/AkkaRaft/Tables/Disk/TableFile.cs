@@ -121,7 +121,14 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
             tables = [.. _pins.Values.SelectMany(pin => pin.Tables).Where(table => table <= _lastTable)];
         }
 
-        return _rows.Tidy(versions, tables);
+        try
+        {
+            return _rows.Tidy(versions, tables);
+        }
+        catch (Exception failure) when (Note(failure, isOfMachine: false))
+        {
+            throw;
+        }
     }
 
     /// <returns>The exception to throw.</returns>
