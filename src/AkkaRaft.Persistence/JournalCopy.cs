@@ -25,6 +25,7 @@ public static class JournalCopy
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
+    /// <exception cref="InvalidOperationException">The source is empty.</exception>
     public static Task<CopyProgress> Import(ActorSystem system, OtherJournal source, IEnumerable<string> unlistedIds,
         IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default)
     {
@@ -45,6 +46,7 @@ public static class JournalCopy
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
+    /// <exception cref="InvalidOperationException">The source is empty.</exception>
     public static Task<CopyProgress> Export(ActorSystem system, OtherJournal target, bool ignoreManifests = false,
         IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default)
     {

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using AkkaRaft.Hosting;
@@ -68,12 +69,19 @@ public static class PersistenceHostingExtensions
             option(nameof(RaftOptions.JournalPluginId)), option(nameof(RaftOptions.SnapshotPluginId))));
 
     static AkkaConfigurationBuilder WithPlugins(this AkkaConfigurationBuilder akka,
-        Action<AkkaPersistenceJournalBuilder>? journal, bool isDefault) => akka
-        .AddHocon($"{RaftPersistence.ConfigPath}.mode = host", HoconAddMode.Prepend)
-        .AddHocon(RaftPersistence.PluginConfig(), HoconAddMode.Append)
-        .WithJournal(new RaftJournalOptions(isDefault), builder => (journal ?? (_ => { }))(builder.WithHealthCheck()))
-        .WithSnapshot(new RaftSnapshotOptions(isDefault), builder => builder.WithHealthCheck())
-        // So that wrong settings fail the host's start, and not the first actor.
-        .WithActors(async (system, _) =>
-            GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None)).Settings));
+        Action<AkkaPersistenceJournalBuilder>? journal, bool isDefault)
+    {
+        var named = DefaultPlugins.NamedIn(akka.Configuration.GetOrElse(Config.Empty));
+        return akka.AddHocon($"{RaftPersistence.ConfigPath}.mode = host", HoconAddMode.Prepend)
+            .AddHocon(RaftPersistence.PluginConfig(), HoconAddMode.Append)
+            .WithJournal(new RaftJournalOptions(isDefault),
+                builder => (journal ?? (_ => { }))(builder.WithHealthCheck()))
+            .WithSnapshot(new RaftSnapshotOptions(isDefault), builder => builder.WithHealthCheck())
+            // So that wrong settings fail the host's start, and not the first actor.
+            .WithActors(async (system, _) =>
+            {
+                if (isDefault) DefaultPlugins.RequireOurs(named, system.Settings.Config);
+                GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None)).Settings);
+            });
+    }
 }

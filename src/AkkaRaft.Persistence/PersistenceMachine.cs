@@ -13,6 +13,9 @@ public sealed class PersistenceMachine : TableStateMachine
 {
     internal const string Feed = "appends";
 
+    /// <summary>Offsets lie above it, so a query can tell them from those of other journals.</summary>
+    internal const long LeastOffset = 1_000_000_000_000_000;
+
     readonly Cell<long> _lastOffset;
     readonly Cell<long> _purgeSetAt;
     readonly ChangeFeed<byte[]> _feed;
@@ -48,7 +51,7 @@ public sealed class PersistenceMachine : TableStateMachine
     {
         // A history's first revision is its time in microseconds. So after a restore or a recovery, offsets continue
         // above the lost ones, which projections may have stored.
-        var scope = new CommandScope(Math.Max(_lastOffset.Value, GroupHistory.FirstRevision));
+        var scope = new CommandScope(Math.Max(Math.Max(_lastOffset.Value, LeastOffset), GroupHistory.FirstRevision));
         var (reader, refused, wasPurging) = (new ByteReader(operations), new ByteWriter(0), _deletions.ArePending);
         for (var place = 0; reader.HasMore; place++)
         {

@@ -54,7 +54,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
     /// <summary>The events with a tag. Live.</summary>
     /// <param name="tag">The tag.</param>
     /// <param name="offset"><c>NoOffset</c>, <c>FromEnd</c>, or the <c>Sequence</c> of the last event seen.</param>
-    /// <exception cref="ArgumentException">The offset is of another kind.</exception>
+    /// <exception cref="ArgumentException">The offset is of another kind or journal.</exception>
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset? offset) =>
         ByOffset(PageKind.EventsOfTag, tag, offset, live: true);
 
@@ -65,7 +65,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
 
     /// <summary>The events of all actors. Live.</summary>
     /// <param name="offset"><c>NoOffset</c>, <c>FromEnd</c>, or the <c>Sequence</c> of the last event seen.</param>
-    /// <exception cref="ArgumentException">The offset is of another kind.</exception>
+    /// <exception cref="ArgumentException">The offset is of another kind or journal.</exception>
     public Source<EventEnvelope, NotUsed> AllEvents(Offset? offset) =>
         ByOffset(PageKind.AllEvents, "", offset, live: true);
 
@@ -85,6 +85,10 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         var (after, fromEnd) = offset switch
         {
             null or NoOffset => (0, 0),
+            Sequence { Value: > 0 and < PersistenceMachine.LeastOffset } foreign => throw new ArgumentException(
+                $"Offset {foreign.Value} is of another journal or of a query by id, and would repeat all events. After "
+                + "an import, rebuild the projection from NoOffset, or look up the new offset of its last event.",
+                nameof(offset)),
             Sequence sequence => (sequence.Value, 0),
             FromEnd last => (0L, last.Count),
             _ => throw new ArgumentException($"This journal has no offsets of type {offset.GetType().Name}. Use "

@@ -133,6 +133,20 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
             .Message.ShouldContain("without event adapters");
     }
 
+    [FactWith(Needs.PostgreSql)]
+    public void A_read_journal_of_another_journal_is_refused()
+    {
+        var client = _group!.Client("akka.persistence.query.journal.sql.write-plugin = \"\"");
+
+        Should.Throw<ConfigurationException>(() => JournalCopy.Export(client, SqlPlugins.Paths))
+            .Message.ShouldContain("write-plugin = akka.persistence.journal.sql");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_empty_source_is_refused() =>
+        (await Should.ThrowAsync<InvalidOperationException>(JournalCopy.Import(_system, SqlPlugins.Paths, [])))
+        .Message.ShouldContain("nothing to copy");
+
     static async Task ShouldBeInterrupted(Func<IProgress<CopyProgress>, CancellationToken, Task> copy)
     {
         using var cancel = new CancellationTokenSource();

@@ -78,6 +78,18 @@ public sealed class HostTests : IAsyncLifetime
             akka => akka.WithRaftPersistence(builder.Configuration.GetSection("Raft"))))))
         .Message.ShouldContain("AddRaft");
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_host_with_two_default_journals_does_not_start(bool isOursLast)
+    {
+        const string Other = "akka.persistence.journal.plugin = akka.persistence.journal.other";
+        var start = Start(builder => builder.Services.AddRaft().AddAkka("bank", akka => akka
+            .AddHocon(isOursLast ? Other : "none = on", HoconAddMode.Prepend)
+            .WithRaftPersistence(builder.Configuration.GetSection("Raft"))
+            .AddHocon(isOursLast ? "none = on" : Other, HoconAddMode.Prepend)));
+
+        (await Should.ThrowAsync<ConfigurationException>(start)).Message.ShouldContain("isDefaultPlugin: false");
+    }
+
     [Fact]
     public async Task A_host_whose_group_would_be_stored_in_itself_does_not_start()
     {

@@ -31,7 +31,8 @@ internal static class ManualExamples
     {
         builder.Services.AddRaft();
         builder.Services.AddAkka("bank", akka => akka
-            .WithRaftPersistenceClient(builder.Configuration.GetSection("Journal")));
+            .WithRaftPersistenceClient(builder.Configuration.GetSection("Journal"),
+                journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(Deposited)])));
     }
 
     public static ActorSystem WithoutHost(string file)

@@ -44,6 +44,18 @@ public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
             .Select(envelope => envelope.Offset).ShouldBe([Offset.Sequence(1), Offset.Sequence(2)]);
     }
 
+    [Fact]
+    public async Task An_offset_that_this_journal_has_not_issued_is_refused()
+    {
+        await new Entity(_system).Write("a");
+
+        Should.Throw<ArgumentException>(() => _system.Queries().EventsByTag("tag", Offset.Sequence(4)))
+            .Message.ShouldContain("another journal");
+        (await Should.ThrowAsync<InvalidOperationException>(
+            _system.Queries().AllEvents(Offset.Sequence(long.MaxValue / 2)).All(_system)))
+                .Message.ShouldContain("skip");
+    }
+
     [Theory, InlineData(1), InlineData(1500), InlineData(2000), InlineData(2001)]
     public async Task FromEnd_starts_that_many_events_before_the_end(int count)
     {

@@ -16,6 +16,9 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
     public async Task<CopyProgress> Run(IEnumerable<string> unlistedIds)
     {
         List<string> ids = [.. (await source.Ids()).Union(unlistedIds)];
+        if (ids.Count == 0)
+            throw new InvalidOperationException("The source has no persistence id, so there is nothing to copy. "
+                + "Check that its settings name the right database or group.");
         _progress = _progress with { TotalIds = ids.Count };
         await Phase(CopyPhase.Checking, ids, _comparison.RequirePrefix);
         Report(now => now with { Phase = CopyPhase.Events, Ids = 0 });

@@ -36,6 +36,13 @@ internal sealed class JournalAccess
         if (system.Settings.Config.GetConfig(bindings) is { IsEmpty: false } bound && bound.AsEnumerable().Any())
             throw new ConfigurationException($"{bindings} is set, and the adapters would change the events on their "
                 + "way. Nothing was copied. Copy in an ActorSystem without event adapters.");
+        var (config, key) = (system.Settings.Config, $"{plugins.ReadJournalPluginId}.write-plugin");
+        var queried = config.GetString(key, plugins.JournalPluginId) is { Length: > 0 } named
+            ? named
+            : config.GetString("akka.persistence.journal.plugin");
+        if (queried != plugins.JournalPluginId)
+            throw new ConfigurationException($"{plugins.ReadJournalPluginId} would query {queried}. Nothing was "
+                + $"copied. Set {key} = {plugins.JournalPluginId}.");
         (_journal, _snapshots) =
             (persistence.JournalFor(plugins.JournalPluginId), persistence.SnapshotStoreFor(plugins.SnapshotPluginId));
         (_ids, _all, _byId) = system.ReadJournalFor<IReadJournal>(plugins.ReadJournalPluginId)

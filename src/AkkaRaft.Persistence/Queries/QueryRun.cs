@@ -30,6 +30,9 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
                 throw new InvalidOperationException("The persistence group was restored or recovered during a query "
                     + $"of \"{_rest.Name}\", so sequence numbers may be used again. Check the last events that the "
                     + "query gave, and start it again.");
+            if (_rest.Kind != PageKind.EventsOfId && _rest.After > Math.Max(page.End, page.History))
+                throw new InvalidOperationException($"Offset {_rest.After} is beyond all that this journal has issued, "
+                    + "so the query would skip new events. Rebuild the projection from NoOffset.");
             _rest = _rest.Following(page);
             if (page.Entries.Count > 0) return page.Entries;
             if (written is not null && !_rest.IsEmpty && page.Cursor >= page.End)
