@@ -69,6 +69,10 @@ static class ApplicationFile
         file is not null && ConfigFile.ReadAny(file).GetConfig("akka.raft") is { IsEmpty: false } raft
         && RaftSettings.Create(raft).NodeId is { Value: not null } node ? node : null;
 
+    /// <exception cref="FormatException">The file is unusable.</exception>
+    public static bool NamesGroup(FileInfo? file) =>
+        file is not null && ConfigFile.ReadAny(file).HasPath("akka.raft.group");
+
     /// <summary><paramref name="open"/> returns an error for what neither command line nor file says.</summary>
     public static void Complete(CommandResult result, FileInfo? file, Func<RaftClientSettings, string?> open)
     {

@@ -50,7 +50,7 @@ public static class CheckCommand
         foreach (var node in log.Nodes.Where(node => node.Outcome != RaftCheckOutcome.Intact))
             text.AppendLine($"{node}");
         return text.Append(log.IsIntact
-            ? "all journals, snapshots and votes are intact; SQLite files were not checked"
+            ? "all journals, snapshots and votes are intact; journals in SQLite or a database were not checked"
             : "the data is corrupt; nothing was changed. Have the disk checked").ToString();
     }
 }

@@ -22,7 +22,11 @@ public static class OfflineSystem
     /// <param name="options">The node.</param>
     /// <param name="run">The command; returns its exit code.</param>
     /// <returns>The exit code; <see cref="ExitCodes.NotApplied"/> after a failure.</returns>
-    public static async Task<int> Run(OperatorProgram app, OfflineOptions options,
+    public static Task<int> Run(OperatorProgram app, OfflineOptions options,
+        Func<ActorSystem, RaftSettings, Task<int>> run) => Run(app, options, () => null, run);
+
+    /// <summary>The same, with a function that finds the group if no option names one.</summary>
+    internal static async Task<int> Run(OperatorProgram app, OfflineOptions options, Func<GroupId?> findGroup,
         Func<ActorSystem, RaftSettings, Task<int>> run)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -34,7 +38,7 @@ public static class OfflineSystem
             var config = NodeConfig.Of(app, options.Node, ProgramHocon.Offline(LogLevel.WarningLevel),
                 options.ConfigFile);
             system = ActorSystem.Create(app.Name, BootstrapSetup.Create().WithConfig(config));
-            var settings = options.Group is { } group
+            var settings = (options.Group ?? findGroup()) is { } group
                 ? RaftSettings.Create(system, group.Value)
                 : RaftSettings.Create(system);
             settings = settings.WithNodeId(options.Node);

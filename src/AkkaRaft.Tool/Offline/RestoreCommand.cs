@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Actor;
 
 namespace AkkaRaft.Tool;
 
@@ -22,10 +23,15 @@ public static class RestoreCommand
         var command = new Command("restore",
             "Restores a backup into an empty data folder, for a node of a new cluster. Give the new cluster a name "
             + "that was never used before (--cluster), and start the nodes with that name."
+            + (app.ServesAnyGroup ? " Unless a group is named, it is that of the backup." : "")
             + OfflineSystem.WithoutMachine(app)) { file };
         options.AddTo(command);
         command.Add(peers);
-        command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), async (system, settings) =>
+        command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), () => GroupOf(result),
+            (system, settings) => Restore(result, system, settings)));
+        return command;
+
+        async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings)
         {
             var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
             var founders = named is null ? settings
@@ -42,14 +48,20 @@ public static class RestoreCommand
                 + "name: nodes and clients would otherwise confuse the two clusters.");
             Console.WriteLine(OfflineText.Of(node.Report));
             return ExitCodes.Done;
-        }));
-        return command;
+        }
+
+        // Under any other name, the application would start an empty group beside the restored one.
+        GroupId? GroupOf(ParseResult result) =>
+            app.ServesAnyGroup && !ApplicationFile.NamesGroup(options.Read(result).ConfigFile)
+                ? RaftBackup.Verify(result.GetRequiredValue(file).FullName).Group
+                : null;
     }
 
     static string Start(OperatorProgram app, RaftSettings node) => app.ServesAnyGroup
         ? "the application, with the state machine that the backup is of, and in akka.raft: "
             + $"cluster-id = {node.ClusterId}, node-id = {node.NodeId}, "
             + $"members = [{string.Join(", ", node.Members.Select(member => $"\"{member}\""))}]"
+            + (node.GroupId.Value == "default" ? "" : $", group = {node.GroupId}")
             + (node.DataDir.Length > 0 ? $", data-dir = \"{node.DataDir}\"" : "")
         : $"{app.Name} server {node.NodeId} {string.Join(' ', node.Members)} --cluster {node.ClusterId} "
             + $"--data {ShellWord.Of(node.DataDir)}";

@@ -15,12 +15,13 @@ public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId N
         + string.Concat(Corruption.Select(fault => $"{fault}; ")) + Outcome switch
         {
             RaftCheckOutcome.Intact => "intact",
-            RaftCheckOutcome.RepairsLocally => "nothing is lost: the node repairs this by itself at its next start",
+            RaftCheckOutcome.RepairsLocally => "nothing is lost: the node repairs this by itself when it next reads it",
             RaftCheckOutcome.RepairsFromPeers =>
-                "the node repairs itself at its next start, and gets what it has lost from the group's leader",
-            _ => "the node cannot repair this, and does not start. " + (Outcome == RaftCheckOutcome.NeedsRecovery
-                ? Journals.WaysOut.OfCorruption
-                : Journals.WaysOut.OfLostEnd),
+                "the node repairs itself when it next reads this, and gets what it has lost from the group's leader",
+            _ => "the node cannot repair this, and does not start, or stops when it reads it. "
+                + (Outcome == RaftCheckOutcome.NeedsRecovery
+                    ? Journals.WaysOut.OfCorruption
+                    : Journals.WaysOut.OfLostEnd),
         };
 }
 

@@ -21,7 +21,7 @@ public sealed class ServeTests(ITestOutputHelper output) : ServedTest(output)
         (await End(node)).ExitCode.ShouldBe(0);
         Directory.Exists(Path.Combine(user.Path, "akkaraft-data", "1")).ShouldBeTrue();
 
-        string[] restored = ["--cluster", "restored", "--group", "coordination", "--data", "restored"];
+        string[] restored = ["--cluster", "restored", "--data", "restored"];
         await user.Succeeds(["restore", "keys.backup", "1", user.Peers(), .. restored]);
         await user.Serve([.. restored, .. at]);
         user.NameTheNodes(cluster: "restored");

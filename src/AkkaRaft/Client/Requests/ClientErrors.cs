@@ -95,8 +95,8 @@ internal static class ClientErrors
         + $"{In(timeout)} (contact points {string.Join(", ", settings.ContactPoints)}; last known leader "
         + $"{view.LastKnown?.ToString() ?? "none"}). "
         + $"{(view.LastRefusal is { } said ? $"The last answer: {said} " : "")}{known} Try again; if it goes on, see "
-        + "whether a majority of the nodes runs, and whether addresses, cluster id, the nodes' ActorSystem name "
-        + "(SystemName) and TLS (hocon/tls.conf, on both sides or on none) are right.",
+        + "whether a majority of the nodes runs, and whether addresses, cluster id, group, the nodes' ActorSystem "
+        + "name (SystemName) and TLS (hocon/tls.conf, on both sides or on none) are right.",
         view.LastKnown);
 
     public static LeadershipTransferException NotTransferred(TransferReply reply)
