@@ -13,8 +13,11 @@ public sealed partial class RaftClient
 
     const int MostBackupTries = 6;
 
-    /// <summary>Enough chunks under way to hide the network's delay, and few beside the group's own messages.</summary>
-    const int BackupWindow = 4;
+    /// <summary>Chunks in flight: enough to hide the delay of a network and of a busy node.</summary>
+    static readonly (int Least, int Most) BackupWindow = (4, 32);
+
+    /// <summary>The window shrinks above this delay, or a slow link would make the client repeat requests.</summary>
+    static readonly TimeSpan BackupDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A node that lacks no more entries than this is up to date.</summary>
     const long SmallLag = 10_000;
@@ -162,15 +165,18 @@ public sealed partial class RaftClient
             EntryTime(_time.GetUtcNow()), BackupHeader.ThisLibrary) { LastTime = ready.LastTime };
         using var writer = new BackupWriter(stream, header);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var window = new Queue<Task<BackupChunk>>();
+        var window = new Queue<(Task<BackupChunk> Chunk, TimeSpan AskedAt)>();
         try
         {
             await writer.Begin(cancellation);
-            for (var asked = 0L; writer.Written < snapshot.Length;)
+            for (var (asked, size) = (0L, BackupWindow.Least); writer.Written < snapshot.Length;)
             {
-                for (; window.Count < BackupWindow && asked < snapshot.Length; asked += ready.PieceBytes)
-                    window.Enqueue(Ask(asked));
-                var piece = await window.Dequeue();
+                for (; window.Count < size && asked < snapshot.Length; asked += ready.PieceBytes)
+                    window.Enqueue((Ask(asked), _intake.Now));
+                var (chunk, askedAt) = window.Dequeue();
+                var piece = await chunk;
+                size = Math.Clamp(_intake.Now - askedAt < BackupDelay ? size + 1 : size / 2, BackupWindow.Least,
+                    BackupWindow.Most);
                 if (piece.IsGone) return null;
                 await writer.Add(piece.Bytes, cancellation);
                 progress?.Report(new RaftBackupProgress(node, writer.Written, snapshot.Length));
@@ -188,7 +194,7 @@ public sealed partial class RaftClient
 #pragma warning disable CA1849
             ended.Cancel();
 #pragma warning restore CA1849
-            foreach (var left in window) _ = Forget(left);
+            foreach (var left in window) _ = Forget(left.Chunk);
         }
 
         Task<BackupChunk> Ask(long offset)

@@ -15,7 +15,7 @@ internal sealed class NodeProbes(ActorSystem system)
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    RaftGroup Group => Raft.Get(system).Group();
+    RaftGroup Group => Raft.Get(system).Group("persistence");
 
     /// <returns>Null for an order that is for the sharded actors.</returns>
     public Task<long>? Run(PersistOrder order) => order.Work switch
