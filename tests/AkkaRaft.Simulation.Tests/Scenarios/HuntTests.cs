@@ -115,6 +115,14 @@ public sealed class HuntTests(ITestOutputHelper output)
         new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(402874).Failure.ShouldBeNull();
     }
 
+    [Fact]
+    public void A_start_deletes_no_version_that_the_directory_still_names()
+    {
+        var scenario = Hunts.Of("coordination-on-disk", Faults.All) + (cluster => cluster.For(2.Seconds()));
+
+        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(800744).Failure.ShouldBeNull();
+    }
+
     static void HuntFixedSeeds(long count)
     {
         try

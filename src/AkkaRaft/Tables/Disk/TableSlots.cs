@@ -116,8 +116,9 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     public void DeleteStrays(Predicate<int> isStray)
     {
         plain.DeleteStrays(isStray);
-        // The last run may have ended before it had given all free space back.
-        if (_machine.File is { } used) Release(used);
+        // The last run may have ended before it had given all free space back. But the version of an older slot has no
+        // pin, and must stay while the directory names it. That slot's deletion releases the file.
+        if (_machine.File is { } used && _fileOf.Values.Count(file => file == used) < 2) Release(used);
         foreach (var number in _found.Where(number => isStray(number) && !_files.ContainsKey(number)).Order().ToList())
         {
             _found.Remove(number);
