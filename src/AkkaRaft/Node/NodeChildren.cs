@@ -39,9 +39,9 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         _generation++;
     }
 
-    /// <summary>Started at the first check.</summary>
+    /// <summary>Started at the first check. On the node's dispatcher, writes would queue behind its slices.</summary>
     public IActorRef OpenDigester() => _digester ??=
-        Start(Dispatch.RaftDispatcher.Run(Props.Create(typeof(Digester), options.Codec, options.Time)), "digester");
+        Start(Props.Create(typeof(Digester), options.Codec, options.Time), "digester");
 
     public void OpenLog()
     {

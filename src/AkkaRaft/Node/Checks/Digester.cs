@@ -13,7 +13,7 @@ internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : IN
 internal sealed record DigestMade(DigestReply Digest, TimeSpan Took) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Hashes a captured state beside the state machine, in slices: it shares its threads with all nodes.
+/// Hashes a captured state beside the state machine, in slices: it shares its threads with other actors.
 /// </summary>
 internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : UntypedActor
 {
