@@ -108,19 +108,18 @@ public sealed class HuntTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met()
-    {
-        var scenario = Hunts.Of("coordination", Faults.Members) + (cluster => cluster.For(2.Seconds()));
-
-        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(402874).Failure.ShouldBeNull();
-    }
+    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met() =>
+        ShouldPass("coordination", Faults.Members, 402874);
 
     [Fact]
-    public void A_start_deletes_no_version_that_the_directory_still_names()
-    {
-        var scenario = Hunts.Of("coordination-on-disk", Faults.All) + (cluster => cluster.For(2.Seconds()));
+    public void A_start_deletes_no_version_that_the_directory_still_names() =>
+        ShouldPass("coordination-on-disk", Faults.All, 800744);
 
-        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(800744).Failure.ShouldBeNull();
+    static void ShouldPass(string machine, Faults faults, uint seed)
+    {
+        var scenario = Hunts.Of(machine, faults) + (cluster => cluster.For(2.Seconds()));
+
+        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(seed).Failure.ShouldBeNull();
     }
 
     static void HuntFixedSeeds(long count)
