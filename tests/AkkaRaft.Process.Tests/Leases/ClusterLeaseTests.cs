@@ -136,7 +136,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
     static async Task ShouldEndDowned(ShopNode node)
     {
         (await node.Child.Exited.WaitAsync(2 * Patience)).ShouldNotBe(0);
-        node.Child.Errors.Lines.ShouldContain(line => line.Contains("Self downed"));
+        node.Child.Errors.Lines.ShouldContain(line => line.Contains("ClusterDowningReason"));
         node.Running.ShouldBeEmpty();
     }
 
