@@ -31,6 +31,9 @@ internal static class Formats
     /// <summary>The same format, for timers, the outbox and change feeds.</summary>
     public const int Actions = SelfRepair;
 
+    /// <summary>The same format, for bundles of messages between two processes.</summary>
+    public const int Bundles = SelfRepair;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = SelfRepair;
 }

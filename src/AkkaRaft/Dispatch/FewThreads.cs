@@ -79,6 +79,9 @@ internal sealed class FewThreads : ExecutorService
     /// <summary>How many pieces of work wait behind the caller's; 0 on a thread of anybody else.</summary>
     public static int Backlog => t_me?.Threads._work.Count ?? 0;
 
+    /// <summary>Whether so much work waits behind the caller's that CPU time matters more than latency.</summary>
+    public static bool IsBusy => Backlog >= 4;
+
     static long Now => TimeProvider.System.GetTimestamp();
 
     bool HasWork => _work.Count + _last.Count > 0;

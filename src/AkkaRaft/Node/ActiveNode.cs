@@ -41,12 +41,15 @@ internal sealed class ActiveNode
                 OthersSpeakFor = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
             },
             settings.ElectionSeed(options.Entropy), context.Now);
+        // The parts below live as long as the node, and must not keep entries that the log has dropped.
+        ready = ready with { Recovered = ready.Recovered with { Entries = [] } };
         (ReadySince, OpenedWith) = (State.Now.Monotonic, State.Log.Durable);
         Agreement = new Agreement(context.Id, ready.Admitted) { Agreed = ready.Agreed };
         Admission = new PeerAdmission(ready.Identity, options.DataPlace) { History = ready.History };
         Peers = new PeerLinks(ready.Identity, Admission, context.Address, context.Incarnation, settings, options.NodeAt,
             context.Log, context.Publish)
         {
+            Bundler = context.Bundler,
             Hints = context.Hints,
             Abilities = Agreement.Mine,
             Reads = options.Reads,
@@ -400,7 +403,7 @@ internal sealed class ActiveNode
             case ApplyCommitted apply:
                 var entries = Requests.WithWaiting(apply);
                 _lookahead.Annotate(entries, State);
-                _context.Machine.Apply(new ApplyEntries(entries));
+                _context.Machine.Apply(entries);
                 break;
             case ProposalAppended appended:
                 Requests.OnAppended(appended);

@@ -12,6 +12,11 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>Queries of a batch are answered together: each waits for the slowest.</summary>
     const int MaxQueriesAtOnce = 64;
 
+    /// <summary>
+    /// Half of the default window: the node decodes the next part while the machine applies this one.
+    /// </summary>
+    const int MaxEntriesAtOnce = 2048;
+
     readonly List<RunQuery> _queries = [];
 
     /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
@@ -80,7 +85,11 @@ internal sealed class MachineDriver(NodeContext context)
                 + $"snapshots: {QuotedError.WithoutOutcome(why)} Nothing was changed.");
     }
 
-    public void Apply(ApplyEntries entries) => Machine.Tell(entries);
+    public void Apply(CommittedEntry[] entries)
+    {
+        if (entries.Length <= MaxEntriesAtOnce) Machine.Tell(new ApplyEntries(entries));
+        else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Machine.Tell(new ApplyEntries(some));
+    }
 
     /// <summary>The query waits for <see cref="RunQueries"/>.</summary>
     public void Add(RunQuery query) => _queries.Add(query);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaRaft.Bundles;
 using AkkaRaft.Events;
 using AkkaRaft.Metrics;
 
@@ -14,6 +15,7 @@ internal sealed class NodeContext
         (Options, Settings, Self, System, Timers, Log) =
             (options, options.Settings, actor.Self, actor.System, timers, log);
         Incarnation = options.Entropy();
+        Bundler = Bundler.Of(System);
         Hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };
         Children = new NodeChildren(actor, options);
         Repairs = new NodeRepairs(options, Children, log);
@@ -50,6 +52,8 @@ internal sealed class NodeContext
     public IActorRef Self { get; }
 
     public ActorSystem System { get; }
+
+    public Bundler Bundler { get; }
 
     public FSM<RaftRole, NodeData> Timers { get; }
 

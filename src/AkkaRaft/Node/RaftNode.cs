@@ -74,6 +74,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     State<RaftRole, NodeData> Drive(Event<NodeData> e)
     {
         if (_active is not { } node) throw new RaftInvariantException($"a {StateName} takes no part in its group");
+        if (e.FsmEvent is Tick && node.Quiescence.SkipsTick) return Stay();
         if (node.Quiescence.Rests || e.FsmEvent is Tick) node.Quiescence.HearPulses();
         switch (e.FsmEvent)
         {

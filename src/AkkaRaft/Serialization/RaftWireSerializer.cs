@@ -1,8 +1,6 @@
-using System.Runtime.Serialization;
 using AkkaRaft.Protocol;
 using Akka.Actor;
 using Akka.Serialization;
-using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
@@ -19,18 +17,5 @@ internal sealed class RaftWireSerializer(ExtendedActorSystem system) : Serialize
 
     public override byte[] ToBinary(object obj) => WireMessages.Of(obj).Write(obj);
 
-    public override object FromBinary(byte[] bytes, string manifest)
-    {
-        try
-        {
-            return WireMessages.Named(manifest).Read(bytes);
-        }
-        catch (Exception e)
-        {
-            // Any exception here would cost the connection.
-            var isExpected = e is SerializationException or FormatException or ArgumentException
-                or InvalidProtocolBufferException;
-            return UnreadableFormat.Of(manifest, isExpected ? e.Message : $"{e.GetType().Name}: {e.Message}");
-        }
-    }
+    public override object FromBinary(byte[] bytes, string manifest) => WireMessages.Read(manifest, bytes);
 }

@@ -96,6 +96,8 @@ internal static class WireMessages
             bytes => StateCheckFormat.Read(Parser<Proto.ResyncRequest>.Read(bytes))),
         Of<ResyncReply>("YR", StateCheckFormat.Write,
             bytes => StateCheckFormat.Read(Parser<Proto.ResyncReply>.Read(bytes))),
+        Of<MessageBundle>(BundleFormat.Manifest, BundleFormat.Write,
+            bytes => BundleFormat.Read(Parser<Proto.MessageBundle>.Read(bytes))),
         Of<UnreadableMessage>("XX", UnreadableFormat.Write,
             bytes => UnreadableFormat.Read(Parser<Proto.Unreadable>.Read(bytes))),
     ];
@@ -108,6 +110,21 @@ internal static class WireMessages
         ByType.GetValueOrDefault(message is PeerMessage { Message: var inside } ? inside.GetType() : message.GetType())
         ?? throw new SerializationException($"raft.proto has no message for a {message.GetType().FullName}. This is a "
         + "bug in AkkaRaft.");
+
+    /// <summary>Never throws: any exception would cost the connection.</summary>
+    public static IRaftWireMessage Read(string manifest, byte[] bytes)
+    {
+        try
+        {
+            return Named(manifest).Read(bytes);
+        }
+        catch (Exception e)
+        {
+            var isExpected = e is SerializationException or FormatException or ArgumentException
+                or InvalidProtocolBufferException;
+            return UnreadableFormat.Of(manifest, isExpected ? e.Message : $"{e.GetType().Name}: {e.Message}");
+        }
+    }
 
     public static WireMessage Named(string manifest) =>
         ByManifest.GetValueOrDefault(manifest)

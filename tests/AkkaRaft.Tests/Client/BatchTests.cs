@@ -92,6 +92,24 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
     }
 
     [Fact]
+    public void While_many_clients_of_the_system_have_requests_in_flight_each_has_one_message_in_flight()
+    {
+        var client = NewClientOf(leader: 2, term: 7);
+        List<PartialMessages> others = [.. Enumerable.Range(1, PartialMessages.ManyClients - 1)
+            .Select(_ => new PartialMessages(Sys))];
+        others.ForEach(other => other.Report(hasInFlight: true));
+        var first = Sent(client, 1);
+        for (var i = 2; i <= 3; i++) _ = client.Propose<long>(new Add(i));
+        ExpectNothingSent(1, 2, 3);
+
+        Reply(2, 2, 7, Ok(first.Requests[0], 12, 0));
+
+        ExpectProposals(2).Requests.Select(AmountOf).ShouldBe([2, 3]);
+        others[0].Report(hasInFlight: false);
+        Sent(client, 4);
+    }
+
+    [Fact]
     public async Task Who_waits_for_an_answer_goes_when_a_message_is_full_or_one_under_way_is_given_up()
     {
         var client = NewClientOf(leader: 2, term: 7, Settings.WithMaxBatchRequests(3));

@@ -204,6 +204,20 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         ResultOf(proposal).ShouldBe(5);
     }
 
+    [Fact]
+    public void Command_in_an_undelivered_bundle_is_sent_to_the_next_leader()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var proposal = client.Propose<long>(new Add(1));
+        var bundle = new MessageBundle([new("/node", "client", ExpectProposals(1))]);
+
+        Publish(new DeadLetter(bundle, Sys.DeadLetters, Node(1).Ref));
+        Hint(from: 2, leader: 2, term: 8);
+
+        Reply(2, 2, 8, Ok(Node(2).FishForMessage<ProposeBatch>(_ => true).Requests.Single(), 12, 5L));
+        ResultOf(proposal).ShouldBe(5);
+    }
+
     [Fact, Trait("RaftBug", "B51")]
     public void Another_clients_undelivered_message_with_the_same_numbers_is_not_ours()
     {

@@ -138,6 +138,13 @@ internal static class Messages
             new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [new ConfigurationEntry(Id(6, 3), Time, Recovered)], new LogIndex(4))),
         ["append-entries-heartbeat-sent-at"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4)) { Clock = Micros(3_600_000_001), SentAt = Micros(7_200_000_002) }),
         ["pulse"] = new Pulse("127.0.0.1:4051", 0x0123456789abcdef, Micros(7_200_000_002), [3, 0xfedcba9876543210]),
+        ["message-bundle"] = new MessageBundle(
+        [
+            new("/system/raft-orders/node", "akka.tcp://shop@127.0.0.1:4051/system/raft-orders/node#7",
+                Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4)))),
+            new("/user/raft-client-1#9", "akka.tcp://shop@127.0.0.1:4051/system/raft-stock/node#8",
+                new ClientReplyBatch(Header.From, LeaderHint.Nobody(), [])),
+        ]),
         ["identity-refused"] = new IdentityRefused(KnownHeader, new StorageId("ffeeddccbbaa99887766554433221100"), new LogIndex(57)),
         ["join-probe"] = new JoinProbe(KnownHeader, IsReply: true,
             new JoinReport(JoinData.Empty, 0xb007570123456789, 2, new Term(7)))
@@ -404,6 +411,11 @@ internal static class Messages
             case (LeaderReply a, LeaderReply b):
                 a.Members.ShouldBe(b.Members);
                 (a with { Members = b.Members }).ShouldBe(b);
+                break;
+            case (MessageBundle a, MessageBundle b):
+                a.Messages.Select(m => (m.To, m.From)).ShouldBe(b.Messages.Select(m => (m.To, m.From)));
+                foreach (var (one, other) in a.Messages.Zip(b.Messages))
+                    one.Message.ShouldBeTheSameAs(other.Message);
                 break;
             case (Pulse a, Pulse b):
                 a.Resting.ShouldBe(b.Resting);

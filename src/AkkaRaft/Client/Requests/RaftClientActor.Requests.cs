@@ -28,7 +28,7 @@ internal sealed partial class RaftClientActor
     {
         request.SendAt = _intake.Now + (request.AskAgainAfter ?? _settings.LeaderPollInterval);
         if (PlaceOf(request) is { } node)
-            _resolve(node).Tell(request.MessageTo(_settings.ClusterId, _settings.GroupId), Self);
+            Tell(node, request.MessageTo(_settings.ClusterId, _settings.GroupId));
     }
 
     void AskLeader(NodeId leader, NodeAddress address)
@@ -41,7 +41,7 @@ internal sealed partial class RaftClientActor
             var message = request.MessageTo(_settings.ClusterId, _settings.GroupId);
             request.Attempt = new Attempt(leader, address, _view.Term, message);
             _search.Sent(_intake.Now);
-            _resolve(address).Tell(message, Self);
+            Tell(address, message);
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class RaftClientActor
             }
 
             _retryScanAt ??= now + _settings.RetryInterval;
-            Tell(_resolve(address), batch.Message, now);
+            TellInSession(address, batch.Message, now);
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed partial class RaftClientActor
     {
         _session.Opens(((ProposeBatch)attempt.Message).Call!.Value.RequestId, attempt, now);
         _search.Sent(now);
-        _resolve(attempt.Address).Tell(attempt.Message, Self);
+        Tell(attempt.Address, attempt.Message);
     }
 
     ProposeBatch Calling(SessionAct act, long requestId) => new(_settings.ClusterId, _settings.GroupId, [])
@@ -58,11 +58,11 @@ internal sealed partial class RaftClientActor
         Session = act == SessionAct.Open ? null : _session.InBatch, Call = new SessionCall(requestId, act),
     };
 
-    void Tell(ICanTell target, object message, TimeSpan now)
+    void TellInSession(NodeAddress address, object message, TimeSpan now)
     {
         _session.Sent(now, isUse: true);
         _search.Sent(now);
-        target.Tell(message, Self);
+        Tell(address, message);
     }
 
     /// <summary>True if the reply concerns the session itself.</summary>
@@ -172,7 +172,7 @@ internal sealed partial class RaftClientActor
         if (_view.Address is not { } address) return;   // no search only for this
         _session.Keeps(_table.NextRequestId(), now);
         _search.Sent(now);
-        _resolve(address).Tell(Calling(SessionAct.Keep, _session.KeepingId), Self);
+        Tell(address, Calling(SessionAct.Keep, _session.KeepingId));
     }
 
     void SendAgain(TimeSpan now)
@@ -204,7 +204,7 @@ internal sealed partial class RaftClientActor
                         ClientSession.MaxRetryFactor));
             }
 
-            Tell(_resolve(address), batch.Message, now);
+            TellInSession(address, batch.Message, now);
         }
     }
 
@@ -219,8 +219,8 @@ internal sealed partial class RaftClientActor
     void Close(BatchSession session)
     {
         if (_view.Address is not { } address) return;
-        _resolve(address).Tell(new ProposeBatch(_settings.ClusterId, _settings.GroupId, [])
-            { Session = session, Call = new SessionCall(0, SessionAct.Close) }, ActorRefs.NoSender);
+        _bundler.Tell(_resolve(address), new ProposeBatch(_settings.ClusterId, _settings.GroupId, [])
+            { Session = session, Call = new SessionCall(0, SessionAct.Close) }, ActorRefs.NoSender, _intake.Format);
     }
 
     // Without a leader, or with a silent one, nothing is sent: a leader that answers gets all that waits.

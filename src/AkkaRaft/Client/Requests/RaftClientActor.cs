@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using AkkaRaft.Bundles;
 using AkkaRaft.Metrics;
 using AkkaRaft.Protocol;
 
@@ -14,15 +15,11 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
 {
     static readonly TimeSpan ShortestTimer = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>
-    /// With so many messages unanswered, commands (or queries) wait until they fill one, or an answer comes. Otherwise
-    /// many callers in a loop would cause a message for each call.
-    /// </summary>
-    const int MaxPartialMessages = 4;
-
     readonly RaftClientSettings _settings;
     readonly OpenOperations _intake;
     readonly Func<NodeAddress, ICanTell> _resolve;
+    readonly Bundler _bundler = Bundler.Of(Context.System);
+    readonly PartialMessages _partial = new(Context.System);
     readonly string _nodesSystem;
     readonly LeaderView _view = new();
     readonly LeaderSearch _search;
@@ -66,6 +63,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
+        _partial.Report(hasInFlight: false);
         _delivery.Send();
         CloseSession();
         foreach (var operation in _intake.Close())
@@ -130,6 +128,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case Terminated:
                 Context.Stop(Self);
                 return;
+            case AllDeadLetters { Message: MessageBundle bundle }:
+                foreach (var bundled in bundle.Messages) OnUndelivered(bundled.Message);
+                break;
             case AllDeadLetters letter:
                 OnUndelivered(letter.Message);
                 break;
@@ -214,7 +215,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     {
         BeginArrived();
         _flushing = false;
-        foreach (var (to, queries) in _nodeReads.Send(_intake.Now, _intake.Format)) _resolve(to).Tell(queries, Self);
+        foreach (var (to, queries) in _nodeReads.Send(_intake.Now, _intake.Format)) Tell(to, queries);
 
         if (!MayAskLeader(_intake.Now) || _view is not { Leader: { } leader, Address: { } address }) return;
 
@@ -234,14 +235,16 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 var attempt = new Attempt(leader, address, _view.Term, batch.Message) { SentAt = _intake.Now };
                 foreach (var (operation, requestId) in batch.Operations) _table.TakeOff(operation, requestId, attempt);
                 _search.Sent(_intake.Now);
-                _resolve(address).Tell(batch.Message, Self);
+                Tell(address, batch.Message);
             }
         }
     }
 
+    void Tell(NodeAddress to, object message) => _bundler.Tell(_resolve(to), message, Self, _intake.Format);
+
     // Older messages may be lost and hold nothing up. Half of the bytes are enough, for the next operation may not fit.
     bool MaySend(bool commands) =>
-        _table.MessagesUnderWay(commands, since: _intake.Now - _settings.SilenceBeforeProbe) < MaxPartialMessages
+        _table.MessagesUnderWay(commands, since: _intake.Now - _settings.SilenceBeforeProbe) < _partial.Limit
         || _table.Waiting(commands).Count >= _settings.MaxBatchRequests
         || _table.Waiting(commands).Bytes >= _settings.MaxBatchBytes / 2;
 
@@ -437,11 +440,12 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         if (_nodeReads.OnTime(now) || _nodeReads.HasReady
             || (MayAskLeader(now) && _requests.Exists(request => request.MayGoToLeader(now)))) ScheduleFlush();
 
+        _partial.Report(_table.HasInFlight);
         Arm(now);
     }
 
     void AskWhoLeads(NodeAddress address) =>
-        _resolve(address).Tell(new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId), Self);
+        Tell(address, new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId));
 
     Exception Late(Operation operation) => operation switch
     {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaRaft.Bundles;
 using AkkaRaft.Events;
 using AkkaRaft.Journals;
 using AkkaRaft.Protocol;
@@ -51,6 +52,8 @@ internal sealed class PeerLinks
         _log = log;
         _publish = publish;
     }
+
+    public required Bundler Bundler { get; init; }
 
     public Abilities? Abilities { get; init; }
 
@@ -110,10 +113,11 @@ internal sealed class PeerLinks
             return;
 
         // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
+        var reads = peer?.Reads ?? Formats.First;
         if (isReply && _repliesTo.TryGetValue(to, out var asker))
-            NodeAt(asker.Address).Tell(new PeerMessage(HeaderTo(to, asker.Storage), message), self);
+            Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self, reads);
         else if ((peer is null ? _former.GetValueOrDefault(to) : WayTo(to, peer)) is { } address)
-            NodeAt(address).Tell(new PeerMessage(HeaderTo(to), message), self);
+            Bundler.Tell(NodeAt(address), new PeerMessage(HeaderTo(to), message), self, reads);
     }
 
     /// <summary>
@@ -223,7 +227,8 @@ internal sealed class PeerLinks
     {
         why = QuotedError.Short(why);
         foreach (var (id, peer) in _peers)
-            NodeAt(WayTo(id, peer)).Tell(GreetingOf(HeaderTo(id), isReply: true) with { WhyStopped = why }, self);
+            Bundler.Tell(NodeAt(WayTo(id, peer)), GreetingOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
+                self, peer.Reads);
     }
 
     public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;

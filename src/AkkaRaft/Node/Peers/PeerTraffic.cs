@@ -132,8 +132,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
     string? WhatIsMissing(Greeting greeting)
     {
         if (greeting.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
-        var begun = _begunWith;
-        var last = begun.Entries is [.., var entry] ? entry.Index : begun.Base.Index;
+        var (begun, last) = (_begunWith, node.OpenedWith);
         var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
             : confirmed.Term < begun.Term ? null
             : confirmed.IsVote && begun.VotedFor != greeting.Header.From ? $"its vote of term {confirmed.Term}"

@@ -1,3 +1,5 @@
+using AkkaRaft.Dispatch;
+
 namespace AkkaRaft.Node;
 
 /// <summary>
@@ -12,6 +14,13 @@ internal sealed class Quiescence(NodeContext context, ActiveNode node)
     bool _tells;
 
     public bool Rests { get; private set; }
+
+    /// <summary>
+    /// A process with many groups spends a fifth of its time on their ticks. While it is busy, a node takes one only
+    /// when the longest interval that the settings allow has passed.
+    /// </summary>
+    public bool SkipsTick => !Rests && FewThreads.IsBusy
+        && context.Now.Monotonic - node.State.LastTick < node.State.Options.LongestTickInterval;
 
     public void Begin()
     {

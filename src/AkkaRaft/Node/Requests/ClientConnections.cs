@@ -48,10 +48,10 @@ internal sealed class ClientConnections(long most, int largestAnswer, int mostDe
         return connection;
     }
 
-    public ClientConnection Heard(IActorRef client)
+    public ClientConnection Heard(IActorRef client, int reads)
     {
         var connection = Of(client);
-        if (!connection.IsNear) connection.IsHeard = true;
+        if (!connection.IsNear) (connection.IsHeard, connection.Reads) = (true, reads);
         return connection;
     }
 

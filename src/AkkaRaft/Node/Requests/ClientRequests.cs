@@ -60,7 +60,7 @@ internal sealed class ClientRequests
     /// <summary>Refuses what this node cannot read: in the log it would stop every node at every restart.</summary>
     public void Gather(ProposeBatch batch, IActorRef client)
     {
-        _connections.Heard(client);
+        _connections.Heard(client, batch.Reads);
         foreach (var request in batch.Requests)
         {
             if (!IsHere(batch, request, client)) continue;
@@ -134,7 +134,7 @@ internal sealed class ClientRequests
 
     public void Gather(QueryBatch batch, IActorRef client)
     {
-        var connection = _connections.Heard(client);
+        var connection = _connections.Heard(client, batch.Reads);
         foreach (var request in batch.Requests)
         {
             if (!IsHere(batch, request, client)) continue;

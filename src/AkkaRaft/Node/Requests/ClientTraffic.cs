@@ -24,7 +24,9 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
         if (node.State.Role != RaftRole.Leader && !node.Transfers.HoldsRequests
             && batch is not QueryBatch { Terms.AnyNode: true })
         {
-            sender.Tell(batch.Refuse(context.Id, node.Leader, $"Node {context.Id} does not lead."));
+            // Behind the last replies: the new leader's name makes the client give up what is unanswered.
+            context.Bundler.Tell(sender, batch.Refuse(context.Id, node.Leader, $"Node {context.Id} does not lead."),
+                context.Self, Formats.First);
             return;
         }
 
@@ -59,7 +61,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
 
     public void SendReplies(LeaderHint leader)
     {
-        if (!node.Requests.Replies.Send(leader, context.Self, context.Now.Monotonic) || _hearsOfConnections) return;
+        if (!node.Requests.Replies.Send(leader, context.Bundler, context.Self, context.Now.Monotonic)
+            || _hearsOfConnections) return;
 
         // Few nodes ever have so many answers under way that a lost connection matters.
         _hearsOfConnections = true;

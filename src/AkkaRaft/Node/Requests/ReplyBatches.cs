@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Bundles;
 using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Node;
@@ -49,7 +50,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     }
 
     /// <returns>Whether a client was asked what it has taken.</returns>
-    public bool Send(LeaderHint leader, IActorRef self, TimeSpan now)
+    public bool Send(LeaderHint leader, Bundler bundler, IActorRef self, TimeSpan now)
     {
         if (_replies.Count == 0) return false;
         var asked = false;
@@ -63,10 +64,11 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
                 var to = from;
                 while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
                     bytes += SizeOf(replies[to++]);
-                client.Tell(new ClientReplyBatch(me, leader, replies.GetRange(from, to - from)), self);
+                var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from));
+                bundler.Tell(client, batch, self, connection.Reads);
                 if (connections.Sent(connection, client, bytes, now) is { } question)
                 {
-                    client.Tell(question, self);
+                    bundler.Tell(client, question, self, connection.Reads);
                     asked = true;
                 }
 

@@ -33,14 +33,16 @@ internal static class ElementsWriter
             { Version = batch.Version, Cluster = batch.Cluster, Group = batch.Group };
         (batch.Version, batch.Cluster, batch.Group) = (0, "", "");
         return Write(before, Proto.ClientRequestBatch.RequestsFieldNumber, requests,
-            static request => Overhead + request.Body.Size, ClientFormat.Write, behind: batch).Take();
+            MostBytesOf, ClientFormat.Write, behind: batch).Take();
     }
 
     public static byte[] Write(Proto.ClientReplyBatch head, IReadOnlyList<ClientReply> replies) =>
-        Write(head, Proto.ClientReplyBatch.RepliesFieldNumber, replies,
-        static reply =>
-            Overhead + (reply.Value?.Size ?? 0) + (MostBytesOfCharacter * (reply.Error?.Length ?? 0)),
-            ClientFormat.Write).Take();
+        Write(head, Proto.ClientReplyBatch.RepliesFieldNumber, replies, MostBytesOf, ClientFormat.Write).Take();
+
+    public static int MostBytesOf(ClientRequest request) => Overhead + request.Body.Size;
+
+    public static int MostBytesOf(ClientReply reply) => Overhead + (reply.Value?.Size ?? 0)
+        + (MostBytesOfCharacter * (reply.Error?.Length ?? 0)) + (reply.Failure?.Size ?? 0);
 
     static PooledBytes Write<T>(IMessage before, int field, IReadOnlyList<T> elements, Func<T, int> mostBytesOf,
         Writer<T> write, IMessage? behind = null)

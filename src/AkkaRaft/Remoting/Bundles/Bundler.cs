@@ -1,0 +1,124 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Dispatch;
+using Akka.Remote;
+using AkkaRaft.Dispatch;
+using AkkaRaft.Node;
+using AkkaRaft.Protocol;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.Bundles;
+
+/// <summary>
+/// Sends what the nodes and clients of a busy process have for another process as one message: Akka.Remote costs more
+/// per message than a small append does. While the dispatcher has little work, each message leaves at once.
+/// </summary>
+/// <remarks>Messages to one process keep their order, bundled or not.</remarks>
+internal sealed class Bundler : IExtension, IRunnable
+{
+    readonly IActorRefProvider _provider;
+    readonly int _maxBytes;
+    readonly Lock _gate = new();
+    readonly List<Outgoing> _queued = [];
+    readonly Dictionary<string, OpenBundle> _open = [];
+
+    // Formatting a path costs more than the rest of a message's way through here.
+    readonly ConditionalWeakTable<ActorPath, Place> _places = [];
+
+    Bundler(ExtendedActorSystem system)
+    {
+        _provider = system.Provider;
+        _maxBytes = (int)((system.Settings.Config.GetByteSize(RemotingChecks.FrameSizeKey) ?? 0) / 2);
+        BundleReceiver.Register(_provider);
+    }
+
+    /// <summary>From the first call on, the system also receives bundles.</summary>
+    public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
+
+    /// <summary><paramref name="reads"/> is the newest format that the receiver is known to read.</summary>
+    public void Tell(ICanTell to, object message, IActorRef? sender, int reads)
+    {
+        if (to is not RemoteActorRef remote)
+        {
+            to.Tell(message, sender);
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (_queued.Count == 0 && !FewThreads.IsBusy)
+            {
+                to.Tell(message, sender);
+                return;
+            }
+
+            _queued.Add(new Outgoing(remote, message, sender, reads >= Formats.Bundles));
+            if (_queued.Count > 1) return;
+        }
+
+        FewThreads.RunLast(this);
+    }
+
+    /// <summary>Sends all that is queued.</summary>
+    public void Run()
+    {
+        lock (_gate)
+        {
+            foreach (var next in _queued) Add(next);
+            foreach (var bundle in _open.Values) Send(bundle);
+            _queued.Clear();
+            _open.Clear();
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute() => Run();
+
+    void Add(Outgoing next)
+    {
+        var to = PlaceOf(next.To.Path);
+        if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
+        var bytes = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
+        if (!(bundle.Bytes + bytes <= _maxBytes)) Send(bundle);
+        bundle.Messages.Add(next);
+        if (bytes <= _maxBytes) bundle.Bytes += bytes.Value;
+        else Send(bundle);
+    }
+
+    void Send(OpenBundle bundle)
+    {
+        if (bundle.Messages is [var only]) only.To.Tell(only.Message, only.Sender);
+        else if (bundle.Messages is [var first, ..])
+        {
+            var messages = bundle.Messages.ConvertAll(one => new BundledMessage(PlaceOf(one.To.Path).Local,
+                PlaceOf(one.Sender!.Path).Full, (IRaftWireMessage)one.Message));
+            _provider.ResolveActorRef(PlaceOf(first.To.Path).Receiver)
+                .Tell(new MessageBundle(messages), ActorRefs.NoSender);
+        }
+
+        bundle.Messages.Clear();
+        bundle.Bytes = 0;
+    }
+
+    Place PlaceOf(ActorPath path) => _places.GetOrAdd(path, static (path, own) =>
+    {
+        var process = (path.Address.HasGlobalScope ? path.Address : own).ToString();
+        var full = path.ToSerializationFormatWithAddress(own);
+        return new Place(process, full, full[process.Length..], process + BundleReceiver.LocalPath);
+    }, _provider.DefaultAddress);
+
+    readonly record struct Outgoing(IActorRef To, object Message, IActorRef? Sender, bool MayBundle);
+
+    sealed record Place(string Process, string Full, string Local, string Receiver);
+
+    sealed class OpenBundle
+    {
+        public List<Outgoing> Messages { get; } = [];
+
+        public int Bytes { get; set; }
+    }
+
+    sealed class Provider : ExtensionIdProvider<Bundler>
+    {
+        public override Bundler CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}
