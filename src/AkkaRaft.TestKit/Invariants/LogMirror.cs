@@ -12,18 +12,22 @@ internal sealed class LogMirror
     public LogIndex? Follow(RaftLog log)
     {
         var last = log.Last.Index;
-        if (log.Base == Base && last == Last && (_entries.Count == 0 || ReferenceEquals(log[last], _entries[^1])))
+        if (log.Base == Base && last == Last && (_entries.Count == 0 || IsSame(log, last)))
             return null;
 
         var begun = BeginAt(log.Base);
         // All before an identical object is unchanged.
         var same = LogIndex.Min(last, Last);
-        while (same > Base.Index && !ReferenceEquals(log[same], _entries[PlaceOf(same)])) same = same.Previous;
+        while (same > Base.Index && !IsSame(log, same)) same = same.Previous;
         if (!begun && same == last && same == Last) return null;
         _entries.RemoveRange(PlaceOf(same) + 1, _entries.Count - PlaceOf(same) - 1);
         for (var index = same.Next; index <= last; index = index.Next) _entries.Add(log[index]);
         return same.Next;
     }
+
+    bool IsSame(RaftLog log, LogIndex index) => log.IsPacked(index)
+        ? log[index] == _entries[PlaceOf(index)]
+        : ReferenceEquals(log[index], _entries[PlaceOf(index)]);
 
     LogIndex Last => new(Base.Index.Value + _entries.Count);
 

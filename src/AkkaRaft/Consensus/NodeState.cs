@@ -24,7 +24,7 @@ internal sealed class NodeState
         CommitIndex = Applying = Applied = LastSnapshotTry = mark.Last.Index;
         Configurations = new ConfigurationHistory(mark.Last.Index, mark.Configuration, recovered.FirstConfiguration);
         Configurations.OnAppended(new AppendToLog(0, mark.Last,
-            [.. recovered.Entries.Where(entry => entry.Index > mark.Last.Index)]));
+            [.. Log.Landmarks().Where(entry => entry.Index > mark.Last.Index)]));
         SnapshotShare = Random.Fraction();
         Now = now;
         LastTick = ElectionTimerStarted = now.Monotonic;

@@ -59,4 +59,8 @@ internal sealed record LogCompacted(StorageId Storage, EntryId UpTo) : JournalEv
 internal sealed record LogRestarted(EntryId Base) : JournalEvent;
 
 /// <summary>Replaces all after <paramref name="Previous"/>: cut and write are one event (B30).</summary>
-internal sealed record EntriesAppended(EntryId Previous, IReadOnlyList<LogEntry> Entries) : JournalEvent;
+internal sealed record EntriesAppended(EntryId Previous, IReadOnlyList<LogEntry> Entries) : JournalEvent
+{
+    /// <summary>The same entries, if the event was read from bytes.</summary>
+    public PackedCommands? Packed { get; init; }
+}

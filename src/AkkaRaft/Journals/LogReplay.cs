@@ -6,7 +6,7 @@ namespace AkkaRaft.Journals;
 /// </summary>
 internal sealed class LogReplay
 {
-    readonly List<LogEntry> _entries = [];
+    readonly EntryList _entries = [];
     EntryId? _compacted;
     long? _first;
     bool _hasBegun;
@@ -36,7 +36,7 @@ internal sealed class LogReplay
             case EntriesAppended appended:
                 if (!_hasBegun && sequenceNr == 1)
                     return $"entries after {appended.Previous} are stored before the log's beginning";
-                return Append(appended.Previous, appended.Entries);
+                return Append(appended.Previous, appended.Entries, appended.Packed);
             case LogRestarted restarted:
                 Outline.Restart(restarted.Base);
                 _entries.Clear();
@@ -82,7 +82,7 @@ internal sealed class LogReplay
             : null;
     }
 
-    string? Append(EntryId previous, IReadOnlyList<LogEntry> entries)
+    string? Append(EntryId previous, IReadOnlyList<LogEntry> entries, PackedCommands? packed)
     {
         // The rest may begin with an old compaction mark whose entries are deleted.
         var wentOn = _first > 1 && previous.Index > Outline.Last.Index;
@@ -99,7 +99,7 @@ internal sealed class LogReplay
         var kept = (int)(previous.Index - Outline.Base.Index);
         Outline.Replace(previous, entries);
         _entries.RemoveRange(kept, _entries.Count - kept);
-        _entries.AddRange(entries);
+        _entries.AddRange(entries, packed);
         return null;
     }
 }

@@ -230,8 +230,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         if (Codec is not { } codec) return;
         var commands = new StoredCommands(_machine!, codec);
         var toApply = (int)Math.Max(0, applied - _recovered!.Base.Index);
-        _obsolete = commands.LastObsolete([.. _recovered.Entries.Take(toApply)], _agreed);
-        if (commands.WhyNot([.. _recovered.Entries.Skip(toApply)], _agreed) is { } why)
+        _obsolete = commands.LastObsolete(EntryList.Of(_recovered.Entries, ..toApply), _agreed);
+        if (commands.WhyNot(EntryList.Of(_recovered.Entries, toApply..), _agreed) is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"Node \"{settings.NodeId}\" refuses to start: {why}. Nothing was changed, and no data is lost.");
     }

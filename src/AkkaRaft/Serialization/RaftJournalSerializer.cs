@@ -212,7 +212,11 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         var e = Parser<Proto.EntriesAppended>.Read(parts.Head.Span);
         WireChecks.Version(e.Version);
         var previous = EntryFormat.Read(e.Previous, "previous entry");
-        return new EntriesAppended(previous, EntryFormat.Read(previous, parts.Elements));
+        var entries = EntryFormat.Read(previous, parts.Elements);
+        return new EntriesAppended(previous, entries)
+        {
+            Packed = entries is [var first, _, _, ..] ? new(first.Id, parts.Elements, EntryFormat.Read) : null,
+        };
     }
 
     static SerializationException NoEventFor(object o) =>

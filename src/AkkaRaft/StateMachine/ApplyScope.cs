@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.StateMachine;
@@ -36,6 +37,7 @@ internal sealed class ApplyScope
 
     // Not the entry's own time: a leader with a compacted log may not know the last time in it, and stamp an earlier
     // one.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Begin(LogEntry entry, ReplicatedState state)
     {
         Entry = new EntryContext(entry.Index, entry.Term, state.WallClock)

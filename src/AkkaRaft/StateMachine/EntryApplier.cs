@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using AkkaRaft.Actions;
 using AkkaRaft.Node;
 using AkkaRaft.Protocol;
@@ -11,6 +12,10 @@ namespace AkkaRaft.StateMachine;
 /// Applies committed entries: deduplicates, decodes, runs the handler, encodes its result. Like
 /// <see cref="RaftCore"/> it takes inputs and returns values, and knows no actor, clock or disk.
 /// </summary>
+/// <remarks>
+/// The methods that run for each command are optimized at their first call, here and in what they use: the replay of a
+/// million entries would be over before tiered compilation got to them.
+/// </remarks>
 internal sealed class EntryApplier(
     MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec, ActionScope actions)
 {
@@ -46,6 +51,7 @@ internal sealed class EntryApplier(
         return _output;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     void Apply(CommittedEntry committed)
     {
         var entry = committed.Entry;
@@ -72,6 +78,7 @@ internal sealed class EntryApplier(
     }
 
     // Exactly once (thesis 6.3): the session table, equal on every node, decides whether the handler runs.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     EntryResult? Apply(CommandEntry entry, CommittedEntry committed, out object? result)
     {
         result = null;
@@ -158,6 +165,7 @@ internal sealed class EntryApplier(
 
     /// <returns>The handler's result, or a <see cref="CommandFailure"/>.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "What a handler throws is its command's outcome, or a fault.")]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     object? Run(CommandEntry entry, object command, Func<object, object?>? handler = null)
     {
         handler ??= machine.Commands.Find(command, state.Version)

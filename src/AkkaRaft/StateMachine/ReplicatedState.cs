@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Actions;
 
 namespace AkkaRaft.StateMachine;
@@ -68,6 +69,7 @@ internal sealed class ReplicatedState
     public void Agree(Abilities gained) => Agreed = Agreed?.With(gained) ?? gained;
 
     /// <summary>Called before an entry is applied: what expires by its time has expired before it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Advance(LogEntry entry)
     {
         var (time, moment) = (entry.Time, entry.Moment);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
@@ -44,6 +45,7 @@ internal sealed class SessionTable : IStateSection
 
     public int Count => _sessions.Count;
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Advance(LogEntry entry, ReplicatedState state)
     {
         _now = state.Clock;
@@ -88,6 +90,7 @@ internal sealed class SessionTable : IStateSection
     }
 
     /// <summary>Whether the handler must run. The <paramref name="result"/> answers a duplicate.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public SessionVerdict Judge(SessionStamp stamp, out SessionResult? result)
     {
         result = null;
@@ -100,6 +103,7 @@ internal sealed class SessionTable : IStateSection
             : SessionVerdict.Apply;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Record(SessionStamp stamp, SessionResult result)
     {
         var session = Own(stamp.Session);

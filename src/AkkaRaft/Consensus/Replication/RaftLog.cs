@@ -6,7 +6,7 @@ namespace AkkaRaft.Consensus;
 /// </summary>
 internal sealed class RaftLog
 {
-    readonly List<LogEntry> _entries = [];
+    readonly EntryList _entries = [];
 
     long _lastWrite;
     long _lastCut;
@@ -14,7 +14,9 @@ internal sealed class RaftLog
     public RaftLog(EntryId @base, IEnumerable<LogEntry> durable)
     {
         Base = @base;
-        foreach (var entry in durable) Add(entry);
+        // The replay has checked the order within its list.
+        foreach (var entry in durable is EntryList ? durable.Take(1) : durable) Add(entry);
+        if (durable is EntryList replayed) _entries = EntryList.Of(replayed, ..);
         Durable = Last.Index;
     }
 
@@ -29,6 +31,11 @@ internal sealed class RaftLog
     public bool IsWriting => Durable < Last.Index;
 
     public LogEntry this[LogIndex index] => _entries[PlaceOf(index)];
+
+    /// <summary>Whether it is a command that each access decodes anew (<see cref="EntryList"/>).</summary>
+    public bool IsPacked(LogIndex index) => _entries.IsPacked(PlaceOf(index));
+
+    public IEnumerable<LogEntry> Landmarks() => _entries.Landmarks();
 
     /// <summary>Also finds the id of the base.</summary>
     public bool TryGetId(LogIndex index, out EntryId id)
@@ -158,7 +165,8 @@ internal sealed class RaftLog
 
     void Add(LogEntry entry)
     {
-        if (entry.Index != Last.Index.Next || entry.Term < Last.Term || entry.Term == Term.Zero)
+        var last = Last;
+        if (entry.Index != last.Index.Next || entry.Term < last.Term || entry.Term == Term.Zero)
             Invariant.Broken($"entry {entry.Id} cannot follow entry {Last}: indexes are consecutive and terms never "
                 + "fall along a log");
         _entries.Add(entry);

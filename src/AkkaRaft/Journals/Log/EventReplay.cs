@@ -15,6 +15,7 @@ internal sealed class EventReplay
     readonly EntryId? _lastEntry;
     readonly string? _damage;
     readonly string? _lost;
+    volatile Exception? _failure;
 
     EventReplay(ReplayMessages request, EventPlace[] events, EventStream stream, string? lost)
     {
@@ -43,29 +44,30 @@ internal sealed class EventReplay
             stream, lost);
     }
 
-    public void Run(ActorSystem system, IActorRef journal)
+    public void Run(ActorSystem system, IActorRef journal) => Read(step => step(), system, journal);
+
+    /// <summary>Reads and verifies the events. <paramref name="inOrder"/> runs the steps that deliver them.</summary>
+    void Read(Action<Action> inOrder, ActorSystem system, IActorRef journal)
     {
-        object outcome = new RecoverySuccess(_highest);
         DiskWait.Begin();
         try
         {
             var buffer = Array.Empty<byte>();
             var next = _first;
-            foreach (var place in _events)
+            foreach (var place in _events.TakeWhile(_ => _failure is null))
             {
-                if (place.Sequence > next) TellMissing(place.Sequence - 1, _damage!);
+                if (place.Sequence > next) Then(() => TellMissing(place.Sequence - 1, _damage!));
                 if (buffer.Length < place.Length) buffer = new byte[Math.Max(place.Length, 2 * buffer.Length)];
-                Replay(place, buffer, system);
+                Then(Read(place, buffer, system));
                 next = place.Sequence + 1;
             }
 
-            if (_damage is not null && next <= _highest) TellMissing(_highest, _damage);
-            if (_lost is not null) Tell(new MissingEvents(_lost, null, null), _highest, "");
+            if (_damage is not null && next <= _highest) Then(() => TellMissing(_highest, _damage));
+            if (_lost is not null) Then(() => Tell(new MissingEvents(_lost, null, null), _highest, ""));
         }
         catch (Exception unreadable)
         {
-            // Whatever a serializer throws.
-            outcome = new ReplayMessagesFailure(unreadable);
+            inOrder(() => _failure ??= unreadable);
         }
         finally
         {
@@ -73,27 +75,45 @@ internal sealed class EventReplay
             foreach (var segment in Segments) segment.Release();
         }
 
-        _receiver.Tell(outcome, journal);
+        inOrder(() => _receiver.Tell(
+            _failure is { } failure ? new ReplayMessagesFailure(failure) : new RecoverySuccess(_highest), journal));
+
+        void Then(Action step) => inOrder(() => Deliver(step));
     }
 
-    void Replay(EventPlace place, Span<byte> buffer, ActorSystem system)
+    // Nothing is delivered after a failure: the receiver would see a gap.
+    void Deliver(Action step)
+    {
+        try
+        {
+            if (_failure is null) step();
+        }
+        catch (Exception unreadable)
+        {
+            // Whatever a serializer throws.
+            _failure = unreadable;
+        }
+    }
+
+    /// <returns>The step that delivers the event.</returns>
+    Action Read(EventPlace place, Span<byte> buffer, ActorSystem system)
     {
         try
         {
             if (!place.TryRead(buffer, out var record))
-            {
-                TellMissing(place.Sequence, $"event {place.Sequence} of {_persistenceId} is corrupt: {place}");
-                return;
-            }
+                return () => TellMissing(place.Sequence,
+                    $"event {place.Sequence} of {_persistenceId} is corrupt: {place}");
 
             var stored = EventRecord.Read(record);
-            if (stored.Serializer == EventWriter.Rejected) return;
-            Tell(system.Serialization.Deserialize(stored.Payload.ToArray(), stored.Serializer, stored.Manifest),
-                place.Sequence, stored.Writer);
+            if (stored.Serializer == EventWriter.Rejected) return () => { };
+            var (serializer, manifest, writer) = (stored.Serializer, stored.Manifest, stored.Writer);
+            var bytes = stored.Payload.ToArray();
+            return () => Tell(system.Serialization.Deserialize(bytes, serializer, manifest), place.Sequence, writer);
         }
         catch (ReadErrorException failure)
         {
-            TellMissing(place.Sequence, $"event {place.Sequence} of {_persistenceId} cannot be read", failure);
+            return () => TellMissing(place.Sequence, $"event {place.Sequence} of {_persistenceId} cannot be read",
+                failure);
         }
     }
 
@@ -104,19 +124,37 @@ internal sealed class EventReplay
         new ReplayedMessage(new Persistent(payload, sequence, _persistenceId, null, false, ActorRefs.NoSender, writer)),
         ActorRefs.NoSender);
 
-    /// <summary>Runs one replay and ends.</summary>
+    /// <summary>
+    /// Runs one replay and ends. A child reads while this actor deserializes, so two cores share the work.
+    /// </summary>
     public sealed class Actor(EventReplay replay) : UntypedActor
     {
         public static Props Props(EventReplay replay) => Akka.Actor.Props.Create(typeof(Actor), replay);
 
+        protected override void PreStart() => Context.Watch(Context.ActorOf(
+            Akka.Actor.Props.Create(typeof(Reader), replay, Context.Parent).WithDispatcher(Context.Props.Dispatcher)));
+
+        // Terminated follows the child's last step.
+        protected override void OnReceive(object message)
+        {
+            if (message is Step step) step.Run();
+            else Context.Stop(Self);
+        }
+    }
+
+    sealed class Reader(EventReplay replay, IActorRef journal) : UntypedActor
+    {
         protected override void PreStart()
         {
-            replay.Run(Context.System, Context.Parent);
+            var parent = Context.Parent;
+            replay.Read(step => parent.Tell(new Step(step)), Context.System, journal);
             Context.Stop(Self);
         }
 
         protected override void OnReceive(object message) => Unhandled(message);
     }
+
+    sealed record Step(Action Run) : INoSerializationVerificationNeeded;
 }
 
 /// <summary>Replayed in place of events that are corrupt or gone, under the last of their numbers.</summary>

@@ -18,7 +18,10 @@ internal sealed class LogLookahead(EntryId knownCommitted)
         // A snapshot has replaced the entries that were scanned.
         if (_scanned < first) _recorded.Clear();
         for (var index = LogIndex.Max(_scanned.Next, first); index <= last; index = index.Next)
-            Scan(node.Log[index], first);
+        {
+            if (!node.Log.IsPacked(index)) Scan(node.Log[index], first);
+        }
+
         _scanned = LogIndex.Max(_scanned, last);
         if (_recorded.Count == 0 && _checksOver < first) return;
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
@@ -42,16 +41,13 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
     /// <summary>All agreements, and the first command of each kind.</summary>
-    // Runs once, over a million entries perhaps: it would end before the JIT has improved it.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     static List<LogEntry> Kinds(IReadOnlyList<LogEntry> entries)
     {
         List<LogEntry> kinds = [];
         HashSet<(int, string)> seen = [];
         (int, string)? last = null;
-        for (var (i, count) = (0, entries.Count); i < count; i++)
+        foreach (var entry in (entries as EntryList)?.Landmarks() ?? entries)
         {
-            var entry = entries[i];
             if (entry is AgreementEntry) kinds.Add(entry);
             if (entry is not CommandEntry { Command: var command }) continue;
             var kind = (command.SerializerId, command.Manifest);

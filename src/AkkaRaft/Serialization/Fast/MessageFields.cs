@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
@@ -9,6 +10,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
 {
     const int BitsOfAByte = 7;
     const int LongestVarint = 10;
+    const ulong HighBits = 0x8080808080808080;
 
     readonly ReadOnlyMemory<byte> _message = message;
     readonly ReadOnlySpan<byte> _bytes = message.Span;
@@ -27,6 +29,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
     public bool AreInOrder { get; private set; } = true;
 
     /// <summary>Skips a field that was not read.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
         if (!_isRead) Skip();
@@ -48,6 +51,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
         return (long)(zigzag >> 1) ^ -(long)(zigzag & 1);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlyMemory<byte> Bytes()
     {
         _isRead = true;
@@ -94,10 +98,21 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     ulong Varint() => _next < _bytes.Length && _bytes[_next] < 0x80 ? _bytes[_next++] : LongVarint();
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     ulong LongVarint()
     {
         var value = 0UL;
         var rest = _bytes[_next..];
+        if (BinaryPrimitives.TryReadUInt64LittleEndian(rest, out var word) && (~word & HighBits) is not 0 and var ends)
+        {
+            // Without a branch for each byte: cut the word after the number's last byte, and close the gaps.
+            _next += (BitOperations.TrailingZeroCount(ends) / 8) + 1;
+            word &= ends ^ (ends - 1);
+            word = (word & 0x007f007f007f007f) | ((word & 0x7f007f007f007f00) >> 1);
+            word = (word & 0x00003fff00003fff) | ((word & 0x3fff00003fff0000) >> 2);
+            return (word & 0x000000000fffffff) | ((word & 0x0fffffff00000000) >> 4);
+        }
+
         for (var count = 0; count < LongestVarint; count++)
         {
             if (count >= rest.Length) throw Cut();

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
@@ -9,6 +10,7 @@ internal readonly record struct MessageParts(ReadOnlyMemory<byte> Head, IReadOnl
     /// <summary>The value if the field is not repeated: the last one counts. Empty if there is none.</summary>
     public ReadOnlyMemory<byte> Last => Elements.Count > 0 ? Elements[^1] : default;
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static MessageParts Of(ReadOnlyMemory<byte> message, int number)
     {
         var tag = WireFormat.MakeTag(number, WireFormat.WireType.LengthDelimited);

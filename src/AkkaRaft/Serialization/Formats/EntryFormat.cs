@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
@@ -33,14 +34,17 @@ internal static class EntryFormat
         return new EntryId(WireChecks.Index(id.Index, what), WireChecks.Term(id.Term, what));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static LogEntry[] Read(EntryId previous, IReadOnlyList<ReadOnlyMemory<byte>> entries)
     {
         var read = new LogEntry[entries.Count];
-        for (var i = 0; i < read.Length; i++)
-            read[i] = TryReadCommand(entries[i]) ?? Read(Parser<Proto.Entry>.Read(entries[i].Span));
+        for (var i = 0; i < read.Length; i++) read[i] = Read(entries[i]);
         CheckOrder(previous, read);
         return read;
     }
+
+    public static LogEntry Read(ReadOnlyMemory<byte> entry) =>
+        TryReadCommand(entry) ?? Read(Parser<Proto.Entry>.Read(entry.Span));
 
     public static Proto.Payload Write(Payload payload) => new()
     {
@@ -59,6 +63,7 @@ internal static class EntryFormat
 
     /// <summary>Reads what our own writer wrote, without a copy: each field at most once, in order.</summary>
     /// <returns>Null for other bytes, which the generated code reads.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Payload? TryRead(ReadOnlyMemory<byte> payload, string what)
     {
         var (serializer, manifest, data, length, crc32) = (0L, "", ReadOnlyMemory<byte>.Empty, 0L, 0U);
@@ -224,6 +229,7 @@ internal static class EntryFormat
     }
 
     // Reads commands of our own writer; null for other bytes, as TryRead.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     static CommandEntry? TryReadCommand(ReadOnlyMemory<byte> entry)
     {
         var (index, term, time, format, clock) = (0L, 0L, 0L, 0L, 0L);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Protocol;
 using Google.Protobuf;
 
@@ -27,6 +28,7 @@ internal static class SessionFormat
     }
 
     /// <summary>As <see cref="EntryFormat.TryRead"/>, for a command of a session.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Payload? TryReadCommand(ReadOnlyMemory<byte> command, out SessionStamp? stamp)
     {
         var (session, sequence, lowestUnanswered) = (0L, 0L, 0L);

@@ -1,0 +1,88 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace AkkaRaft.Consensus;
+
+/// <summary>
+/// Consecutive entries. Most commands that were read from a journal stay bytes, and are decoded at each access: as
+/// objects, a long log costs a start more in garbage collection and cache misses than decoding it twice does.
+/// </summary>
+internal sealed class EntryList : IReadOnlyList<LogEntry>
+{
+    readonly List<LogEntry> _slots = [];
+
+    // The log index of the first slot.
+    long _first;
+
+    public int Count => _slots.Count;
+
+    public LogEntry this[int place] =>
+        _slots[place] is PackedCommands packed ? packed.At(_first + place) : _slots[place];
+
+    /// <summary>A copy of some of the entries; what is packed stays so.</summary>
+    public static EntryList Of(IReadOnlyList<LogEntry> entries, Range range)
+    {
+        var (from, count) = range.GetOffsetAndLength(entries.Count);
+        var copy = new EntryList();
+        if (entries is EntryList list)
+        {
+            copy._first = list._first + from;
+            copy._slots.AddRange(CollectionsMarshal.AsSpan(list._slots).Slice(from, count));
+        }
+        else copy.AddRange([.. entries.Skip(from).Take(count)]);
+        return copy;
+    }
+
+    public bool IsPacked(int place) => _slots[place] is PackedCommands;
+
+    public void Add(LogEntry entry)
+    {
+        if (_slots.Count == 0) _first = entry.Index.Value;
+        _slots.Add(entry);
+    }
+
+    /// <summary>With <paramref name="packed"/>, only landmarks and the last entry are kept as objects.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void AddRange(IReadOnlyList<LogEntry> entries, PackedCommands? packed = null)
+    {
+        HashSet<(int, string)> kinds = [];
+        (int, string)? lastKind = null;
+        for (var i = 0; i < entries.Count; i++)
+        {
+            if (packed is not null && i + 1 < entries.Count && entries[i] is CommandEntry { Command: var command }
+                && !IsNew((command.SerializerId, command.Manifest))) _slots.Add(packed);
+            else Add(entries[i]);
+        }
+
+        bool IsNew((int, string) kind) => kind != lastKind && kinds.Add((lastKind = kind).Value);
+    }
+
+    public void RemoveRange(int place, int count)
+    {
+        _slots.RemoveRange(place, count);
+        if (place == 0) _first += count;
+    }
+
+    public void Clear() => _slots.Clear();
+
+    /// <summary>
+    /// In order, and without decoding the rest: at least every entry that is no command, and the first command of each
+    /// serializer and manifest.
+    /// </summary>
+    public IEnumerable<LogEntry> Landmarks()
+    {
+        for (var place = 0; place < _slots.Count; place++)
+        {
+            // The landmarks of an event that began before this list may be gone.
+            if (_slots[place] is not PackedCommands packed || packed.Index.Value < _first) yield return this[place];
+        }
+    }
+
+    public IEnumerator<LogEntry> GetEnumerator()
+    {
+        for (var place = 0; place < _slots.Count; place++) yield return this[place];
+    }
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}
