@@ -1,6 +1,8 @@
 using System.CommandLine;
 using AkkaRaft.Benchmarks.Contenders;
 using AkkaRaft.Benchmarks.Contenders.DotNext;
+using AkkaRaft.Benchmarks.Contenders.Kommander;
+using AkkaRaft.Benchmarks.Contenders.Libraries;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Contenders.Today;
 using AkkaRaft.Benchmarks.Floors;
@@ -15,7 +17,7 @@ namespace AkkaRaft.Benchmarks;
 internal static class BenchmarkCommands
 {
     public static RootCommand Root() => new("Measures AkkaRaft beside what else could be used.") { Compare(), FailOvers(), Micro(), One(), Client(), Node(), DotNextNode(), Floors(), FloorProcess(), TodayNode(),
-        Bars.BarCommands.Bar() };
+        KommanderNode(), Bars.BarCommands.Bar() };
 
     static Command Micro()
     {
@@ -79,17 +81,24 @@ internal static class BenchmarkCommands
 
     static Command DotNextNode()
     {
-        var place = new Argument<int>("place");
-        var peers = new Argument<string>("peers");
-        var endpoints = new Argument<string>("endpoints");
-        var folder = new Argument<string>("folder");
         var followersFlush = new Argument<bool>("followers-flush");
         var lower = new Argument<int>("lower-election-timeout");
         var upper = new Argument<int>("upper-election-timeout");
-        var command = new Command("dotnext-node", "A node of dotNext; started by the others.") { place, peers, endpoints, folder, followersFlush, lower, upper };
+        var own = new Argument<string>("node");
+        var command = new Command(DotNextNodeProgram.Command, "A node of dotNext; started by the others.")
+            { followersFlush, lower, upper, own };
         command.Hidden = true;
-        command.SetAction((parsed, _) => DotNextNodeProgram.Run(parsed.GetValue(place), parsed.GetValue(peers)!, parsed.GetValue(endpoints)!, parsed.GetValue(folder)!,
+        command.SetAction((parsed, _) => DotNextNodeProgram.Run(LibraryNode.Parse(parsed.GetValue(own)!),
             parsed.GetValue(followersFlush), parsed.GetValue(lower), parsed.GetValue(upper)));
+        return command;
+    }
+
+    static Command KommanderNode()
+    {
+        var own = new Argument<string>("node");
+        var command = new Command(KommanderNodeProgram.Command, "A node of Kommander; started by the others.") { own };
+        command.Hidden = true;
+        command.SetAction((parsed, _) => KommanderNodeProgram.Run(LibraryNode.Parse(parsed.GetValue(own)!)));
         return command;
     }
 

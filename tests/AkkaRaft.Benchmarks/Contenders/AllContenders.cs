@@ -1,5 +1,6 @@
 using AkkaRaft.Benchmarks.Contenders.DotNext;
 using AkkaRaft.Benchmarks.Contenders.Etcd;
+using AkkaRaft.Benchmarks.Contenders.Kommander;
 using AkkaRaft.Benchmarks.Contenders.Nats;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Contenders.Today;
@@ -8,13 +9,19 @@ namespace AkkaRaft.Benchmarks.Contenders;
 
 internal static class AllContenders
 {
-    public static IReadOnlyList<IContender> InOrder { get; } = [new RaftContender(), new EtcdContender(), new DotNextContender(followersFlush: false), new DotNextContender(followersFlush: true), new NatsContender(), new SingletonContender(), new DistributedDataContender()];
+    public static IReadOnlyList<IContender> InOrder { get; } =
+    [
+        new RaftContender(), new EtcdContender(), new DotNextContender(followersFlush: false),
+        new DotNextContender(followersFlush: true), new KommanderContender(), new NatsContender(),
+        new SingletonContender(), new DistributedDataContender(),
+    ];
 
     /// <summary>Not in the comparison of all; it has its own bar.</summary>
     public static IContender Coordination { get; } =
         new RaftContender(CoordinationClient.Machine, $"bench.machine = {CoordinationClient.Machine}");
 
-    public static IContender Named(string name) => InOrder.Append(Coordination)
+    public static IContender Named(string name) => InOrder
+        .Append(Coordination)
         .FirstOrDefault(contender => contender.Name == name)
         ?? throw new ArgumentException($"There is no contender \"{name}\"; there are {string.Join(", ", InOrder.Select(contender => contender.Name))}.");
 }

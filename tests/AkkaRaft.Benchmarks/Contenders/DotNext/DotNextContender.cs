@@ -1,3 +1,5 @@
+using AkkaRaft.Benchmarks.Contenders.Libraries;
+
 namespace AkkaRaft.Benchmarks.Contenders.DotNext;
 
 /// <summary>DotNext.Net.Cluster with a small protocol of ours for clients, since it has none.</summary>
@@ -8,6 +10,8 @@ namespace AkkaRaft.Benchmarks.Contenders.DotNext;
 internal sealed class DotNextContender(bool followersFlush, int lowerElectionTimeout = 1000, int upperElectionTimeout = 2000) : IContender
 {
     public bool FollowersFlush => followersFlush;
+
+    public DelayRelay? Relay { get; init; }
 
     public string Name => followersFlush ? "dotnext-sync" : "dotnext";
 
@@ -24,7 +28,8 @@ internal sealed class DotNextContender(bool followersFlush, int lowerElectionTim
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
-    public async Task<IContenderCluster> Start(string folder, int nodes) => await DotNextCluster.Start(folder, nodes, followersFlush, lowerElectionTimeout, upperElectionTimeout);
+    public async Task<IContenderCluster> Start(string folder, int nodes) => await LibraryCluster.Start(folder, nodes,
+        Relay, DotNextNodeProgram.Command, $"{followersFlush}", $"{lowerElectionTimeout}", $"{upperElectionTimeout}");
 
-    public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new DotNextStoreClient(endpoints));
+    public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new ValueClient(endpoints));
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using AkkaRaft.Benchmarks.Contenders.Libraries;
 using AkkaRaft.Benchmarks.Workers;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
@@ -8,28 +9,31 @@ namespace AkkaRaft.Benchmarks.Contenders.DotNext;
 
 internal static class DotNextNodeProgram
 {
+    public const string Command = "dotnext-node";
+
     // Each file of a log is flushed by itself. The default, a page, has room for 15 of our entries: with 1000 in flight
     // it was always slower.
     const int ChunkBytes = 1 << 20;
 
-    /// <summary><paramref name="peers"/> are for the nodes, <paramref name="endpoints"/> for clients.</summary>
-    public static async Task<int> Run(int place, string peers, string endpoints, string folder, bool followersFlush, int lowerElectionTimeout, int upperElectionTimeout)
+    public static async Task<int> Run(LibraryNode own, bool followersFlush, int lowerElectionTimeout,
+        int upperElectionTimeout)
     {
-        IPEndPoint[] members = [.. peers.Split(',').Select(IPEndPoint.Parse)];
-        await using var machine = new StoredValues(new DirectoryInfo(Path.Combine(folder, "snapshots")));
+        IPEndPoint[] members = [.. own.Members.Select(port => new IPEndPoint(IPAddress.Loopback, port))];
+        await using var machine = new StoredValues(new DirectoryInfo(Path.Combine(own.Folder, "snapshots")));
         await machine.RestoreAsync();
 
         var options = new WriteAheadLog.Options
         {
-            Location = Path.Combine(folder, "log"),
+            Location = Path.Combine(own.Folder, "log"),
             ChunkSize = ChunkBytes,
             // Private memory flushes faster, but unflushed entries do not outlive a kill -9.
             MemoryManagement = followersFlush ? WriteAheadLog.MemoryManagementStrategy.PrivateMemory : WriteAheadLog.MemoryManagementStrategy.SharedMemory,
         };
         await using var log = followersFlush ? new FlushedLog(options, machine) : new WriteAheadLog(options, machine);
 
-        var configuration = new RaftCluster.TcpConfiguration(members[place])
+        var configuration = new RaftCluster.TcpConfiguration(new IPEndPoint(IPAddress.Loopback, own.PeerPort))
         {
+            PublicEndPoint = members[own.Place],
             ConfigurationStorage = null,
             LowerElectionTimeout = lowerElectionTimeout,
             UpperElectionTimeout = upperElectionTimeout,
@@ -39,7 +43,7 @@ internal static class DotNextNodeProgram
         initial.Build();
 
         using var node = new RaftCluster(configuration) { AuditTrail = log };
-        using var server = new ValueServer(IPEndPoint.Parse(endpoints.Split(',')[place]), node, machine);
+        using var server = new ValueServer(own.ClientPort, new DotNextReplica(node, machine.Values));
         await node.StartAsync();
         await node.Readiness;
         await WorkerProgram.Serve(null);

@@ -12,8 +12,7 @@ internal sealed class StoredValues(DirectoryInfo location) : SimpleStateMachine(
 
     readonly KeptValues _values = new();
 
-    /// <summary>From any thread.</summary>
-    public ReadOnlyMemory<byte> this[int key] => _values[key];
+    public KeptValues Values => _values;
 
     protected override ValueTask<bool> ApplyAsync(LogEntry entry, CancellationToken token)
     {

@@ -13,22 +13,27 @@ internal sealed class EtcdCluster : ProcessCluster<ServerProcess>
     readonly string _folder;
     readonly IReadOnlyList<string> _timing;
     readonly int _firstPort;
+    readonly int[] _bound;
     readonly EtcdStoreClient _client;
 
-    EtcdCluster(string program, string folder, int nodes, IReadOnlyList<string> timing, int firstPort, string endpoints, EtcdStoreClient client) : base(nodes, endpoints, client)
+    EtcdCluster(string program, string folder, int nodes, IReadOnlyList<string> timing, int firstPort,
+        DelayRelay? relay, string endpoints, EtcdStoreClient client) : base(nodes, endpoints, client)
     {
         _program = program;
         _folder = folder;
         _timing = timing;
         _firstPort = firstPort;
+        _bound = [.. Enumerable.Range(firstPort, 2 * nodes).Select(relay.PortToBind)];
         _client = client;
     }
 
-    public static Task<EtcdCluster> Start(string program, string folder, int nodes, IReadOnlyList<string> timing)
+    public static Task<EtcdCluster> Start(string program, string folder, int nodes, IReadOnlyList<string> timing,
+        DelayRelay? relay)
     {
         var port = FreePorts.InARow(2 * nodes);
         var endpoints = string.Join(',', Enumerable.Range(0, nodes).Select(node => ClientAddress(port, node)));
-        return StartAll(new EtcdCluster(program, folder, nodes, timing, port, endpoints, new EtcdStoreClient(endpoints)));
+        return StartAll(
+            new EtcdCluster(program, folder, nodes, timing, port, relay, endpoints, new EtcdStoreClient(endpoints)));
     }
 
     public override Task<int> Leader() => _client.Leader();
@@ -44,9 +49,9 @@ internal sealed class EtcdCluster : ProcessCluster<ServerProcess>
             {
                 $"--name={Id(node)}",
                 $"--data-dir={Path.Combine(_folder, Id(node))}",
-                $"--listen-client-urls=http://{ClientAddress(_firstPort, node)}",
+                $"--listen-client-urls=http://127.0.0.1:{_bound[2 * node]}",
                 $"--advertise-client-urls=http://{ClientAddress(_firstPort, node)}",
-                $"--listen-peer-urls=http://{PeerAddress(node)}",
+                $"--listen-peer-urls=http://127.0.0.1:{_bound[2 * node + 1]}",
                 $"--initial-advertise-peer-urls=http://{PeerAddress(node)}",
                 $"--initial-cluster={string.Join(',', Enumerable.Range(0, Nodes.Count).Select(other => $"{Id(other)}=http://{PeerAddress(other)}"))}",
                 $"--quota-backend-bytes={Quota}",

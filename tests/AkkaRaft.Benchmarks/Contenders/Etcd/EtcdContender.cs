@@ -10,6 +10,8 @@ internal sealed class EtcdContender(int? heartbeat = null, int? electionTimeout 
     // Its first line is "etcd Version: 3.4.23".
     static readonly Lazy<string> s_version = new(() => ServerProcess.Version(s_program.Value!));
 
+    public DelayRelay? Relay { get; init; }
+
     public string Name => "etcd";
 
     public string Title => s_program.Value is null ? "etcd" : $"etcd {s_version.Value}";
@@ -25,7 +27,7 @@ internal sealed class EtcdContender(int? heartbeat = null, int? electionTimeout 
         List<string> timing = [];
         if (heartbeat is { } interval) timing.Add($"--heartbeat-interval={interval}");
         if (electionTimeout is { } timeout) timing.Add($"--election-timeout={timeout}");
-        return await EtcdCluster.Start(s_program.Value!, folder, nodes, timing);
+        return await EtcdCluster.Start(s_program.Value!, folder, nodes, timing, Relay);
     }
 
     public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new EtcdStoreClient(endpoints));

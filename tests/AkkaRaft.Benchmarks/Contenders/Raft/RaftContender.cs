@@ -9,6 +9,8 @@ namespace AkkaRaft.Benchmarks.Contenders.Raft;
 /// <summary>Ours with its defaults; <c>settings</c> is HOCON over them.</summary>
 internal sealed class RaftContender(string name = "akkaraft", string settings = "") : IContender
 {
+    public DelayRelay? Relay { get; init; }
+
     public string Name => name;
 
     public string Settings => settings;
@@ -19,7 +21,8 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
-    public async Task<IContenderCluster> Start(string folder, int nodes) => await RaftCluster.Start(this, folder, nodes, settings);
+    public async Task<IContenderCluster> Start(string folder, int nodes) =>
+        await RaftCluster.Start(this, folder, nodes, settings, Relay);
 
     public Task<IStoreClient> Connect(string endpoints)
     {
@@ -39,9 +42,10 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
 {
     readonly string _folder;
-    readonly string _settings;
+    readonly string[] _settings;
 
-    RaftCluster(string folder, int nodes, string settings, string endpoints, RaftStoreClient client) : base(nodes, endpoints, client)
+    RaftCluster(string folder, string[] settings, string endpoints, RaftStoreClient client)
+        : base(settings.Length, endpoints, client)
     {
         _folder = folder;
         _settings = settings;
@@ -52,17 +56,22 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
 
     public string DataFolder(int node) => Path.Combine(_folder, $"node-{node + 1}");
 
-    public static async Task<RaftCluster> Start(IContender contender, string folder, int nodes, string settings)
+    public static async Task<RaftCluster> Start(IContender contender, string folder, int nodes, string settings,
+        DelayRelay? relay = null)
     {
         var port = FreePorts.InARow(nodes);
         var endpoints = string.Join(',', Enumerable.Range(1, nodes).Select(id => string.Create(CultureInfo.InvariantCulture, $"{id}=127.0.0.1:{port + id - 1}")));
-        return await StartAll(new RaftCluster(folder, nodes, settings, endpoints, (RaftStoreClient)await contender.Connect(endpoints)));
+        var ofNodes = Enumerable.Range(port, nodes).Select(known => relay is null ? settings
+            : $"{settings}\nakka.remote.dot-netty.tcp {{ public-port = {known}, port = {relay.Add(known)} }}");
+        var client = (RaftStoreClient)await contender.Connect(endpoints);
+        return await StartAll(new RaftCluster(folder, [.. ofNodes], endpoints, client));
     }
 
     public override async Task<int> Leader() => int.Parse((await Client.FindLeader(TimeSpan.FromSeconds(30))).Node.Value, CultureInfo.InvariantCulture) - 1;
 
     protected override Task<WorkerProcess> StartNode(int node) =>
-        WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"), ["node", $"{node + 1}", Endpoints, DataFolder(node), _settings]);
+        WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"),
+            ["node", $"{node + 1}", Endpoints, DataFolder(node), _settings[node]]);
 }
 
 internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : IStoreClient

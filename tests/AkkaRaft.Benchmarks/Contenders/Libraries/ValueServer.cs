@@ -1,21 +1,18 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using DotNext.Net.Cluster.Consensus.Raft;
 
-namespace AkkaRaft.Benchmarks.Contenders.DotNext;
+namespace AkkaRaft.Benchmarks.Contenders.Libraries;
 
 internal sealed class ValueServer : IDisposable
 {
     readonly TcpListener _listener;
-    readonly IRaftCluster _node;
-    readonly StoredValues _values;
+    readonly IReplica _node;
 
-    public ValueServer(IPEndPoint address, IRaftCluster node, StoredValues values)
+    public ValueServer(int port, IReplica node)
     {
         _node = node;
-        _values = values;
-        _listener = new TcpListener(address);
+        _listener = new TcpListener(IPAddress.Loopback, port);
         _listener.Start();
         _ = Accept();
     }
@@ -48,7 +45,7 @@ internal sealed class ValueServer : IDisposable
                         _ = Read(connection, id, BinaryPrimitives.ReadInt32LittleEndian(body));
                         break;
                     default:
-                        connection.Send(id, (byte)ValueAnswer.Done, [(byte)Standing()]);
+                        _ = Status(connection, id);
                         break;
                 }
             });
@@ -60,7 +57,7 @@ internal sealed class ValueServer : IDisposable
         var answer = ValueAnswer.NotDone;
         try
         {
-            await _node.ReplicateAsync(command).ConfigureAwait(false);
+            await _node.Replicate(command).ConfigureAwait(false);
             answer = ValueAnswer.Done;
         }
         catch (Exception problem)
@@ -75,9 +72,8 @@ internal sealed class ValueServer : IDisposable
     {
         try
         {
-            // On a follower the barrier would ask the leader; our clients do that themselves.
-            await _node.ApplyReadBarrierAsync().ConfigureAwait(false);
-            connection.Send(id, (byte)ValueAnswer.Done, _values[key].Span);
+            await _node.ReadBarrier().ConfigureAwait(false);
+            connection.Send(id, (byte)ValueAnswer.Done, _node.Values[key]);
         }
         catch (Exception problem)
         {
@@ -86,11 +82,14 @@ internal sealed class ValueServer : IDisposable
         }
     }
 
-    NodeStanding Standing() => !_node.LeadershipToken.IsCancellationRequested ? NodeStanding.Leads : _node.Leader is null ? NodeStanding.Lost : NodeStanding.Follows;
-
-    // Clients that look for the leader expect refusals.
-    static void Note(Exception problem)
+    async Task Status(FrameConnection connection, int id)
     {
-        if (problem is not (global::DotNext.Net.Cluster.Consensus.Raft.NotLeaderException or OperationCanceledException)) Console.Error.WriteLine(problem);
+        var standing = await _node.Standing();
+        connection.Send(id, (byte)ValueAnswer.Done, [(byte)standing]);
+    }
+
+    void Note(Exception problem)
+    {
+        if (!_node.IsRefusal(problem)) Console.Error.WriteLine(problem);
     }
 }

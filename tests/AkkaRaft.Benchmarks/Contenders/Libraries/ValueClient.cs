@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 
-namespace AkkaRaft.Benchmarks.Contenders.DotNext;
+namespace AkkaRaft.Benchmarks.Contenders.Libraries;
 
-internal sealed class DotNextStoreClient : IStoreClient
+internal sealed class ValueClient : IStoreClient
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
@@ -13,7 +13,8 @@ internal sealed class DotNextStoreClient : IStoreClient
     Task? _search;
     int _leader;
 
-    public DotNextStoreClient(string endpoints) => _nodes = [.. endpoints.Split(',').Select(address => new ValueNode(IPEndPoint.Parse(address)))];
+    public ValueClient(string endpoints) =>
+        _nodes = [.. endpoints.Split(',').Select(address => new ValueNode(IPEndPoint.Parse(address)))];
 
     public Task Write(int key, ReadOnlyMemory<byte> value) => Insist(ValueRequest.Write, key, value);
 
@@ -29,7 +30,7 @@ internal sealed class DotNextStoreClient : IStoreClient
             await Task.Delay(s_pause);
         }
 
-        throw new TimeoutException($"No node of dotNext has led for {s_patience.TotalSeconds:0} s.");
+        throw new TimeoutException($"No node has led for {s_patience.TotalSeconds:0} s.");
     }
 
     public ValueTask DisposeAsync()
@@ -43,7 +44,8 @@ internal sealed class DotNextStoreClient : IStoreClient
         var begun = Stopwatch.GetTimestamp();
         while (!await _nodes[Volatile.Read(ref _leader)].Ask(request, key, value).ConfigureAwait(false))
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_patience) throw new TimeoutException($"No node of dotNext has done a {request} for {s_patience.TotalSeconds:0} s.");
+            if (Stopwatch.GetElapsedTime(begun) > s_patience)
+                throw new TimeoutException($"No node has done a {request} for {s_patience.TotalSeconds:0} s.");
             await Search().ConfigureAwait(false);
         }
     }

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Benchmarks.Contenders.DotNext;
+namespace AkkaRaft.Benchmarks.Contenders.Libraries;
 
 /// <summary>The connection is made anew when needed.</summary>
 internal sealed class ValueNode : IDisposable

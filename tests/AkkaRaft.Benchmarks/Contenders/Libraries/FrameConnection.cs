@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Benchmarks.Contenders.DotNext;
+namespace AkkaRaft.Benchmarks.Contenders.Libraries;
 
 internal enum ValueRequest : byte
 {
