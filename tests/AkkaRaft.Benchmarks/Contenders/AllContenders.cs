@@ -3,6 +3,7 @@ using AkkaRaft.Benchmarks.Contenders.Etcd;
 using AkkaRaft.Benchmarks.Contenders.Kommander;
 using AkkaRaft.Benchmarks.Contenders.Nats;
 using AkkaRaft.Benchmarks.Contenders.Raft;
+using AkkaRaft.Benchmarks.Contenders.Template;
 using AkkaRaft.Benchmarks.Contenders.Today;
 
 namespace AkkaRaft.Benchmarks.Contenders;
@@ -21,7 +22,7 @@ internal static class AllContenders
         new RaftContender(CoordinationClient.Machine, $"bench.machine = {CoordinationClient.Machine}");
 
     public static IContender Named(string name) => InOrder
-        .Append(Coordination)
+        .Concat([Coordination, new TemplateContender(isTuned: false), new TemplateContender(isTuned: true)])
         .FirstOrDefault(contender => contender.Name == name)
         ?? throw new ArgumentException($"There is no contender \"{name}\"; there are {string.Join(", ", InOrder.Select(contender => contender.Name))}.");
 }

@@ -21,7 +21,12 @@ internal static class ThisProgram
         if (Path.GetFileNameWithoutExtension(start.FileName) == "dotnet")
             start.ArgumentList.Add(OtherBuild.Value ?? typeof(ThisProgram).Assembly.Location);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
-        foreach (var (name, value) in s_runtime) start.Environment.TryAdd(name, value);
+        Tune(start);
         return start;
+    }
+
+    public static void Tune(ProcessStartInfo start)
+    {
+        foreach (var (name, value) in s_runtime) start.Environment.TryAdd(name, value);
     }
 }
