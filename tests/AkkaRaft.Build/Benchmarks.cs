@@ -32,8 +32,10 @@ internal sealed class Benchmarks(Shell shell, Installer installer)
     static Needs NeedsOf(string[] arguments) => arguments[0] switch
     {
         "floors" => Needs.None,
-        "compare" => Needs.IpRoute | Needs.Etcd | Needs.Nats,
-        _ => Needs.IpRoute | (arguments.Any(word => word is "etcd" or "coordination") ? Needs.Etcd : Needs.None)
+        "compare" => Needs.IpRoute | Needs.Etcd | Needs.Nats
+            | (arguments.Contains("--full") ? Needs.PostgreSql : Needs.None),
+        _ => Needs.IpRoute
+            | (arguments.Intersect(["etcd", "coordination", "delay", "large-values"]).Any() ? Needs.Etcd : Needs.None)
             | (arguments.Contains("persistence") ? Needs.PostgreSql : Needs.None)
             | (arguments.Contains("nats") ? Needs.Nats : Needs.None),
     };

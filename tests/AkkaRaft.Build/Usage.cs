@@ -13,15 +13,17 @@ internal static class Usage
                                  they count as failed
           smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint
           bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
-          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (an hour)
+          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (two hours)
           bench one NAME [OPTIONS]
-                                 load one of akkaraft, etcd, dotnext, dotnext-sync, nats, akka-singleton, akka-ddata
+                                 load one of akkaraft, etcd, dotnext, dotnext-sync, kommander, nats, akka-singleton,
+                                 akka-ddata
           bench fail-over NAME [OPTIONS]
                                  kill its leader repeatedly, and measure the time to the next acknowledged write
           bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
           bench bar NAME [OPTIONS]
                                  measure recovery, snapshot, sizes, tls, tables, actions, coordination,
-                                 leases, persistence, large-journal, idle, groups, allocations
+                                 leases, persistence, large-journal, idle, groups, allocations, kommander, delay,
+                                 large-values, template
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak

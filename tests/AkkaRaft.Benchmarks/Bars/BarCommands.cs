@@ -8,7 +8,7 @@ internal static class BarCommands
     public static Command Bar() =>
         new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
-            Persistence(), LargeJournal(), Allocations(), Process() };
+            Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(), Process() };
 
     static Command Recovery()
     {
@@ -55,6 +55,23 @@ internal static class BarCommands
             { DefaultValueFactory = _ => LargeJournalBar.Millions, Description = "Million events of 256 bytes." };
         return New(OwnBar.LargeJournal, "A node with a journal beyond its memory: its memory, rate and restart.",
             [millions], (run, parsed) => LargeJournalBar.Measure(run, Math.Max(1, parsed.GetValue(millions))));
+    }
+
+    static Command Kommander() => New(OwnBar.Kommander, "Writes beside Kommander's batched ones.", [],
+        (run, _) => PeerBars.Kommander(run));
+
+    static Command Delay() => New(OwnBar.Delay, "2 ms of round-trip delay, beside etcd, dotNext and Kommander.", [],
+        (run, _) => PeerBars.Delay(run));
+
+    static Command LargeValues() => New(OwnBar.LargeValues, "Values of 16 KiB, beside etcd, dotNext and Kommander.", [],
+        (run, _) => PeerBars.LargeValues(run));
+
+    static Command Template()
+    {
+        var kept = new Option<string?>("--services")
+            { Description = "A folder outside the checkout that keeps the published services, for the next run." };
+        return New(OwnBar.Template, "The service of dotnet new akkaraft as published, beside the same one tuned.",
+            [kept], (run, parsed) => TemplateBar.Measure(run, parsed.GetValue(kept)));
     }
 
     static Command Builds()

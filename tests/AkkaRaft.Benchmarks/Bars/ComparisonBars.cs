@@ -8,6 +8,7 @@ internal static class ComparisonBars
 {
     const string Etcd = "etcd";
     const string DotNextSync = "dotnext-sync";
+    const string Kommander = "kommander";
 
     const double MedianFailOver = 1.3;
     const double LateFailOver = FailOverResult.Late;
@@ -19,8 +20,10 @@ internal static class ComparisonBars
     [
         Faster(result, Work.Writes1000, 7, Etcd),
         Faster(result, Work.Writes1000, 1.7, DotNextSync),
+        Faster(result, Work.Writes1000, PeerBars.KommanderGoal, Kommander),
         Faster(result, Work.Writes100, 5, Etcd),
         Faster(result, Work.Writes100, 2, DotNextSync),
+        Faster(result, Work.Writes100, PeerBars.KommanderGoal, Kommander),
         Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.7, Etcd),
         Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, DotNextSync),
         Sooner(result, Work.HalfOfEtcd, "p99", measured => measured.P99, 0.7, Etcd),

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>A bar that needs no peer.</summary>
+/// <summary>A bar that starts its own processes, apart from the comparison of all contenders.</summary>
 internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarRun, Task<IReadOnlyList<BarResult>>> Measure)
 {
     public const int RecoveryEntries = 1_000_000;
@@ -30,7 +30,7 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Persistence { get; } = new("persistence", 5, 3, PersistenceBar.Measure);
 
-    /// <summary>Not in <see cref="All"/>: it needs more than 10 GB of disk.</summary>
+    /// <summary>It needs 12 GB of disk.</summary>
     public static OwnBar LargeJournal { get; } =
         new("large-journal", 1, 0, run => LargeJournalBar.Measure(run, LargeJournalBar.Millions));
 
@@ -40,8 +40,17 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
 
     public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
+    /// <summary>Not in <see cref="All"/>: the comparison of all contenders has the same rows.</summary>
+    public static OwnBar Kommander { get; } = new("kommander", 5, 3, PeerBars.Kommander);
+
+    public static OwnBar Delay { get; } = new("delay", 5, 1.5, PeerBars.Delay);
+
+    public static OwnBar LargeValues { get; } = new("large-values", 5, 1.5, PeerBars.LargeValues);
+
+    public static OwnBar Template { get; } = new("template", 5, 3, run => TemplateBar.Measure(run));
+
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
-        Coordination, Leases, Persistence, Idle, Groups];
+        Coordination, Leases, Persistence, Idle, Groups, Delay, LargeValues, Template, LargeJournal];
 
     /// <summary>Writes under way; the bar is for the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -25,6 +25,9 @@ internal sealed record LoadRequest(LoadKind Kind, int InFlight, double Rate, Tim
 
     public const int Keys = 1000;
 
+    /// <summary>Of each value that is written.</summary>
+    public int Bytes { get; init; } = ValueBytes;
+
     /// <summary>For a fail-over's time-line.</summary>
     public bool KeepTimes { get; init; }
 }

@@ -13,7 +13,7 @@ internal sealed class LoadRunner
     readonly IStoreClient _store;
     readonly LoadRequest _request;
     readonly LongConcurrentHistogram _latencies = Histograms.New();
-    readonly byte[] _value = new byte[LoadRequest.ValueBytes];
+    readonly byte[] _value;
     readonly List<long> _times = [];
     long _measureFrom;
     long _measureUntil;
@@ -28,6 +28,7 @@ internal sealed class LoadRunner
     {
         _store = store;
         _request = request;
+        _value = new byte[request.Bytes];
         Random.Shared.NextBytes(_value);
     }
 

@@ -1,0 +1,101 @@
+using AkkaRaft.Benchmarks.Comparing;
+using AkkaRaft.Benchmarks.Contenders;
+using AkkaRaft.Benchmarks.Load;
+
+namespace AkkaRaft.Benchmarks.Bars;
+
+/// <summary>
+/// Clusters of three nodes take turns, while the others are paused. The first is compared with each peer. A peer that
+/// is missing or fails is reported so, and the others go on.
+/// </summary>
+internal sealed class SideBySide(BarRun run, params IContender[] contenders) : IAsyncDisposable
+{
+    readonly Dictionary<IContender, RunningContender> _running = [];
+    readonly Dictionary<IContender, string> _missing = [];
+
+    public async Task<IReadOnlyList<BarResult>> Compare(params Row[] rows)
+    {
+        foreach (var contender in contenders.Where(one => !_running.ContainsKey(one)))
+            await Try(contender, () => Start(contender));
+        var figures = contenders.ToDictionary(contender => contender, _ => new List<double[]>());
+        for (var round = 1; round <= run.Rounds; round++)
+        {
+            for (var turn = 0; turn < contenders.Length; turn++)
+            {
+                var contender = contenders[(turn + round) % contenders.Length];
+                await Try(contender, async () => figures[contender].Add(await Round(_running[contender], rows, round)));
+            }
+        }
+
+        return [.. rows.SelectMany((row, place) => contenders.Skip(1).Select(peer => Result(row, place, peer)))];
+
+        BarResult Result(Row row, int place, IContender peer) => _missing.TryGetValue(peer, out var why)
+            ? new BarResult($"{row.Name}, beside {peer.Title}", "", $"missing: {why}", null)
+            : BarResult.Beside(peer.Title, row.Name, row.Goal,
+                [.. figures[contenders[0]].Zip(figures[peer], (ours, theirs) => (ours[place], theirs[place]))],
+                isLatency: row.Percentile is not null);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var running in _running.Values) await running.DisposeAsync();
+    }
+
+    async Task Try(IContender contender, Func<Task> work)
+    {
+        if (_missing.ContainsKey(contender)) return;
+        try
+        {
+            await work();
+        }
+        catch (Exception problem) when (contender != contenders[0])
+        {
+            run.Say($"{contender.Title} is missing: {problem.Message}");
+            _missing[contender] = problem.Message.Split('\n')[0].TrimEnd();
+        }
+
+        _running.GetValueOrDefault(contender)?.Pause();
+    }
+
+    async Task Start(IContender contender)
+    {
+        if (await contender.WhyMissing() is { } why) throw new InvalidOperationException(why);
+        run.Say($"starts and warms up {contender.Title}");
+        _running[contender] = await RunningContender.Start(contender, Path.Combine(run.Folder, contender.Name));
+        await _running[contender].WarmUp(run.Measured * 5);
+    }
+
+    async Task<double[]> Round(RunningContender running, Row[] rows, int round)
+    {
+        await running.Resume();
+        var figures = new double[rows.Length];
+        foreach (var (place, row) in rows.Index())
+        {
+            var warmUp = round == 1 ? run.Measured * 2 : run.Measured / 4;
+            var report = await running.Client.Run(
+                new LoadRequest(row.Kind, row.InFlight, row.Rate, warmUp, run.Measured) { Bytes = row.Bytes });
+            if (report.Failed > 0 || report.Done == 0)
+            {
+                throw new InvalidOperationException(
+                    $"{running.Contender.Title} failed in {row.Name}: {report.FirstFailure ?? "no answer in time"}");
+            }
+
+            figures[place] = row.Percentile is { } percent
+                ? Histograms.Decode(report.Histogram).Percentile(percent)
+                : report.PerSecond;
+            run.Say($"round {round}, {running.Contender.Title}, {row.Name}: {figures[place]:0.#}");
+        }
+
+        return figures;
+    }
+
+    /// <summary>Operations per second, or with <c>Percentile</c> their latency. <c>Goal</c> is a ratio.</summary>
+    public sealed record Row(string Name, LoadKind Kind, int InFlight, double? Goal = null)
+    {
+        public double Rate { get; init; }
+
+        public double? Percentile { get; init; }
+
+        public int Bytes { get; init; } = LoadRequest.ValueBytes;
+    }
+}
