@@ -12,7 +12,7 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// <summary>
 /// All clusters live from beginning to end, so that each is warm. One at a time has work, the others are stopped
 /// (SIGSTOP), in rounds whose order turns, so that other load on this machine meets all. <c>keep</c> gets the results
-/// after each part, since the whole takes an hour.
+/// after each part, since the whole takes hours.
 /// </summary>
 internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<ComparisonResult, Task> keep)
 {
@@ -24,8 +24,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     readonly List<MeasuredFloor> _floors = [];
     readonly List<NodeCost> _costs = [];
     readonly Dictionary<string, string> _missing = [];
+    readonly List<BarResult> _ownBars = [];
     IReadOnlyList<FailOverResult> _failOvers = [];
-    IReadOnlyList<BarResult> _ownBars = [];
     double? _peakOfEtcd;
 
     public async Task<ComparisonResult> Run()
@@ -38,7 +38,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             await keep(SoFar());
             _failOvers = await FailOvers();
             await keep(SoFar());
-            _ownBars = await OwnBars();
+            await OwnBars(() => keep(SoFar()));
             return SoFar();
         }
         finally
@@ -217,24 +217,28 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
         }
     }
 
-    async Task<IReadOnlyList<BarResult>> OwnBars()
+    async Task OwnBars(Func<Task> afterEach)
     {
-        if (plan.OwnBarsFrom is { } earlier) return await ComparisonResult.ReadOwnBars(earlier);
-        var results = new List<BarResult>();
+        if (plan.OwnBarsFrom is { } earlier)
+        {
+            _ownBars.AddRange(await ComparisonResult.ReadOwnBars(earlier));
+            return;
+        }
+
         foreach (var bar in OwnBar.All)
         {
             try
             {
                 say($"bar {bar.Name}");
-                results.AddRange(await bar.Run(Path.Combine(plan.Folder, bar.Name), say));
+                _ownBars.AddRange(await bar.Run(Path.Combine(plan.Folder, bar.Name), say));
             }
             catch (Exception problem)
             {
                 Miss($"bar {bar.Name}", problem.Message);
             }
-        }
 
-        return results;
+            await afterEach();
+        }
     }
 
     void Miss(string name, string why)

@@ -5,10 +5,10 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// <summary>The first contender is ours. <c>Folder</c> is on the measured disk and is deleted.</summary>
 internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, string Folder, int Rounds, TimeSpan WarmUp, TimeSpan Measured)
 {
-    /// <summary>Also latency over offered load, fail-over, and the bars without peers.</summary>
+    /// <summary>Also latency over offered load, fail-over, and <see cref="Bars.OwnBar.All"/>.</summary>
     public bool Full { get; init; }
 
-    /// <summary>A comparison.json whose bars without peers are reused.</summary>
+    /// <summary>A comparison.json whose own bars are reused.</summary>
     public string? OwnBarsFrom { get; init; }
 
     public int Kills { get; init; }

@@ -199,6 +199,10 @@ internal sealed class ComparisonReport
         if (_result.OwnBars.Count == 0) return;
         Title("Other measurements");
         if (_result.Plan.OwnBarsFrom is not null) Paragraph($"These were measured in an earlier run.");
+        Paragraph($"""
+            A row *beside* another system has the median of the per-round ratios, their range, and then the median of
+            each: first ours, then the other's. [Performance](../performance.md#measuring) describes the setups.
+            """);
         Header("work", "result");
         foreach (var measured in _result.OwnBars) Row(measured.Work, measured.Seen);
         _text.AppendLine();
