@@ -37,6 +37,17 @@ public abstract class ClientTestKit : TestKit
         foreach (var n in (int[])[1, 2, 3, 4]) _nodes[AddressOf(n)] = CreateTestProbe($"node-{n}");
     }
 
+    /// <summary>
+    /// A dispatcher ends its threads by a timer, which it may renew once. Each test would leave 16 threads behind, and
+    /// thousands of them slow down every garbage collection.
+    /// </summary>
+    protected override void AfterAll()
+    {
+        base.AfterAll();
+        Shutdown();
+        for (var timer = 1; timer <= 2; timer++) ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
+    }
+
     public sealed record Add(long Amount);
 
     public sealed record Get;
