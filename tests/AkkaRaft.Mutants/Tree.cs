@@ -101,8 +101,11 @@ internal sealed class Tree(string root)
         Root, time, Quiet, stop, "dotnet",
         [
             "build", project, "-c", "Release", .. more, "-m:1", "-nodeReuse:false", "-v:quiet",
-            "-p:UseSharedCompilation=false", "-p:RunAnalyzers=false",
+            $"-p:UseSharedCompilation={SharesCompiler}", "-p:RunAnalyzers=false",
         ]);
+
+    // Only on request, as by ./build.sh test: the compiler server outlives the build.
+    static bool SharesCompiler => Environment.GetEnvironmentVariable("UseSharedCompilation") == "true";
 
     static IReadOnlyDictionary<string, string> Quiet { get; } = new Dictionary<string, string>();
 }
