@@ -51,7 +51,8 @@ internal sealed class Soak(Shell shell, Installer installer)
     async Task Properties(decimal times)
     {
         var failure = 0;
-        foreach (var project in (string[])["tests/AkkaRaft.Tests", "tests/AkkaRaft.Cluster.Tests"])
+        foreach (var project in (string[])
+            ["tests/AkkaRaft.Tests", "tests/AkkaRaft.Cluster.Tests", "tests/AkkaRaft.Simulation.Tests"])
         {
             await shell.Build(project);
             var exitCode = await shell.Run("dotnet",
@@ -102,7 +103,7 @@ internal sealed class Soak(Shell shell, Installer installer)
         await installer.Provide(TestRun.ForProcessTests);
         // More than the verb test has.
         foreach (var (name, value) in ((string, string)[])
-            [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000")])
+            [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000"), ("AKKARAFT_SOAK", "1")])
             Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name) ?? value);
 
         var (clock, round, failed) = (Stopwatch.StartNew(), 0, 0);

@@ -28,11 +28,12 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         }
     }
 
-    /// <summary>Both releases have the same scenario, so one of them runs a single seed.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.1", ""), InlineData("0.2", "1")]
-    public async Task The_simulations_of_an_account_pass(string release, string onlySeed)
+    /// <summary>samples/AccountTests runs all seeds of the same scenario; here only the soak does.</summary>
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    public async Task The_simulations_of_an_account_pass(string release)
     {
         var tests = samples.Program(release, "AccountTests", "AkkaRaft.Samples.AccountTests");
+        var onlySeed = Soak.IsRunning ? "" : "1";
 
         (await Run("test", tests, "-e", $"AKKARAFT_SEED={onlySeed}")).ShouldMatch(@"Failed: +0, Passed: +2,");
     }

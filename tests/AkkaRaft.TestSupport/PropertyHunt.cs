@@ -14,6 +14,9 @@ internal static class PropertyHunt
 
     public static int Iterations(int normally) => checked(normally * s_times);
 
+    /// <summary>For a script whose seeds only vary its timing.</summary>
+    public static ulong Seeds(ulong normally, ulong inLongHunt) => IsLong ? inLongHunt : normally;
+
     static int Times(string? text)
     {
         if (string.IsNullOrEmpty(text)) return 1;

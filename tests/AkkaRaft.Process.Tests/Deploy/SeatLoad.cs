@@ -45,7 +45,7 @@ internal sealed class SeatLoad : IAsyncDisposable
     async Task Call()
     {
         // A rate that leaves the machine's cores to five nodes.
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(40));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(Soak.IsRunning ? 40 : 100));
         while (!_isOver && await pace.WaitForNextTickAsync())
         {
             var (seat, hosts) = (Interlocked.Increment(ref _next), _machines.Running.ToList());

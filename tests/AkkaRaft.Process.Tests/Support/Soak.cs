@@ -15,6 +15,8 @@ internal static class Soak
 
     public static int JournalFaults => Number("AKKARAFT_JOURNAL_FAULTS", 5);
 
+    public static bool IsRunning => Environment.GetEnvironmentVariable("AKKARAFT_SOAK") == "1";
+
     public static string? ChaosLog => Environment.GetEnvironmentVariable("AKKARAFT_CHAOS_LOG") is { Length: > 0 } file ? file : null;
 
     static int Number(string variable, int unlessTold)

@@ -5,9 +5,10 @@ public sealed class RecoveryTests
 {
     /// <summary>Each comes back with its old data, then empty and added.</summary>
     [Fact, Trait("RaftBug", "B71")]
+    [Trait("Category", "Properties")]
     public void Whoever_was_left_behind_changes_nothing_and_comes_back_as_a_newcomer()
     {
-        for (var seed = 1ul; seed <= 30; seed++)
+        for (var seed = 1ul; seed <= PropertyHunt.Seeds(11, 30); seed++)
         {
             using var cluster = Founded(seed);
             var survivor = (int)(seed % 3) + 1;

@@ -296,9 +296,10 @@ public sealed class SelfRepairTests : IDisposable
 
     /// <summary>All cases: <c>./build.sh simulate --corruption-sweep</c>.</summary>
     [Fact]
+    [Trait("Category", "Properties")]
     public void No_fault_of_one_block_is_refused_or_loses_a_write()
     {
-        var results = CorruptionSweep.Run(stride: 5, threads: 1);
+        var results = CorruptionSweep.Run(stride: PropertyHunt.IsLong ? 5 : 13, threads: 1);
 
         results.Where(one => one.Outcome > SweepOutcome.Repaired).ShouldBeEmpty();
         results.Count(one => one.Outcome == SweepOutcome.Repaired).ShouldBeGreaterThan(20);

@@ -39,10 +39,11 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
+    [Trait("Category", "Properties")]
     public void The_record_counts_what_the_run_counted()
     {
         var all = new RunCounters();
-        for (var seed = 1UL; seed <= 12; seed++)
+        for (var seed = 1UL; seed <= PropertyHunt.Seeds(5, 12); seed++)
         {
             var (result, record) = Recorded(seed);
             var counters = result.Counters;

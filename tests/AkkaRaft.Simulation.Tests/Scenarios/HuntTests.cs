@@ -7,22 +7,22 @@ namespace AkkaRaft.Simulation.Tests.Scenarios;
 [Trait("Category", "Hunt")]
 public sealed class HuntTests(ITestOutputHelper output)
 {
-    /// <summary><c>./build.sh soak</c> hunts for hours.</summary>
-    static readonly TimeSpan Budget = TimeSpan.FromSeconds(30);
+    /// <summary>A number, so that a busy machine tests no less. <c>./build.sh soak</c> hunts for hours.</summary>
+    const int RunsOfEach = 3;
 
     /// <summary>Enough for each seldom fault to happen.</summary>
     const int ManyRuns = 500;
 
-    static readonly (string Machine, string Faults, double Share)[] Hunted =
+    static readonly (string Machine, string Faults)[] Hunted =
     [
-        ("tables", nameof(Faults.All), 0.2), ("tables", nameof(Faults.Upgrades), 0.2),
-        ("actions", nameof(Faults.All), 0.2), ("actions", nameof(Faults.Recoveries), 0.2),
-        ("coordination", nameof(Faults.All), 0.2), ("coordination", nameof(Faults.Recoveries), 0.1),
-        ("tables-on-disk", nameof(Faults.All), 0.2), ("actions-on-disk", nameof(Faults.Recoveries), 0.1),
-        ("map", nameof(Faults.All), 0.2), ("map", nameof(Faults.Members), 0.15),
-        ("map", nameof(Faults.Recoveries), 0.15), ("map", nameof(Faults.Upgrades), 0.15),
-        ("register", nameof(Faults.All), 0.1), ("counter", nameof(Faults.All), 0.05),
-        ("map", nameof(Faults.Network), 0.1), ("map", nameof(Faults.Disk), 0.1), ("map", "Joins", 0.2),
+        ("tables", nameof(Faults.All)), ("tables", nameof(Faults.Upgrades)),
+        ("actions", nameof(Faults.All)), ("actions", nameof(Faults.Recoveries)),
+        ("coordination", nameof(Faults.All)), ("coordination", nameof(Faults.Recoveries)),
+        ("tables-on-disk", nameof(Faults.All)), ("actions-on-disk", nameof(Faults.Recoveries)),
+        ("map", nameof(Faults.All)), ("map", nameof(Faults.Members)),
+        ("map", nameof(Faults.Recoveries)), ("map", nameof(Faults.Upgrades)),
+        ("register", nameof(Faults.All)), ("counter", nameof(Faults.All)),
+        ("map", nameof(Faults.Network)), ("map", nameof(Faults.Disk)), ("map", "Joins"),
     ];
 
     [Fact]
@@ -35,11 +35,10 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
 
         var total = new RunCounters();
-        foreach (var (machine, faults, share) in Hunted)
+        foreach (var (machine, faults) in Hunted)
         {
             var first = Hunt.FreshSeed();
-            var until = Environment.TickCount64 + (Budget * share).TotalMilliseconds;
-            var counters = RunnerOf(machine, faults, until).Run(first, long.MaxValue);
+            var counters = RunnerOf(machine, faults).Run(first, RunsOfEach);
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"hunt: {machine}, {faults}, seeds from {first}: {counters}"));
             total.Add(counters);
         }
@@ -65,15 +64,17 @@ public sealed class HuntTests(ITestOutputHelper output)
     }
 
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
-    [Fact]
+    [Fact, Trait("Category", "Properties")]
     public void Seldom_faults_happen_too()
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
-        Until(nameof(Faults.Members), total => total.DisksWiped > 0 && total.WipedRefused > 0);
+        // No earlier seed refuses a wiped disk.
+        Until(nameof(Faults.Members), total => total.DisksWiped > 0 && total.WipedRefused > 0,
+            first: PropertyHunt.IsLong ? 1UL : 25);
         Until(nameof(Faults.Upgrades), total => total.TooOld > 0 && total.VersionsRaised > 0);
         Until(nameof(Faults.All), total => total.Repairs > 0);
 
-        static void Until(string faults, Func<RunCounters, bool> seen)
+        static void Until(string faults, Func<RunCounters, bool> seen, ulong first = 1)
         {
             var total = new RunCounters();
             new SeedRunner(Simulate.Defined(Hunts.Of("map", Hunts.Profiles[faults])), "hunt")
@@ -81,7 +82,7 @@ public sealed class HuntTests(ITestOutputHelper output)
                 Ended = run => total.Add(run.Counters),
                 MustStop = () => seen(total),
                 ReplayCommand = seed => Hunt.ReplayCommand("map", faults, seed),
-            }.Run(1, ManyRuns);
+            }.Run(first, ManyRuns);
             seen(total).ShouldBeTrue($"{faults}: {total}");
         }
     }
@@ -89,7 +90,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     [Theory, MemberData(nameof(OnceFailed))]
     public void Seeds_that_once_failed_do_not_fail_again(string machine, string faults, ulong seed)
     {
-        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is null) RunnerOf(machine, faults, double.MaxValue).Run(seed, 1);
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is null) RunnerOf(machine, faults).Run(seed, 1);
     }
 
     /// <summary>1: doubled client messages without sessions. 1645: a stop between two deletions of the log. Then: a
@@ -129,7 +130,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             var faults = Environment.GetEnvironmentVariable("AKKARAFT_HUNT_FAULTS") ?? nameof(Faults.All);
             var machines = Environment.GetEnvironmentVariable("AKKARAFT_HUNT_MACHINES") ?? "map,tables";
             foreach (var profile in faults.Split(','))
-                foreach (var machine in machines.Split(',')) RunnerOf(machine, profile, double.MaxValue).Run(1, count);
+                foreach (var machine in machines.Split(',')) RunnerOf(machine, profile).Run(1, count);
         }
         catch (SimulationFailedException failed)
         {
@@ -137,9 +138,9 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
     }
 
-    static SeedRunner RunnerOf(string machine, string faults, double until) => new(Simulate.Defined(Hunts.Of(machine, Hunts.Profiles[faults])), "hunt")
-    {
-        MustStop = () => Environment.TickCount64 > until,
-        ReplayCommand = seed => Hunt.ReplayCommand(machine, faults, seed),
-    };
+    static SeedRunner RunnerOf(string machine, string faults) =>
+        new(Simulate.Defined(Hunts.Of(machine, Hunts.Profiles[faults])), "hunt")
+        {
+            ReplayCommand = seed => Hunt.ReplayCommand(machine, faults, seed),
+        };
 }

@@ -8,14 +8,15 @@ namespace AkkaRaft.Simulation.Tests.Tracing;
 /// <summary><see cref="TraceReplay"/> knows only docs/trace.md and the Raft paper.</summary>
 public sealed class WholeRunTraceTests(ITestOutputHelper output)
 {
-    static readonly int Seeds = int.Parse(Environment.GetEnvironmentVariable("AKKARAFT_TRACE_SEEDS") ?? "12");
+    static readonly ulong Seeds = Simulate.Number("AKKARAFT_TRACE_SEEDS") ?? PropertyHunt.Seeds(4, 12);
 
     [Fact]
+    [Trait("Category", "Properties")]
     public void The_trace_of_a_cluster_under_all_faults_is_a_run_of_Raft_and_ends_with_what_the_nodes_have()
     {
         var seen = new SortedDictionary<string, int>();
         var crashes = 0L;
-        for (var seed = 1UL; seed <= (ulong)Seeds; seed++)
+        for (var seed = 1UL; seed <= Seeds; seed++)
         {
             var replay = Follow(seed, out var counters);
             crashes += counters.Crashes;
