@@ -51,4 +51,4 @@ jobs:
           dotnet-version: 10.0.x
       - run: ./build.ps1 demo
       # Tests that need Linux are skipped here, and must not count as failures.
-      - run: $env:CI = 'false'; ./build.ps1 test unit
+      - run: $env:CI = 'false'; ./build.ps1 test portable

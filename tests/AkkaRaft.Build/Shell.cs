@@ -26,7 +26,10 @@ internal sealed class Shell : IDisposable
 
     /// <summary>The path of a built project's assembly.</summary>
     public static string Assembly(string project, string? name = null) =>
-        $"{project}/bin/Release/net10.0/{name ?? Path.GetFileName(project)}.dll";
+        $"{Output(project)}/{name ?? Path.GetFileName(project)}.dll";
+
+    /// <summary>The folder that a project is built into.</summary>
+    public static string Output(string project) => $"{project}/bin/Release/net10.0";
 
     /// <summary>Builds a project; its output goes to stderr.</summary>
     public Task Build(string project) =>

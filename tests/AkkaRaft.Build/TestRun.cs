@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace AkkaRaft.Build;
 
 /// <summary>The verbs <c>test</c> and <c>smoke</c>.</summary>
@@ -10,33 +12,56 @@ internal sealed class TestRun(Shell shell, Installer installer)
     public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
         | Needs.NpmValidators | Needs.Curl | Needs.DiskImages;
 
-    const Needs ForUnitTests = Needs.PostgreSql | Needs.Chromium | Needs.Promtool | Needs.OpenSsl;
+    const string LibraryTests = "tests/AkkaRaft.Tests/AkkaRaft.Tests.csproj";
+
+    const Needs ForUnitTests = Needs.Promtool | Needs.OpenSsl;
+    const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium;
+
+    /// <summary>Parts of the names of those library tests that start whole groups or PostgreSQL.</summary>
+    static readonly string[] IntegrationNames = ["Tests.Groups.", "PostgresJournalTests", "DatabasesPageTests"];
+
+    static readonly string[] UnitProjects =
+        [LibraryTests, "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj"];
+
+    /// <summary>Tests that wait for disks and timeouts come first: those that only compute fill the end.</summary>
+    static readonly string[] Order =
+    [
+        "Process.Tests", "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
+        "Dashboard.Tests", "Hosting.Tests", Mutants, "Simulation.Tests",
+    ];
+
+    /// <summary>The process tests start these from their own folders.</summary>
+    static readonly string[] StartedPrograms =
+        ["samples/Ledger", "samples/Quickstart", "samples/Singleton", "samples/Tickets", "src/AkkaRaft.Tool"];
 
     readonly TestResults _results = new();
+
+    /// <summary>The filters of the projects that do not run whole.</summary>
+    readonly Dictionary<string, string> _filters = new() { [ProcessTests] = WithoutSmoke };
 
     static string Reports => Directory.CreateDirectory(Path.Combine("artifacts", "test")).FullName;
 
     public async Task Test(string[] arguments)
     {
-        var (unit, process) = arguments switch
-        {
-            [] or ["all"] => (true, true),
-            ["unit"] => (true, false),
-            ["process"] => (false, true),
-            _ => throw BuildException.Usage($"test takes unit or process, not '{string.Join(' ', arguments)}'"),
-        };
-        var projects = Outputs.Projects("tests", "*Tests.csproj").Concat(Outputs.Projects("samples", "*Tests.csproj"))
-            .Where(project => project == ProcessTests ? process : unit).ToList();
-        await installer.Provide((unit ? ForUnitTests : Needs.None) | (process ? ForProcessTests : Needs.None));
+        var (projects, needs) = Choose(arguments);
+        await installer.Provide(needs);
 
         var keepsCompiler = Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
-        Tune(compileNodesAhead: process);
-        if (await shell.Run("dotnet", ["build", "AkkaRaft.sln", "-c", "Release"]) != 0)
+        Tune(compileNodesAhead: projects.Contains(ProcessTests));
+        if (arguments is ["unit"])
+        {
             await RunWhatBuilds(projects);
-        else if (unit && process)
-            await RunSideBySide(projects);
+        }
+        else if (await shell.Run("dotnet", ["build", "AkkaRaft.sln", "-c", "Release"]) == 0)
+        {
+            if (projects.Contains(ProcessTests)) ShareWhatIsCompiledAhead(projects);
+            await RunInTwoLanes([.. projects, Mutants]);
+        }
         else
-            await RunInTurn(projects, withMutant: unit);
+        {
+            await RunWhatBuilds(projects);
+            if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
+        }
 
         if (!keepsCompiler) await shell.Run("dotnet", ["build-server", "shutdown", "--vbcscompiler"], TextWriter.Null);
         shell.ThrowIfInterrupted();
@@ -47,7 +72,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
     {
         await installer.Provide(Needs.Wine | Needs.PowerShell | Needs.Actionlint);
         await shell.Build(ProcessTests);
-        _results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests, filter: "Category=Smoke"));
+        _filters[ProcessTests] = "Category=Smoke";
+        _results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests));
         shell.ThrowIfInterrupted();
         _results.Print();
     }
@@ -56,6 +82,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
     {
         // No test process lives long enough to gain from PGO: without it the simulation needs 53 s of CPU, not 86 s.
         Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
+        // In hexadecimal. By default a method is optimized after 30 calls, which takes a fifth of the CPU.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "400");
         // Each process starts with 7 % less work.
         Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
         // Idle threads do not spin, so three idle nodes take a third of the CPU.
@@ -68,66 +96,100 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
     static string ReportOf(string project) => Path.Combine(Reports, $"{Path.GetFileNameWithoutExtension(project)}.trx");
 
+    /// <summary>The parts <c>unit</c> and <c>process</c> together are all tests.</summary>
+    (List<string> Projects, Needs Needs) Choose(string[] arguments)
+    {
+        List<string> all =
+            [.. Outputs.Projects("tests", "*Tests.csproj"), .. Outputs.Projects("samples", "*Tests.csproj")];
+        switch (arguments)
+        {
+            case [] or ["all"]:
+                return (all, ForUnitTests | ForIntegrationTests | ForProcessTests);
+            case ["portable"]:
+                return ([.. all.Except([ProcessTests])], ForUnitTests | ForIntegrationTests);
+            case ["unit"]:
+                _filters[LibraryTests] =
+                    string.Join('&', IntegrationNames.Select(name => $"FullyQualifiedName!~{name}"));
+                return ([.. UnitProjects], ForUnitTests);
+            case ["process"]:
+                _filters[LibraryTests] =
+                    string.Join('|', IntegrationNames.Select(name => $"FullyQualifiedName~{name}"));
+                return ([.. all.Except(UnitProjects), LibraryTests], ForIntegrationTests | ForProcessTests);
+            default:
+                throw BuildException.Usage(
+                    $"test takes unit, process or portable, not '{string.Join(' ', arguments)}'");
+        }
+    }
+
+    static void ShareWhatIsCompiledAhead(List<string> projects)
+    {
+        var source = Shell.Output(Path.GetDirectoryName(ProcessTests)!);
+        var programs = projects.Select(project => Path.GetDirectoryName(project)!).Concat(StartedPrograms);
+        foreach (var folder in programs.Select(Shell.Output).Where(Directory.Exists))
+            CompiledAhead.Into(folder, source);
+    }
+
     async Task RunWhatBuilds(List<string> projects)
     {
         foreach (var project in projects)
         {
             if (await shell.Run("dotnet", ["build", project, "-c", "Release", "--verbosity", "quiet"]) == 0)
-                await RunInTurn([project], withMutant: false);
+                _results.Add(ReportOf(project), await RunProject(project));
             else
                 _results.Fail($"{project} does not build");
         }
-
-        if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
     }
 
-    /// <summary>Tests that start processes mostly wait, for disks and timeouts. The others run beside them.</summary>
-    async Task RunSideBySide(List<string> projects)
+    /// <summary>A free lane takes the next project. A third one would make tests time out on two cores.</summary>
+    Task RunInTwoLanes(List<string> projects)
     {
-        List<string> waiting = [ProcessTests, .. projects.Where(project =>
-            project.EndsWith("Hosting.Tests.csproj", StringComparison.Ordinal)
-            || project.EndsWith("Dashboard.Tests.csproj", StringComparison.Ordinal))];
-        var (log, exitCodes) = (Path.Combine(Reports, "processes.log"), new Dictionary<string, int>());
+        var queue = new ConcurrentQueue<string>(projects.OrderBy(project =>
+            Order.TakeWhile(name => !project.Contains(name, StringComparison.Ordinal)).Count()));
+        return Task.WhenAll(Lane(), Lane());
 
-        await Task.WhenAll(InBackground(), RunInTurn(projects.Except(waiting), withMutant: true));
-
-        Console.Write(await File.ReadAllTextAsync(log));
-        foreach (var project in waiting) _results.Add(ReportOf(project), exitCodes[project]);
-
-        async Task InBackground()
+        async Task Lane()
         {
-            await using var output = new StreamWriter(log) { AutoFlush = true };
-            foreach (var project in waiting) exitCodes[project] = await RunProject(project, output);
+            while (queue.TryDequeue(out var project))
+            {
+                // A file, so that the output of an interrupted run is not lost.
+                var log = Path.Combine(Reports, $"{Path.GetFileName(project).Replace(".csproj", "")}.log");
+                int? exitCode;
+                await using (var output = new StreamWriter(log) { AutoFlush = true })
+                    exitCode = project == Mutants ? await RunOneMutant(output) : await RunProject(project, output);
+                lock (_results)
+                {
+                    Console.Write(File.ReadAllText(log));
+                    if (project != Mutants) _results.Add(ReportOf(project), exitCode!.Value);
+                    else if (exitCode is null) _results.Skip("mutants", installer.Machine.Missing(Needs.Git)!);
+                    else if (exitCode == 0) _results.Pass();
+                    else _results.Fail("the mutant test has failed");
+                }
+            }
         }
     }
 
-    async Task RunInTurn(IEnumerable<string> projects, bool withMutant)
-    {
-        foreach (var project in projects) _results.Add(ReportOf(project), await RunProject(project));
-        if (withMutant) await RunOneMutant();
-    }
-
-    async Task<int> RunProject(string project, TextWriter? output = null, string filter = WithoutSmoke)
+    async Task<int> RunProject(string project, TextWriter? output = null)
     {
         await (output ?? Console.Out).WriteLineAsync($"== {Path.GetFileNameWithoutExtension(project)}");
         File.Delete(ReportOf(project));
         string[] test = ["test", project, "-c", "Release", "--no-build", "--logger",
             $"trx;LogFileName={ReportOf(project)}"];
+        if (_filters.TryGetValue(project, out var filter)) test = [.. test, "--filter", filter];
         // In hexadecimal milliseconds: nodes that live for seconds skip tier-1 compilation, a quarter of their CPU.
+        // The others have waited long enough by then, and get the default of 30 calls.
         var exitCode = await (project == ProcessTests
-            ? shell.Run("dotnet", [.. test, "--filter", filter], output, ("DOTNET_TC_CallCountingDelayMs", "1000"))
+            ? shell.Run("dotnet", test, output,
+                ("DOTNET_TC_CallCountingDelayMs", "1000"), ("DOTNET_TC_CallCountThreshold", "1E"))
             : shell.Run("dotnet", test, output));
         shell.ThrowIfInterrupted();
         return exitCode;
     }
 
-    /// <summary>All mutants must apply, and one of them, a different one each time, must be caught.</summary>
-    async Task RunOneMutant()
+    /// <summary>All mutants must apply, and one, a different one each time, must be caught. Null without git.</summary>
+    async Task<int?> RunOneMutant(TextWriter output)
     {
-        Console.WriteLine("== mutants");
+        await output.WriteLineAsync("== mutants");
         string[] one = [Shell.Assembly(Mutants, "mutants"), "--rotate", "--built", "--budget", "90", "--jobs", "1"];
-        if (installer.Machine.Missing(Needs.Git) is { } reason) _results.Skip("mutants", reason);
-        else if (await shell.Run("dotnet", one) == 0) _results.Pass();
-        else _results.Fail("the mutant test has failed");
+        return installer.Machine.Missing(Needs.Git) is null ? await shell.Run("dotnet", one, output) : null;
     }
 }

@@ -8,7 +8,9 @@ internal static class Usage
 
           demo [OPTIONS]         start three nodes, kill the leader under load, and read everything back;
                                  the last line says what was lost
-          test [unit|process]    build, and run all tests or one part; the last line is "N passed, N failed".
+          test [PART]            build, and run all tests or one part; the last line is "N passed, N failed".
+                                 unit: the quick tests of single components; process: all others; portable: all
+                                 but AkkaRaft.Process.Tests, which is written for Linux.
                                  Tests that need root or a missing program are skipped and listed; with CI=true
                                  they count as failed
           smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint
@@ -28,7 +30,8 @@ internal static class Usage
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak
           soak properties [--times N]
-                                 run the property tests with N times their usual inputs (default: 100, about an hour)
+                                 run the property tests with N times their usual inputs (default: 100, about an hour);
+                                 from 10 on, simulated scripts run all their seeds
           soak process [--hours H | --rounds N]
                                  repeat the process tests; logs of failed rounds stay in artifacts/soak
           soak process --operations N [--seed S]

@@ -78,7 +78,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
             END
             """);
 
-        var run = await checkout.Run("test unit", isCi);
+        var run = await checkout.Run("test portable", isCi);
 
         run.Output.ShouldContain("skipped, needs root:\n  A.Mounts\n");
         run.Output.ShouldContain("skipped, needs git, and a clone of the repository:\n  mutants\n");
@@ -92,10 +92,32 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     {
         checkout.Stub("dotnet", script);
 
-        var run = await checkout.Run("test unit");
+        var run = await checkout.Run("test portable");
 
         run.Output.ShouldEndWith("0 passed, 1 failed");
         run.ExitCode.ShouldBe(1);
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task The_parts_unit_and_process_together_are_all_tests() => WithCheckout(async checkout =>
+    {
+        foreach (var name in (string[])["AkkaRaft.Tests", "AkkaRaft.Analyzers.Tests", "AkkaRaft.Process.Tests"])
+            checkout.AddProject(name);
+
+        var (all, unit, process) = (await Tested("test"), await Tested("test unit"), await Tested("test process"));
+
+        all.Count.ShouldBe(4);
+        unit.Intersect(process).ShouldBeEmpty();
+        var (left, taken) = (unit.Except(all).ShouldHaveSingleItem(), process.Except(all).ShouldHaveSingleItem());
+        left.Replace("!~", "~").Replace('&', '|').ShouldBe(taken);
+        taken.ShouldStartWith(all.Except(unit).Except(process).ShouldHaveSingleItem());
+
+        async Task<List<string>> Tested(string line)
+        {
+            var before = checkout.Calls.Length;
+            await checkout.Run(line);
+            return [.. checkout.Calls.Skip(before).Where(call => call.Contains("[test]", StringComparison.Ordinal))];
+        }
     });
 
     /// <summary>The child ignores the signal, and has left a process behind whose parent has ended.</summary>

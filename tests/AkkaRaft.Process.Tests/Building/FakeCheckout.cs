@@ -6,9 +6,9 @@ internal sealed class FakeCheckout
     public FakeCheckout(string folder)
     {
         Folder = folder;
-        foreach (var part in (string[])["src", "samples", "tests/A.Tests", "stubs"])
+        foreach (var part in (string[])["src", "samples", "stubs"])
             Directory.CreateDirectory(Path.Combine(folder, part));
-        File.WriteAllText(Path.Combine(folder, "tests/A.Tests/A.Tests.csproj"), "");
+        AddProject("A.Tests");
         Stub("apt-get");
         Stub("dotnet");
     }
@@ -21,6 +21,9 @@ internal sealed class FakeCheckout
     public string[] Calls => File.Exists(CallsFile) ? File.ReadAllLines(CallsFile) : [];
 
     string CallsFile => Path.Combine(Folder, "calls.txt");
+
+    public void AddProject(string name) => File.WriteAllText(
+        Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "tests", name)).FullName, $"{name}.csproj"), "");
 
     public void Stub(string program, string script = "")
     {
