@@ -19,16 +19,16 @@ internal static class ComparisonBars
     static IEnumerable<BarResult> Peers(ComparisonResult result) =>
     [
         Faster(result, Work.Writes1000, 7, Etcd),
-        Faster(result, Work.Writes1000, 1.7, DotNextSync),
+        Faster(result, Work.Writes1000, 2.2, DotNextSync),
         Faster(result, Work.Writes1000, PeerBars.KommanderGoal, Kommander),
         Faster(result, Work.Writes100, 5, Etcd),
-        Faster(result, Work.Writes100, 2, DotNextSync),
+        Faster(result, Work.Writes100, 3, DotNextSync),
         Faster(result, Work.Writes100, PeerBars.KommanderGoal, Kommander),
-        Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.7, Etcd),
+        Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, Etcd),
         Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, DotNextSync),
         Sooner(result, Work.HalfOfEtcd, "p99", measured => measured.P99, 0.7, Etcd),
-        Faster(result, Work.Reads100, 0.75, DotNextSync),
-        Faster(result, Work.Reads1000, 0.85, DotNextSync),
+        Faster(result, Work.Reads100, 1, DotNextSync),
+        Faster(result, Work.Reads1000, 1, DotNextSync),
     ];
 
     static BarResult Faster(ComparisonResult result, Work work, double times, string peer)

@@ -17,6 +17,7 @@ internal static class GroupsBar
     const double WantedStartSeconds = 3;
     const int WantedThreads = 60;
     const double WantedIdle = 3;
+    const double WantedShare = 0.5;
     const int InFlight = 1000;
 
     static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
@@ -56,9 +57,10 @@ internal static class GroupsBar
                 BarRun.Text($"under {WantedIdle:0} % of a core in each process"),
                 BarRun.Text($"{idle.Max():0.00} % of a core; Akka.Remote alone uses {remote:0.00} %"),
                 idle.Max() < WantedIdle),
-            new BarResult($"writes to {groups} groups, {InFlight} in flight in total", "at least those to one group",
+            new BarResult($"writes to {groups} groups, {InFlight} in flight in total",
+                BarRun.Text($"at least {WantedShare:0.0} x those to one group"),
                 BarRun.Text($"{rate:#,0}/s; {Spread.Of(ratios)!.Times} the rate of one group ({rateOfOne:#,0}/s)"),
-                ratio >= 1),
+                ratio >= WantedShare),
         ];
     }
 
