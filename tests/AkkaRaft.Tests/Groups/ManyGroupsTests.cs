@@ -16,9 +16,7 @@ public sealed class ManyGroupsTests
         await using var cluster = new LocalCluster(3, more: "akka.raft.rest-after = 100ms");
         var looked = new Sleepers();
         var setup = ActorSystemSetup.Create(RaftSetup.Create().WithObserver(looked));
-        var systems = Enumerable.Range(1, 3).Select(node => cluster.NewSystem(node, setup)).ToList();
-        var groups = systems.Select(system => Enumerable.Range(1, Count).Select(number => Raft.Get(system)
-            .Start(Props.Create(() => new Tally()), RaftSettings.Create(system, $"group-{number}"))).ToList()).ToList();
+        var groups = StartAll(cluster, setup);
         await Eventually.Holds("all nodes rest", () => looked.Resting == 3 * Count);
 
         await Task.WhenAll(groups[0].Select(group => group.Propose<long>(new Increase(1), Patience)));
@@ -26,6 +24,43 @@ public sealed class ManyGroupsTests
 
         await cluster.Stop(1);
         foreach (var group in groups[1]) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(2);
+    }
+
+    /// <summary>The load keeps the processes busy, so they bundle their messages and skip ticks.</summary>
+    [Fact]
+    public async Task Busy_groups_apply_each_command_once_while_a_process_stops()
+    {
+        const int callers = 10, calls = 20;
+        await using var cluster = new LocalCluster(3);
+        var groups = StartAll(cluster, null)[1];
+        var halfway = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        var counts = groups.ConvertAll(group => Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Call(group))));
+        await Task.WhenAny(halfway.Task, Task.WhenAll(counts));
+        await cluster.Stop(1);
+
+        foreach (var ofGroup in await Task.WhenAll(counts))
+            ofGroup.SelectMany(seen => seen).Order().ShouldBe(Enumerable.Range(1, callers * calls));
+
+        async Task<List<int>> Call(RaftGroup group)
+        {
+            List<int> seen = [];
+            while (seen.Count < calls)
+            {
+                seen.Add((int)await group.Propose<long>(new Increase(1), Patience));
+                if (seen.Count == calls / 2) halfway.TrySetResult();
+            }
+
+            return seen;
+        }
+    }
+
+    /// <returns>The groups of each system.</returns>
+    static List<List<RaftGroup>> StartAll(LocalCluster cluster, ActorSystemSetup? setup)
+    {
+        var systems = Enumerable.Range(1, 3).Select(node => cluster.NewSystem(node, setup)).ToList();
+        return systems.ConvertAll(system => Enumerable.Range(1, Count).Select(number => Raft.Get(system)
+            .Start(Props.Create(() => new Tally()), RaftSettings.Create(system, $"group-{number}"))).ToList());
     }
 
     /// <summary>Of the nodes of all systems.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
+using AkkaRaft.Serialization;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Journals;
@@ -126,6 +127,24 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
         journal.Probe.ExpectMsg<WriteMessagesFailed>();
         journal.Probe.ExpectMsg<WriteMessageFailure>();
         journal.Replay(_id).ShouldBe(("1 2", 2));
+    }
+
+    [Fact]
+    public void A_long_replay_keeps_its_order_and_ends_at_an_unreadable_event()
+    {
+        var journal = plugins[RaftJournalStore.Log];
+        object[] events = [.. Enumerable.Range(1, 40).Select(number => number == 30
+            ? new MovedEvent(RaftJournalSerializer.Id, "EA", [255])
+            : (object)new string('x', 5000))];
+        journal.Write(events.Select((one, place) => new AtomicWrite(Event(place + 1, one))));
+        journal.Probe.ExpectMsg<WriteMessagesSuccessful>();
+        journal.Probe.ReceiveN(events.Length).ShouldAllBe(reply => reply is WriteMessageSuccess);
+
+        journal.Plugin.Tell(new ReplayMessages(1, All, All, _id, journal.Probe));
+
+        for (var number = 1; number < 30; number++)
+            journal.Probe.ExpectMsg<ReplayedMessage>().Persistent.SequenceNr.ShouldBe(number);
+        journal.Probe.ExpectMsg<ReplayMessagesFailure>().Cause.Message.ShouldContain("cannot be read");
     }
 
     Persistent Event(long number, object payload) => new(payload, number, _id, "", false, ActorRefs.NoSender, Writer);
