@@ -29,7 +29,7 @@ internal sealed class CommittedNeverChanges(CommittedLog committed) : ClusterInv
         var log = state.Log;
         if (log.Base != past.Base) JudgeBase(node, state, past, cluster);
         var untouched = past.Last is null || log.Base.Index >= past.Commit
-            || (log.Last.Index >= past.Commit && ReferenceEquals(log[past.Commit], past.Last));
+            || (log.Last.Index >= past.Commit && LogMirror.StillHas(log, past.Last));
         if (untouched && state.CommitIndex == past.Commit) return;
 
         var to = LogIndex.Max(state.CommitIndex, past.Commit);

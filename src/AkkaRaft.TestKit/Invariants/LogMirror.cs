@@ -12,22 +12,24 @@ internal sealed class LogMirror
     public LogIndex? Follow(RaftLog log)
     {
         var last = log.Last.Index;
-        if (log.Base == Base && last == Last && (_entries.Count == 0 || IsSame(log, last)))
+        if (log.Base == Base && last == Last && (_entries.Count == 0 || StillHas(log, _entries[^1])))
             return null;
 
         var begun = BeginAt(log.Base);
         // All before an identical object is unchanged.
         var same = LogIndex.Min(last, Last);
-        while (same > Base.Index && !IsSame(log, same)) same = same.Previous;
+        while (same > Base.Index && !StillHas(log, _entries[PlaceOf(same)])) same = same.Previous;
         if (!begun && same == last && same == Last) return null;
         _entries.RemoveRange(PlaceOf(same) + 1, _entries.Count - PlaceOf(same) - 1);
         for (var index = same.Next; index <= last; index = index.Next) _entries.Add(log[index]);
         return same.Next;
     }
 
-    bool IsSame(RaftLog log, LogIndex index) => log.IsPacked(index)
-        ? log[index] == _entries[PlaceOf(index)]
-        : ReferenceEquals(log[index], _entries[PlaceOf(index)]);
+    /// <summary>
+    /// Whether the log has this very entry. One that it keeps as bytes is a new object at each access.
+    /// </summary>
+    public static bool StillHas(RaftLog log, LogEntry entry) =>
+        log.IsPacked(entry.Index) ? log[entry.Index] == entry : ReferenceEquals(log[entry.Index], entry);
 
     LogIndex Last => new(Base.Index.Value + _entries.Count);
 

@@ -353,7 +353,7 @@ internal sealed class ActiveNode
     // Another process may have gone on as this node.
     public void SendToPeer(NodeId to, RaftMessage message)
     {
-        if (_context.Options.Claim.IsCurrent) Peers.Send(to, message, Now, _context.Self);
+        if (_context.Options.Claim.IsCurrent) Peers.Send(to, message, Now, _context.Self, Upgrades.SharedFormat);
     }
 
     void OnApplied(EntriesApplied applied)
@@ -453,6 +453,8 @@ internal sealed class ActiveNode
         _context.Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
         if (changed.To == RaftRole.Leader) Peers.ExpectAnswers(Now);
         if (changed.From != RaftRole.Leader) return;
+        // A client that hears of the next leader gives up its requests, so the last replies must not be overtaken.
+        _context.Bundler.Run();
         Requests.OnLeadershipLost(changed.Reason);
         Failures.OnLeadershipLost();
         Fragments.OnLeadershipLost();

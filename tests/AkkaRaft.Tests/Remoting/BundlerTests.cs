@@ -16,7 +16,9 @@ public sealed class BundlerTests : TestKit
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = 32000b }
         """).WithFallback(Raft.RemotingConfig()).WithFallback(Raft.DefaultConfig());
 
-    readonly ExtendedActorSystem _sending = (ExtendedActorSystem)ActorSystem.Create("sending", s_config);
+    // With a larger frame than the receiver takes.
+    readonly ExtendedActorSystem _sending = (ExtendedActorSystem)ActorSystem.Create("sending",
+        ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB").WithFallback(s_config));
     readonly IActorRef _sender;
 
     public BundlerTests(ITestOutputHelper output)

@@ -31,6 +31,9 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
         set => Volatile.Write(ref _format, value);
     }
 
+    /// <summary>Whether an operation with a large payload is open.</summary>
+    public bool HasLarge => Volatile.Read(ref _largeBytes) > 0;
+
     /// <summary>Time since the client was made.</summary>
     public TimeSpan Now => time.GetElapsedTime(_origin);
 

@@ -17,7 +17,8 @@ internal sealed class PartialMessages(ActorSystem system)
     readonly BusyClients _all = system.WithExtension<BusyClients, BusyClientsProvider>();
     bool _isCounted;
 
-    public int Limit => _all.Count < ManyClients ? 4 : 1;
+    /// <summary>A large request takes many round trips, and small ones must not wait for it.</summary>
+    public int Limit(bool hasLarge) => hasLarge || _all.Count < ManyClients ? 4 : 1;
 
     /// <summary>Tells the other clients of the system whether this one has requests in flight.</summary>
     public void Report(bool hasInFlight)

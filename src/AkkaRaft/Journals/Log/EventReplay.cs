@@ -16,6 +16,7 @@ internal sealed class EventReplay
     readonly string? _damage;
     readonly string? _lost;
     volatile Exception? _failure;
+    bool _hasEnded;
 
     EventReplay(ReplayMessages request, EventPlace[] events, EventStream stream, string? lost)
     {
@@ -75,10 +76,16 @@ internal sealed class EventReplay
             foreach (var segment in Segments) segment.Release();
         }
 
-        inOrder(() => _receiver.Tell(
-            _failure is { } failure ? new ReplayMessagesFailure(failure) : new RecoverySuccess(_highest), journal));
+        inOrder(() => End(journal));
 
         void Then(Action step) => inOrder(() => Deliver(step));
+    }
+
+    void End(IActorRef journal)
+    {
+        _hasEnded = true;
+        _receiver.Tell(_failure is { } failure ? new ReplayMessagesFailure(failure) : new RecoverySuccess(_highest),
+            journal);
     }
 
     // Nothing is delivered after a failure: the receiver would see a gap.
@@ -133,6 +140,13 @@ internal sealed class EventReplay
 
         protected override void PreStart() => Context.Watch(Context.ActorOf(
             Akka.Actor.Props.Create(typeof(Reader), replay, Context.Parent).WithDispatcher(Context.Props.Dispatcher)));
+
+        protected override void PostStop()
+        {
+            if (replay._hasEnded) return;
+            replay._failure ??= new IOException("The journal plug-in stopped during the replay.");
+            replay.End(Context.Parent);
+        }
 
         // Terminated follows the child's last step.
         protected override void OnReceive(object message)

@@ -105,7 +105,8 @@ internal sealed class PeerLinks
         ? moved
         : AddressOf(node);
 
-    public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self)
+    /// <summary>A peer may be rolled back to any release that reads <paramref name="format"/>, the group's.</summary>
+    public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self, int format)
     {
         var isReply = message is VoteReply or AppendEntriesReply or InstallSnapshotReply or ReadIndexReply;
         _peers.TryGetValue(to, out var peer);
@@ -113,7 +114,7 @@ internal sealed class PeerLinks
             return;
 
         // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
-        var reads = peer?.Reads ?? Formats.First;
+        var reads = Math.Min(format, peer?.Reads ?? Formats.First);
         if (isReply && _repliesTo.TryGetValue(to, out var asker))
             Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self, reads);
         else if ((peer is null ? _former.GetValueOrDefault(to) : WayTo(to, peer)) is { } address)
@@ -228,7 +229,7 @@ internal sealed class PeerLinks
         why = QuotedError.Short(why);
         foreach (var (id, peer) in _peers)
             Bundler.Tell(NodeAt(WayTo(id, peer)), GreetingOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
-                self, peer.Reads);
+                self, Formats.First);
     }
 
     public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;

@@ -24,9 +24,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
         if (node.State.Role != RaftRole.Leader && !node.Transfers.HoldsRequests
             && batch is not QueryBatch { Terms.AnyNode: true })
         {
-            // Behind the last replies: the new leader's name makes the client give up what is unanswered.
-            context.Bundler.Tell(sender, batch.Refuse(context.Id, node.Leader, $"Node {context.Id} does not lead."),
-                context.Self, Formats.First);
+            sender.Tell(batch.Refuse(context.Id, node.Leader, $"Node {context.Id} does not lead."));
             return;
         }
 

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Remote;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Node;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
@@ -16,8 +15,12 @@ namespace AkkaRaft.Bundles;
 /// <remarks>Messages to one process keep their order, bundled or not.</remarks>
 internal sealed class Bundler : IExtension, IRunnable
 {
+    /// <summary>
+    /// Below the smallest frame that Akka.Remote allows: the receiver's limit may be lower than ours.
+    /// </summary>
+    const int MaxBytes = 30_000;
+
     readonly IActorRefProvider _provider;
-    readonly int _maxBytes;
     readonly Lock _gate = new();
     readonly List<Outgoing> _queued = [];
     readonly Dictionary<string, OpenBundle> _open = [];
@@ -28,7 +31,6 @@ internal sealed class Bundler : IExtension, IRunnable
     Bundler(ExtendedActorSystem system)
     {
         _provider = system.Provider;
-        _maxBytes = (int)((system.Settings.Config.GetByteSize(RemotingChecks.FrameSizeKey) ?? 0) / 2);
         BundleReceiver.Register(_provider);
     }
 
@@ -78,9 +80,9 @@ internal sealed class Bundler : IExtension, IRunnable
         var to = PlaceOf(next.To.Path);
         if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
         var bytes = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
-        if (!(bundle.Bytes + bytes <= _maxBytes)) Send(bundle);
+        if (!(bundle.Bytes + bytes <= MaxBytes)) Send(bundle);
         bundle.Messages.Add(next);
-        if (bytes <= _maxBytes) bundle.Bytes += bytes.Value;
+        if (bytes <= MaxBytes) bundle.Bytes += bytes.Value;
         else Send(bundle);
     }
 
