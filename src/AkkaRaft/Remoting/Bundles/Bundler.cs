@@ -79,11 +79,12 @@ internal sealed class Bundler : IExtension, IRunnable
     {
         var to = PlaceOf(next.To.Path);
         if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
-        var bytes = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
-        if (!(bundle.Bytes + bytes <= MaxBytes)) Send(bundle);
+        // What cannot be bundled counts as a whole bundle, so it leaves alone, and in its place.
+        var known = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
+        var bytes = known ?? MaxBytes;
+        if (bundle.Bytes + bytes > MaxBytes) Send(bundle);
         bundle.Messages.Add(next);
-        if (bytes <= MaxBytes) bundle.Bytes += bytes.Value;
-        else Send(bundle);
+        bundle.Bytes += bytes;
     }
 
     void Send(OpenBundle bundle)
