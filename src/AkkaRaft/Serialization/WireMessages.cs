@@ -126,7 +126,7 @@ internal static class WireMessages
         }
     }
 
-    public static WireMessage Named(string manifest) =>
+    static WireMessage Named(string manifest) =>
         ByManifest.GetValueOrDefault(manifest)
         ?? throw WireChecks.Bad("this version of AkkaRaft knows no message of that manifest");
 

@@ -26,7 +26,7 @@ public sealed class ManyGroupsTests
         foreach (var group in groups[1]) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(2);
     }
 
-    /// <summary>The load keeps the processes busy, so they bundle their messages and skip ticks.</summary>
+    /// <summary>A busy process bundles messages and skips ticks. Whether these do depends on timing.</summary>
     [Fact]
     public async Task Busy_groups_apply_each_command_once_while_a_process_stops()
     {

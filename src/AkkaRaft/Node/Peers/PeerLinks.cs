@@ -113,8 +113,8 @@ internal sealed class PeerLinks
         if (!isReply && peer is not null && (message is AppendEntries || !peer.EverHeard) && !MayKnock(peer, now))
             return;
 
-        // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
         var reads = Math.Min(format, peer?.Reads ?? Formats.First);
+        // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
         if (isReply && _repliesTo.TryGetValue(to, out var asker))
             Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self, reads);
         else if ((peer is null ? _former.GetValueOrDefault(to) : WayTo(to, peer)) is { } address)
