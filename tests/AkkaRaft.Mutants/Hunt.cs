@@ -77,7 +77,8 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         [.. found.OrderBy(pair => pair.Key).Select(pair => pair.Value)];
 
     // A caught mutant stays caught when tests are added. Changed tests try survivors again; errors are always retried.
-    bool IsDecided(MutantResult? known) => known is { Error: null } && options.Stages.All(stage => IsDecided(known, stage));
+    bool IsDecided(MutantResult? known) => known is { Error: null }
+        && ((options.FirstCatch && known.IsCaught) || options.Stages.All(stage => IsDecided(known, stage)));
 
     bool IsDecided(MutantResult known, Stage stage) => known.Stages.TryGetValue(stage.Name, out var result)
         && (result.Verdict.Outcome == Outcome.Caught || (result.Verdict.Outcome != Outcome.Undecided && result.Tests == Hash([.. stage.TestFolders])));
@@ -98,7 +99,7 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
             var state = Hash(["src/", "samples/", .. stage.TestFolders]);
             if (File.Exists(passed) && await File.ReadAllTextAsync(passed, stop) == state) continue;
             Report.Say($"running the stage {stage.Name} without a mutant");
-            var verdict = await stage.Run(_model, null, Unbounded, stop);
+            var verdict = await stage.Run(_model, null, null, Unbounded, stop);
             if (verdict.Outcome == Outcome.Caught)
                 throw new MutantsException(
                     $"The stage {stage.Name} fails without a mutant, in {verdict.By}. Mend that first: tests that fail anyway catch nothing.");
@@ -138,8 +139,11 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
             if (!build.Succeeded) return Failed(result, "does not build", build.LastLines(8));
 
             var isSeen = !tree.Surface.AsSpan().SequenceEqual(_model.Surface);
-            foreach (var stage in options.Stages.Where(stage => known is null || !IsDecided(known, stage)))
+            var stages = options.Stages.Where(stage => known is null || !IsDecided(known, stage))
+                .OrderBy(stage => results.CaughtBy(mutant, stage) is null);
+            foreach (var stage in stages)
             {
+                if (options.FirstCatch && result.IsCaught) break;
                 if (!isSeen)
                 {
                     tree.CopyTests(_model, stage.Project);
@@ -152,7 +156,8 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
                     if (!tests.Succeeded) return Failed(result, $"{stage.Project} does not build with it", tests.LastLines(8));
                 }
 
-                result.Stages[stage.Name] = new StageResult(Hash([.. stage.TestFolders]), await stage.Run(tree, mutant, Left(), stop));
+                var verdict = await stage.Run(tree, mutant, results.CaughtBy(mutant, stage), Left(), stop);
+                result.Stages[stage.Name] = new StageResult(Hash([.. stage.TestFolders]), verdict);
             }
 
             return result;

@@ -15,6 +15,9 @@ internal sealed record Options
     /// <summary>Also tries what is known.</summary>
     public required bool Again { get; init; }
 
+    /// <summary>Ends at the first stage that catches a mutant, and begins with the one that caught it last.</summary>
+    public required bool FirstCatch { get; init; }
+
     /// <summary>Uses the working tree's built tests, and believes that they pass.</summary>
     public required bool Built { get; init; }
 }

@@ -15,6 +15,10 @@ var jobs = new Option<int>("--jobs")
 };
 var budget = new Option<int?>("--budget") { Description = "Seconds for one mutant; what is not known then is undecided.", HelpName = "SECONDS" };
 var again = new Option<bool>("--again") { Description = "Try also those whose fate is known for this source." };
+var firstCatch = new Option<bool>("--first-catch")
+{
+    Description = "Stop at the first stage that catches a mutant, and begin with the one that caught it last.",
+};
 var built = new Option<bool>("--built")
 {
     Description = "Take the tests as they are built in the working tree (Release), and believe that they pass without a mutant.",
@@ -24,7 +28,7 @@ var keep = new Option<bool>("--keep") { Description = "Keep what is known in tes
 
 var root = new RootCommand("Applies the mutations of tests/mutants one by one and sees which test catches each.")
 {
-    list, check, only, stages, seeds, jobs, budget, again, built, rotate, keep,
+    list, check, only, stages, seeds, jobs, budget, again, firstCatch, built, rotate, keep,
 };
 root.SetAction((parsed, stop) => MutantsProgram.Run(new Request(
     parsed.GetValue(list), parsed.GetValue(check), parsed.GetValue(rotate), parsed.GetValue(keep), parsed.GetValue(stages)!, parsed.GetValue(seeds),
@@ -35,6 +39,7 @@ root.SetAction((parsed, stop) => MutantsProgram.Run(new Request(
         Jobs = Math.Max(1, parsed.GetValue(jobs)),
         Budget = parsed.GetValue(budget) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         Again = parsed.GetValue(again),
+        FirstCatch = parsed.GetValue(firstCatch),
         Built = parsed.GetValue(built),
     }), stop));
 return await root.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(10) });

@@ -51,6 +51,16 @@ internal sealed class Results
         lock (_results) return _results.TryGetValue(mutant.Name, out var known) && known.IsCaught;
     }
 
+    /// <summary>What caught it last in this stage, whatever the source and the patch were; null if nothing did.</summary>
+    public string? CaughtBy(Mutant mutant, Stage stage)
+    {
+        lock (_results)
+        {
+            var verdict = _results.GetValueOrDefault(mutant.Name)?.Stages.GetValueOrDefault(stage.Name)?.Verdict;
+            return verdict is { Outcome: Outcome.Caught } ? verdict.By : null;
+        }
+    }
+
     public void Add(MutantResult result)
     {
         lock (_results)

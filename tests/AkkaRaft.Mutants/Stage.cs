@@ -18,8 +18,9 @@ internal abstract partial class Stage
     /// <summary>Their files decide the verdict, besides the library.</summary>
     public abstract IReadOnlyList<string> TestFolders { get; }
 
-    /// <summary>The mutant is built in the tree; null for none.</summary>
-    public abstract Task<Verdict> Run(Tree tree, Mutant? mutant, TimeSpan time, CancellationToken stop);
+    /// <summary>The mutant is built in the tree; null for none. <paramref name="caughtBy"/> caught it last.</summary>
+    public abstract Task<Verdict> Run(
+        Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop);
 
     protected async Task<Verdict> Test(
         Tree tree, string filter, IReadOnlyDictionary<string, string> environment, TimeSpan time, CancellationToken stop)
@@ -74,7 +75,7 @@ internal abstract partial class Stage
     private static partial Regex HostDied();
 }
 
-/// <summary>Cheapest first, but the tests of the changed folder come before all others.</summary>
+/// <summary>First the test that caught the mutant last, then those of the changed folder, then the cheapest.</summary>
 internal sealed partial class UnitStage : Stage
 {
     static readonly Part[] Parts =
@@ -93,9 +94,18 @@ internal sealed partial class UnitStage : Stage
 
     public override IReadOnlyList<string> TestFolders => ["tests/AkkaRaft.Tests/", "tests/AkkaRaft.TestSupport/"];
 
-    public override async Task<Verdict> Run(Tree tree, Mutant? mutant, TimeSpan time, CancellationToken stop)
+    public override async Task<Verdict> Run(
+        Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop)
     {
         var seconds = 0.0;
+        if (TestName().Match(caughtBy ?? "") is { Success: true, Value: var test })
+        {
+            var isTimed = !test.StartsWith("AkkaRaft.Tests.Consensus.", StringComparison.Ordinal);
+            var verdict = await Run(tree, new Part($"FullyQualifiedName={test}", [], isTimed), time, stop);
+            if (verdict.Outcome == Outcome.Caught) return verdict;
+            seconds = verdict.Seconds;
+        }
+
         foreach (var part in Parts.OrderBy(part => mutant is not null && part.IsAbout(tree, mutant) ? 0 : 1))
         {
             var verdict = await Run(tree, part, time - TimeSpan.FromSeconds(seconds), stop);
@@ -152,7 +162,8 @@ internal sealed class SimulationStage(int seeds) : Stage
 
     protected override TimeSpan Longest => TimeSpan.FromMinutes(5) + (seeds * TimeSpan.FromSeconds(5));
 
-    public override Task<Verdict> Run(Tree tree, Mutant? mutant, TimeSpan time, CancellationToken stop) => Test(
+    public override Task<Verdict> Run(
+        Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop) => Test(
         tree, "Category=Hunt",
         new Dictionary<string, string>
         {
