@@ -41,17 +41,20 @@ internal static class BenchmarkCommands
         var rate = new Option<double>("--rate") { Description = "Operations that begin in a second; 0 for a closed loop." };
         var reads = new Option<bool>("--reads") { Description = "Reads instead of writes." };
         var kind = new Option<LoadKind>("--kind") { Description = "HandOver and Notify: coordination and etcd only." };
+        var bytes = new Option<int>("--bytes")
+            { DefaultValueFactory = _ => LoadRequest.ValueBytes, Description = "The size of each value." };
         var inside = new Option<bool>("--inside") { Description = "From the leader's process instead of a client's own." };
         var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 10, Description = "Seconds that are not measured, for the first load; the others get a fifth." };
         var seconds = new Option<double>("--seconds") { DefaultValueFactory = _ => 5, Description = "Seconds that are measured." };
         var nodes = new Option<int>("--nodes") { DefaultValueFactory = _ => 3, Description = "How many nodes." };
         var folder = new Option<string>("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
         var command = new Command("one", "Puts loads on one contender, one after the other, to see where it stands.")
-            { name, inFlight, rate, reads, kind, inside, warmUp, seconds, nodes, folder };
+            { name, inFlight, rate, reads, kind, bytes, inside, warmUp, seconds, nodes, folder };
         command.SetAction((parsed, _) => OneContender.Run(AllContenders.Named(parsed.GetValue(name)!), Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bench-{Guid.NewGuid():n}"), parsed.GetValue(nodes),
             [.. parsed.GetValue(inFlight)!.Select((count, place) => new LoadRequest(
                 parsed.GetValue(reads) ? LoadKind.Read : parsed.GetValue(kind), count, parsed.GetValue(rate),
-                TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)), TimeSpan.FromSeconds(parsed.GetValue(seconds))))], parsed.GetValue(inside)));
+                TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)), TimeSpan.FromSeconds(parsed.GetValue(seconds)))
+                { Bytes = parsed.GetValue(bytes) })], parsed.GetValue(inside)));
         return command;
     }
 

@@ -24,7 +24,8 @@ internal static class OneContender
             // Only processes of this program report their use.
             var workers = (cluster as ProcessCluster<WorkerProcess>)?.Nodes;
             // Reads find values, and the client has found the leader.
-            await client.Run(new LoadRequest(LoadKind.Write, 100, 0, TimeSpan.FromSeconds(2), TimeSpan.Zero));
+            await client.Run(new LoadRequest(LoadKind.Write, 100, 0, TimeSpan.FromSeconds(2), TimeSpan.Zero)
+                { Bytes = loads[0].Bytes });
             foreach (var load in loads)
             {
                 var worker = inside && cluster is RaftCluster ? workers![await cluster.Leader()] : client;
