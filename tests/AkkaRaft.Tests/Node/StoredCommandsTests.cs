@@ -21,6 +21,9 @@ public sealed class StoredCommandsTests
         _commands.LastObsolete(Log("a", "b"), agreed: null).ShouldBe(LogIndex.Zero);
     }
 
-    static CommandEntry[] Log(params string[] commands) =>
-        [.. commands.Select((text, place) => new CommandEntry(new EntryId(new LogIndex(place + 1), new Term(1)), default, NodeTestKit.TextCodec.Of(text)))];
+    static EntryList Log(params string[] commands) =>
+    [
+        .. commands.Select((text, place) => new CommandEntry(
+            new EntryId(new LogIndex(place + 1), new Term(1)), default, NodeTestKit.TextCodec.Of(text))),
+    ];
 }

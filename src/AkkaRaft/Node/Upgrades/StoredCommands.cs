@@ -10,7 +10,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     readonly Abilities _mine = new MachineTypes(machine, codec).Abilities;
 
     /// <summary>The first entry that cannot be applied, and what to do.</summary>
-    public string? WhyNot(IReadOnlyList<LogEntry> entries, Abilities? agreed)
+    public string? WhyNot(EntryList entries, Abilities? agreed)
     {
         // First: an older release may not know the commands either.
         var kinds = Kinds(entries);
@@ -41,12 +41,12 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
     /// <summary>All agreements, and the first command of each kind.</summary>
-    static List<LogEntry> Kinds(IReadOnlyList<LogEntry> entries)
+    static List<LogEntry> Kinds(EntryList entries)
     {
         List<LogEntry> kinds = [];
         HashSet<(int, string)> seen = [];
         (int, string)? last = null;
-        foreach (var entry in (entries as EntryList)?.Landmarks() ?? entries)
+        foreach (var entry in entries.Landmarks())
         {
             if (entry is AgreementEntry) kinds.Add(entry);
             if (entry is not CommandEntry { Command: var command }) continue;
