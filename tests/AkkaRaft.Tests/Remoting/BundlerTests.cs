@@ -70,6 +70,32 @@ public sealed class BundlerTests : TestKit
         ReceiveN(2).Select(RoundOf).ShouldBe([1, 2]);
     }
 
+    /// <summary>Until its group switches, a peer can be rolled back to a release that would drop bundles.</summary>
+    [Theory]
+    [InlineData(Formats.OwnLog, Formats.Bundles, false)]
+    [InlineData(Formats.Bundles, Formats.OwnLog, false)]
+    [InlineData(Formats.Bundles, Formats.Bundles, true)]
+    public void A_node_bundles_only_if_group_and_peer_have_the_format(int group, int peer, bool isBundled)
+    {
+        var header = Messages.Header;
+        var me = new NodeIdentity(header.Cluster, header.Group, header.From, Messages.Storage, Messages.Voters);
+        var links = new PeerLinks(me, new PeerAdmission(me, "memory"), header.FromAddress, 1, RaftSettings.Create(Sys),
+            _ => Remote(TestActor), _sending.Log, _ => { }) { Bundler = Bundler.Of(_sending) };
+        links.Follow(Messages.Voters, TimeSpan.Zero);
+        links.IsNewsOfFormats(header with { From = header.To, Reads = peer });
+        var bundles = InPlaceOfReceiver();
+
+        WhileBusy(() =>
+        {
+            foreach (var round in (int[])[1, 2])
+                links.Send(header.To, Append(round).Message, TimeSpan.Zero, _sender, group);
+        });
+
+        IEnumerable<object> arrived =
+            isBundled ? bundles.ExpectMsg<MessageBundle>().Messages.Select(one => one.Message) : ReceiveN(2);
+        arrived.Select(RoundOf).ShouldBe([1, 2]);
+    }
+
     [Fact]
     public void An_idle_process_sends_each_message_at_once()
     {
@@ -77,6 +103,20 @@ public sealed class BundlerTests : TestKit
             Bundler.Of(_sending).Tell(Remote(TestActor), Append(round), _sender, Formats.Bundles);
 
         ReceiveN(2).Select(RoundOf).ShouldBe([1, 2]);
+    }
+
+    /// <summary>Nodes tick while they write their last snapshots, which can take longer than remoting lasts.</summary>
+    [Fact]
+    public async Task A_message_after_the_end_of_remoting_is_dropped_without_an_error()
+    {
+        var (bundler, peer) = (Bundler.Of(_sending), Remote(TestActor));
+        await ((Akka.Remote.IRemoteActorRefProvider)_sending.Provider).Transport.Shutdown();
+        _sending.EventStream.Subscribe(TestActor, typeof(Akka.Event.Error));
+
+        bundler.Tell(peer, Append(1), _sender, Formats.Bundles);
+
+        TestActor.Tell("no error");
+        await ExpectMsgAsync("no error");
     }
 
     [Fact]
@@ -137,14 +177,19 @@ public sealed class BundlerTests : TestKit
         return probe;
     }
 
+    void WhileBusy(int reads, params (IActorRef To, object Message)[] messages) => WhileBusy(() =>
+    {
+        foreach (var (to, message) in messages) Bundler.Of(_sending).Tell(Remote(to), message, _sender, reads);
+    });
+
     /// <summary>Sends from the only thread of a dispatcher, with other work queued behind.</summary>
-    void WhileBusy(int reads, params (IActorRef To, object Message)[] messages)
+    static void WhileBusy(Action send)
     {
         var threads = new FewThreads("busy", threads: 1, patience: TimeSpan.FromHours(1));
         threads.Execute(new ActionRunnable(() =>
         {
             for (var i = 0; i < 10; i++) threads.Execute(new ActionRunnable(() => { }));
-            foreach (var (to, message) in messages) Bundler.Of(_sending).Tell(Remote(to), message, _sender, reads);
+            send();
             threads.Shutdown();
         }));
     }

@@ -347,8 +347,9 @@ internal sealed class PeerLinks
     void Greet(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
         peer.LastGreeting = now;
-        NodeAt(WayTo(id, peer)).Tell(GreetingOf(HeaderTo(id), isReply: false), self);
-        if (UnprovenHint(id, peer) is { } hint) NodeAt(hint).Tell(GreetingOf(HeaderTo(id), isReply: false), self);
+        var greeting = GreetingOf(HeaderTo(id), isReply: false);
+        Bundler.Tell(NodeAt(WayTo(id, peer)), greeting, self, Formats.First);
+        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), greeting, self, Formats.First);
     }
 
     /// <summary>

@@ -21,6 +21,7 @@ internal sealed class Bundler : IExtension, IRunnable
     const int MaxBytes = 30_000;
 
     readonly IActorRefProvider _provider;
+    readonly RemotingWatch _remoting;
     readonly Lock _gate = new();
     readonly List<Outgoing> _queued = [];
     readonly Dictionary<string, OpenBundle> _open = [];
@@ -31,6 +32,7 @@ internal sealed class Bundler : IExtension, IRunnable
     Bundler(ExtendedActorSystem system)
     {
         _provider = system.Provider;
+        _remoting = RemotingWatch.Of(system);
         BundleReceiver.Register(_provider);
     }
 
@@ -46,6 +48,7 @@ internal sealed class Bundler : IExtension, IRunnable
             return;
         }
 
+        if (_remoting.HasEnded) return;
         lock (_gate)
         {
             if (_queued.Count == 0 && !FewThreads.IsBusy)
