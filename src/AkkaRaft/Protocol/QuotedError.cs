@@ -17,7 +17,8 @@ internal static partial class QuotedError
     /// <summary>Other texts, such as a user's exception, stay as they are.</summary>
     public static string WithoutOutcome(string error)
     {
-        var refused = error.Replace(" was not appended: ", " was refused: ", StringComparison.Ordinal);
+        var refused = error.Replace(" was not appended: ", " was refused: ", StringComparison.Ordinal)
+            .Replace(" appended the command, and then lost ", " lost ", StringComparison.Ordinal);
         var what = Outcomes().Replace(refused, "").Trim();
         return what.Length == 0 ? error : what;
     }

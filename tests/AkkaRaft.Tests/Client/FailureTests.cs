@@ -59,6 +59,7 @@ public sealed class FailureTests(ITestOutputHelper output) : ClientTestKit(outpu
 
         var error = FailureOf<NotLeaderException>(proposal);
         error.Message.ShouldContain("The last answer: Node \"1\": ");
+        error.Message.ShouldNotContain("appended");
         OutcomesIn(error.Message).ShouldBe([RaftOutcome.NotApplied], error.Message);
     }
 
