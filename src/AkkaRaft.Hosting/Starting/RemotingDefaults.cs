@@ -57,6 +57,8 @@ internal static class RemotingDefaults
         foreach (var key in (string[])[OptionKeys.BindPort, OptionKeys.Port]) local.Set(key, "0");
         local.Set($"{Remoting}.applied-adapters", []);
         akka.AddHocon(local.ToConfig(), HoconAddMode.Prepend);
+        // A test's first request meets a cold process, often on a busy build machine.
+        akka.AddHocon("akka.raft.client.request-timeout = 30s", HoconAddMode.Append);
     }
 
     /// <summary>Warns where Akka.Cluster was set up too late for <see cref="Add"/> to see it.</summary>

@@ -67,6 +67,8 @@ public sealed class DevelopmentTests : HostedTest
             (await http.PostAsync($"/{amount}", null)).EnsureSuccessStatusCode();
 
             (await http.GetStringAsync("/")).ShouldBe($"{amount}");
+            RaftClientSettings.Create(service.Services.GetRequiredService<ActorSystem>()).RequestTimeout
+                .ShouldBe(TimeSpan.FromSeconds(30));
         })));
 
     [Fact]
