@@ -90,9 +90,17 @@ public sealed class ManualExamples
     [Fact]
     public async Task Several_groups()
     {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.group = orders");
-        var system = cluster.Start(1).System;
+        await using var cluster = new LocalCluster(1, more: Patient);
+        cluster.Configure($$"""
+            akka.raft.client { cluster-id = test, system-name = tally, contact-points = ["1={{cluster.AddressOf(1)}}"] }
+            """);
+        var system = cluster.NewSystem(1);
 
+        Raft.Get(system).Start(Props.Create<LargeMap>(), RaftSettings.Create(system, "orders"));
+        var settings = RaftClientSettings.Create(system).WithGroupId(new GroupId("orders"));
+        await using var client = RaftClient.Create(system, settings);
+
+        (await client.Propose(new Add(3))).ShouldBe(3);
         (await system.ActorOf(Props.Create<Shop>()).Ask<bool>(new Get(), Patience)).ShouldBeTrue();
     }
 
