@@ -12,11 +12,19 @@ namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 internal sealed class LongRun(long entries, long away)
 {
     const string Late = "3";
+    const int DefaultSnapshotEntries = 100_000;
     static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     readonly Stopwatch _clock = Stopwatch.StartNew();
 
-    public static readonly MeasuredCluster Cluster = new() { Started = 2 };
+    /// <summary>A short run takes snapshots earlier, or it would write on until the default interval.</summary>
+    public MeasuredCluster Cluster => new()
+    {
+        Started = 2,
+        ConfigOf = _ => away < DefaultSnapshotEntries
+            ? $"akka.raft.snapshot {{ entries = {Math.Max(away, 1000)}, trailing-entries = {away / 10} }}"
+            : "",
+    };
 
     public async Task Run(HashmapCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {

@@ -35,8 +35,11 @@ internal static class MeasuringCommands
         var away = AtLeast("--away", "How many of them to write while a node is down.", "N", 5_000_000, 1);
         var command = new Command("long-run", "Measures disk and memory use over many entries, and how a node catches "
             + "up under full load, at its first start and after downtime.") { entries, away };
-        command.SetAction((parsed, cancellationToken) => Launcher.Measure(
-            Nodes, Measuring.LongRun.Cluster, new LongRun(parsed.GetValue(entries), parsed.GetValue(away)).Run, cancellationToken));
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var run = new LongRun(parsed.GetValue(entries), parsed.GetValue(away));
+            return Launcher.Measure(Nodes, run.Cluster, run.Run, cancellationToken);
+        });
         return command;
     }
 
