@@ -11,11 +11,12 @@ internal sealed partial class BareCode
     public BareCode(string source)
     {
         var code = new StringBuilder();
-        foreach (Match piece in Pieces().Matches(source))
+        foreach (var match in Pieces().EnumerateMatches(source))
         {
-            if (piece.Groups["unseen"].Success) continue;
-            code.Append(piece.ValueSpan);
-            _places.AddRange(Enumerable.Range(piece.Index, piece.Length));
+            var piece = source.AsSpan(match.Index, match.Length);
+            if (piece is ['/', '/' or '*', ..] || piece.IsWhiteSpace()) continue;
+            code.Append(piece);
+            for (var i = 0; i < piece.Length; i++) _places.Add(match.Index + i);
         }
 
         Text = code.ToString();
@@ -32,10 +33,10 @@ internal sealed partial class BareCode
 
     // A string may contain what looks like a comment.
     [GeneratedRegex("""
-        (?<unseen> //[^\n]* | /\*.*?\*/ | \s+ )
+        //[^\n]* | /\*.*?\*/ | \s+
         | "(?: \\. | [^"\\\n] )*"
         | '(?: \\[^'\n]+ | [^'\\\n] )'
-        | .
+        | \w+ | .
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
     private static partial Regex Pieces();
 }

@@ -8,6 +8,12 @@ internal sealed class Tree(string root)
 
     public string Root { get; } = root;
 
+    // Listed once, at the first use: mutants change files, and add none.
+    ILookup<string, string> Sources => field ??= Directory.GetFiles(PathOf(Library), "*", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
+        .Where(file => !file.StartsWith($"{Library}/obj/", StringComparison.Ordinal))
+        .ToLookup(file => Path.GetFileName(file));
+
     public string PathOf(string relative) => Path.Combine(Root, relative);
 
     public string TestsOf(string project) => PathOf($"tests/{project}/{Output}/{project}.dll");
@@ -74,9 +80,7 @@ internal sealed class Tree(string root)
     /// <summary>Found by its name alone, since files move. Throws if not exactly one file has the name.</summary>
     public string SourceOf(string name)
     {
-        var found = Directory.GetFiles(PathOf(Library), name, SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
-            .Where(file => !file.StartsWith($"{Library}/obj/", StringComparison.Ordinal)).ToList();
+        var found = Sources[name].ToList();
         return found is [var file]
             ? file
             : throw new DoesNotApplyException($"{Library} has {found.Count} files of the name {name}.");
