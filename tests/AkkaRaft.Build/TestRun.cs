@@ -175,6 +175,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
         string[] test = ["test", project, "-c", "Release", "--no-build", "--logger",
             $"trx;LogFileName={ReportOf(project)}"];
         if (_filters.TryGetValue(project, out var filter)) test = [.. test, "--filter", filter];
+        // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
+        if (project.Contains("AccountTests", StringComparison.Ordinal)) test = [.. test, "-e", "AKKARAFT_SEED=1"];
         // In hexadecimal milliseconds: nodes that live for seconds skip tier-1 compilation, a quarter of their CPU.
         // The others have waited long enough by then, and get the default of 30 calls.
         var exitCode = await (project == ProcessTests

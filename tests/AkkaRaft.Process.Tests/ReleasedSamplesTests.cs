@@ -28,7 +28,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         }
     }
 
-    /// <summary>samples/AccountTests runs all seeds of the same scenario; here only the soak does.</summary>
+    /// <summary>Only the soak runs all fifty seeds.</summary>
     [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
     public async Task The_simulations_of_an_account_pass(string release)
     {

@@ -28,9 +28,10 @@ public sealed class MembershipTests
     }
 
     [Fact, Trait("RaftBug", "B67"), Trait("RaftBug", "B68")]
+    [Trait("Category", "Properties")]
     public void A_joint_configuration_survives_a_crash_of_all()
     {
-        for (var seed = 1ul; seed <= 20; seed++)
+        for (var seed = 1ul; seed <= PropertyHunt.Seeds(6, 20); seed++)
         {
             using var cluster = Founded(nodes: 3, spares: 2, seed);
             cluster.ChangeMembers([1, 2, 3], learners: [4, 5]);

@@ -51,10 +51,11 @@ public sealed class NodeReadTests
 
     /// <summary>Else the leader that they cut off gives stale answers.</summary>
     [Fact, Trait("RaftBug", "B78")]
+    [Trait("Category", "Properties")]
     public void A_lease_is_kept_by_voters_that_start_again_at_once()
     {
         var (byLease, overwritten) = (0, 0);
-        for (var seed = 1ul; seed <= 12; seed++)
+        for (var seed = 1ul; seed <= PropertyHunt.Seeds(7, 12); seed++)
         {
             using var cluster = Make(seed, settings => settings.WithLeaseReads(true));
             cluster.SendUntilDone(new Set(1), client: 1);

@@ -75,10 +75,11 @@ public sealed class SnapshotTests
 
     /// <summary>It starts with its old state.</summary>
     [Fact, Trait("RaftBug", "B60")]
+    [Trait("Category", "Properties")]
     public void A_node_that_dies_in_the_middle_of_an_install_gets_the_snapshot_again()
     {
-        var begunAgain = 0;
-        for (var messages = 1; messages <= 321; messages += 8)
+        var (begunAgain, step) = (0, PropertyHunt.IsLong ? 8 : 32);
+        for (var messages = 1; messages <= 321; messages += step)
         {
             using var cluster = Elected(seed: 1);
             var away = Follower(cluster);
@@ -96,7 +97,7 @@ public sealed class SnapshotTests
             (cluster.Counters.SnapshotsInstalled + cluster.Counters.SnapshotStarts).ShouldBeGreaterThan(0);
         }
 
-        begunAgain.ShouldBeInRange(5, 40, "it died before the end of some installs, and behind that of others");
+        begunAgain.ShouldBeInRange(5, 320 / step, "it died before the end of some installs, and behind that of others");
     }
 
     /// <summary>It must not begin with an empty state.</summary>

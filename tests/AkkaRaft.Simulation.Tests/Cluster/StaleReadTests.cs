@@ -9,10 +9,11 @@ public sealed class StaleReadTests
 {
     /// <summary>They arrive after another leader has committed more.</summary>
     [Fact, Trait("RaftBug", "B76")]
+    [Trait("Category", "Properties")]
     public void A_leader_whose_answers_hung_answers_no_read_that_came_after_they_were_sent()
     {
         var written = 0;
-        for (var seed = 1ul; seed <= 30; seed++)
+        for (var seed = 1ul; seed <= PropertyHunt.Seeds(15, 30); seed++)
         {
             using var cluster = new SimulatedCluster(seed, new ClusterOptions { Nodes = 3, Clients = 3, StateMachine = () => new RegisterMachine() });
             cluster.Start();
