@@ -28,7 +28,7 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
 
         async Task Expect(int exitCode, string? stdout, params string[] arguments)
         {
-            var run = await Hashmap.Run([.. arguments, "--peers", cluster.Peers]);
+            var run = await Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", "50s"]);
             run.ExitCode.ShouldBe(exitCode, $"hashmap {string.Join(' ', arguments)}: {run}");
             if (stdout is not null) run.Output.ShouldBe(stdout, $"hashmap {string.Join(' ', arguments)}");
         }

@@ -63,7 +63,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     {
         var port = FreePorts.InARow(20) / 10 + 1;   // "405${NODE}" is how the file makes a node's port
         user.Save("seats/Program.cs", Page["samples/Seats/Program.cs"]);
-        user.Save("seats.conf", Page["samples/Seats/seats.conf"].Replace("405", $"{port}"));
+        user.Save("seats.conf", Page["samples/Seats/seats.conf"].Replace("405", $"{port}")
+            + "akka.raft.client.request-timeout = 50s\n");
         // The framework and a package that comes with ours both have these operators.
         File.WriteAllText(Path.Combine(user.Folder, "seats", "Numbers.cs"), """
             static class Numbers

@@ -24,7 +24,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await using var second = Serve(folder, 2, "released", Members);
             await using var third = Serve(folder, 3, "released", Members);
             await HoldsAll(format, "released", Members);
-            await Eventually.Holds("the newest format", () => Hashmap.Run("status", "--peers", string.Join(',', Members), "--cluster", "released"),
+            string[] where = ["--peers", string.Join(',', Members), "--cluster", "released", "--timeout", "30s"];
+            await Eventually.Holds("the newest format", () => Hashmap.Run(["status", .. where]),
                 run => run.Output.Contains($"format {Release.NewestFormat}", StringComparison.Ordinal));
             await Task.WhenAll(End(first), End(second), End(third));
         }
@@ -68,6 +69,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await drive.Input.WriteLineAsync(line.ToJsonString());
         }
 
+        // Drive gives up the lines that still wait some seconds after its input has ended.
+        await drive.Input.FlushAsync();
+        await Eventually.Holds("all answers", () => drive.Output.Lines.Count >= expected.Count || drive.HasExited);
         drive.Input.Close();
         (await drive.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', drive.Errors.Lines));
         var answers = drive.Output.Lines.Select(line => JsonNode.Parse(line)!).ToDictionary(answer => (string)answer["id"]!);

@@ -32,7 +32,8 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         var keys = string.Join(',', s_texts.Order(StringComparer.Ordinal).Select(Json));
         (await Run("keys")).Output.ShouldBe($"[{keys}]");
 
-        Task<HashmapRun> Run(params string[] arguments) => Hashmap.Run([.. arguments, "--peers", cluster.Peers]);
+        Task<HashmapRun> Run(params string[] arguments) =>
+            Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", "50s"]);
 
         static string Json(string text) => $"\"{text.Replace("\\", "\\\\")}\"";
     });

@@ -83,9 +83,13 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
     [FactWith(Needs.PostgreSql)]
     public async Task A_node_that_starts_with_less_than_its_peers_heard_it_confirm_refuses()
     {
-        await using var cluster = new LocalCluster(3, more: Shipped);
-        foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
-        await cluster.Groups[1].Propose<long>(new Increase(1), Patience);
+        // Without a later election: peers remember only what a node has confirmed in its newest term.
+        await using var cluster = new LocalCluster(3,
+            more: $"{Shipped}\nakka.raft {{ election-timeout-min = 5s, election-timeout-max = 10s }}");
+        var client = await cluster.StartAll<Tally>();
+        await client.Propose<long>(new Increase(1), Patience);
+        Execute("CREATE TABLE standby AS TABLE journal");
+        await client.Propose<long>(new Increase(1), Patience);
         var follower = 0;
         await Eventually.Holds("the leader has heard a follower confirm all", async () =>
         {
@@ -100,7 +104,9 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         }, Patience);
         await cluster.Stop(follower);
 
-        LoseTail("log", follower);
+        // All since the copy, and not only the last row: that one may have come too late to be confirmed.
+        Execute($"DELETE FROM journal WHERE persistence_id = 'raft/test/default/{follower}/log' "
+            + "AND ordering NOT IN (SELECT ordering FROM standby)");
 
         var stopped = await cluster.Start(follower).WhenStopped.WaitAsync(Patience);
         stopped.Cause.ShouldNotBeNull().Message.ShouldContain("has lost data that the node had confirmed");
