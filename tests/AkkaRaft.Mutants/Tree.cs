@@ -95,8 +95,9 @@ internal sealed class Tree(string root)
     public Task<CommandResult> Restore(TimeSpan time, CancellationToken stop) =>
         Command.Run(Root, time, Quiet, stop, "dotnet", "restore", Library, "-m:1", "-nodeReuse:false", "-v:quiet");
 
+    /// <summary>Without XML documentation and nullable warnings, which slow it down and change no code.</summary>
     public Task<CommandResult> BuildLibrary(TimeSpan time, CancellationToken stop) =>
-        Build(Library, time, stop, "--no-restore");
+        Build(Library, time, stop, "--no-restore", "-p:GenerateDocumentationFile=false", "-p:Nullable=annotations");
 
     public Task<CommandResult> BuildTests(string project, TimeSpan time, CancellationToken stop) => Build($"tests/{project}", time, stop);
 
