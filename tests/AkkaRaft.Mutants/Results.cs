@@ -51,7 +51,7 @@ internal sealed class Results
         lock (_results) return _results.TryGetValue(mutant.Name, out var known) && known.IsCaught;
     }
 
-    /// <summary>What caught it last in this stage, whatever the source and the patch were; null if nothing did.</summary>
+    /// <summary>What caught it last in this stage, whatever source and patch were; null if nothing did.</summary>
     public string? CaughtBy(Mutant mutant, Stage stage)
     {
         lock (_results)
