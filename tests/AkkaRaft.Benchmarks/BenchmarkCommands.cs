@@ -53,7 +53,8 @@ internal static class BenchmarkCommands
         command.SetAction((parsed, _) => OneContender.Run(AllContenders.Named(parsed.GetValue(name)!), Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bench-{Guid.NewGuid():n}"), parsed.GetValue(nodes),
             [.. parsed.GetValue(inFlight)!.Select((count, place) => new LoadRequest(
                 parsed.GetValue(reads) ? LoadKind.Read : parsed.GetValue(kind), count, parsed.GetValue(rate),
-                TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)), TimeSpan.FromSeconds(parsed.GetValue(seconds)))
+                TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)),
+                TimeSpan.FromSeconds(parsed.GetValue(seconds)))
                 { Bytes = parsed.GetValue(bytes) })], parsed.GetValue(inside)));
         return command;
     }

@@ -169,9 +169,9 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
     }
 
     // As after a fail-over to a standby without the newest row.
-    void LoseTail(string journal, int node = 1)
+    void LoseTail(string journal)
     {
-        var id = $"raft/test/default/{node}/{journal}";
+        var id = $"raft/test/default/1/{journal}";
         Execute($"DELETE FROM journal WHERE persistence_id = '{id}' AND sequence_number = (SELECT max(sequence_number) FROM journal WHERE persistence_id = '{id}')");
     }
 
