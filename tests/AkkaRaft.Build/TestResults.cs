@@ -6,22 +6,24 @@ namespace AkkaRaft.Build;
 /// <summary>Counts the outcomes of a test run, and prints its summary.</summary>
 internal sealed partial class TestResults
 {
+    const int LongestMessage = 2000;
+
     static readonly XNamespace Trx = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
 
     readonly List<(string Test, string Reason)> _skipped = [];
+    readonly List<string> _failures = [];
     readonly bool _isCi = "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
     int _passed;
-    int _failed;
 
     /// <summary>In CI this includes the skipped tests.</summary>
-    public int Failed => _failed + (_isCi ? _skipped.Count : 0);
+    public int Failed => _failures.Count + (_isCi ? _skipped.Count : 0);
 
     public void Pass() => _passed++;
 
     public void Fail(string what)
     {
         Log.Note($"{what}: counted as a failure");
-        _failed++;
+        _failures.Add(what);
     }
 
     public void Skip(string test, string reason) => _skipped.Add((test, reason));
@@ -30,20 +32,21 @@ internal sealed partial class TestResults
     public void Add(string report, int exitCode)
     {
         var results = Read(report);
-        var failedBefore = _failed;
+        var failedBefore = _failures.Count;
         foreach (var result in results)
         {
+            var test = (string)result.Attribute("testName")!;
+            var message = result.Descendants(Trx + "Message").FirstOrDefault()?.Value ?? "no reason was given";
             switch ((string?)result.Attribute("outcome"))
             {
                 case "Passed":
                     _passed++;
                     break;
                 case "NotExecuted":
-                    Skip((string)result.Attribute("testName")!,
-                        result.Descendants(Trx + "Message").FirstOrDefault()?.Value ?? "no reason was given");
+                    Skip(test, message);
                     break;
                 default:
-                    _failed++;
+                    _failures.Add($"{test}\n{message[..Math.Min(message.Length, LongestMessage)]}");
                     break;
             }
 
@@ -51,13 +54,15 @@ internal sealed partial class TestResults
             foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
         }
 
-        if (results.Count == 0 || (exitCode != 0 && _failed == failedBefore))
+        if (results.Count == 0 || (exitCode != 0 && _failures.Count == failedBefore))
             Fail($"{Path.GetFileNameWithoutExtension(report)} exited with {exitCode} after {results.Count} tests");
     }
 
     /// <summary>Ends the build with exit code 1 if a test has failed.</summary>
     public void Print()
     {
+        // Last, because a CI service may show only the end of the output.
+        foreach (var failure in _failures) Console.WriteLine($"failed: {failure.ReplaceLineEndings("\n  ")}");
         PrintSkipped();
         Console.WriteLine($"{_passed} passed, {Failed} failed");
         if (Failed > 0) throw new BuildException(1);

@@ -86,6 +86,25 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         run.ExitCode.ShouldBe(exitCode);
     });
 
+    [FactWith(Needs.Shell)]
+    public Task The_summary_names_each_failed_test_and_its_error() => WithCheckout(async checkout =>
+    {
+        checkout.Stub("dotnet", """
+            [ $1 != test ] || cat >artifacts/test/A.Tests.trx <<END
+            <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><Results>
+            <UnitTestResult testName="A.Adds" outcome="Failed">
+            <Output><ErrorInfo><Message>expected 2
+            but was 3</Message></ErrorInfo></Output></UnitTestResult>
+            </Results></TestRun>
+            END
+            """);
+
+        var run = await checkout.Run("test portable");
+
+        run.Output.ShouldContain("failed: A.Adds\n  expected 2\n  but was 3\n");
+        run.Output.ShouldEndWith("0 passed, 1 failed");
+    });
+
     [TheoryWith(Needs.Shell), InlineData("exit 0"), InlineData("[ $1 != test ]"), InlineData("[ $1 != build ]")]
     public Task A_project_that_runs_nothing_or_does_not_build_is_a_failure(string script) =>
         WithCheckout(async checkout =>
