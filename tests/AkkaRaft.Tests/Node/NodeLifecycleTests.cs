@@ -75,6 +75,13 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact]
+    public void It_refuses_the_log_of_another_storage()
+    {
+        var settings = Settings(3);
+        RefusesToStart(settings, Identity(settings), new StorageId("ff")).ShouldContain("log belongs to storage ff");
+    }
+
+    [Fact]
     public void It_refuses_storage_that_lost_its_vote()
     {
         var settings = Settings(3);
