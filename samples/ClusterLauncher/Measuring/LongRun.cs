@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using AkkaRaft.Samples.ClusterLauncher.Processes;
 using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
@@ -9,10 +10,9 @@ namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 /// Many writes to a bounded map. A node that starts late, and later one that was away, must catch up by a snapshot
 /// under load. Shows disk and memory.
 /// </summary>
-internal sealed class LongRun(long entries, long away)
+internal sealed partial class LongRun(long entries, long away)
 {
     const string Late = "3";
-    const int DefaultSnapshotEntries = 100_000;
     static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     readonly Stopwatch _clock = Stopwatch.StartNew();
@@ -21,7 +21,7 @@ internal sealed class LongRun(long entries, long away)
     public MeasuredCluster Cluster => new()
     {
         Started = 2,
-        ConfigOf = _ => away < DefaultSnapshotEntries
+        ConfigOf = _ => away < Raft.DefaultConfig().GetLong("akka.raft.snapshot.entries")
             ? $"akka.raft.snapshot {{ entries = {Math.Max(away, 1000)}, trailing-entries = {away / 10} }}"
             : "",
     };
@@ -66,13 +66,21 @@ internal sealed class LongRun(long entries, long away)
         var before = tally.Acknowledged;
         await cluster[Late].WhenReady(s_limit, cancellationToken);
         var ready = clock.Elapsed;
-        EntryId? installed = null;
-        // Only a leader's snapshot leaves a log that begins right after it.
-        var status = await client.WhenCaughtUp(Late, s => installed ??= s.BaseIndex > had && s.Snapshot.Last?.Index == s.BaseIndex ? s.Snapshot.Last : null, s_limit, cancellationToken);
+        // From its log: the status shows the leader's snapshot only until the node takes one of its own.
+        var installed = await cluster[Late].Process!.Errors.WaitFor($"node {Late} to install the leader's snapshot",
+            line => InstalledIn(line) > had.Value, s_limit, cancellationToken);
+        var status = await client.WhenCaughtUp(Late, _ => { }, s_limit, cancellationToken);
         var rate = (tally.Acknowledged - before) / clock.Elapsed.TotalSeconds;
         Say($"node {Late} has caught up {clock.Elapsed.TotalSeconds:0.0} s after its start (ready after {ready.TotalSeconds:0.0} s), at {status.AppliedIndex}, under {rate:0} writes/s");
-        Say($"  {(installed is null ? "no snapshot of the leader was seen" : $"it went on from the leader's snapshot at {installed}")}; its log begins behind {status.BaseIndex}");
+        Say($"  it went on from the leader's snapshot at {InstalledIn(installed)}");
     }
+
+    static long? InstalledIn(string line) => Installed().Match(line) is { Success: true } found
+        ? long.Parse(found.Groups[1].ValueSpan, CultureInfo.InvariantCulture)
+        : null;
+
+    [GeneratedRegex(@"snapshot at (\d+)/\d+ installed")]
+    private static partial Regex Installed();
 
     async Task Account(HashmapCluster cluster, ClusterClient client, WriteTally tally, CancellationToken cancellationToken)
     {

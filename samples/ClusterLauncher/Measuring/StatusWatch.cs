@@ -13,7 +13,10 @@ internal static class StatusWatch
         this ClusterClient client, string node, string what, Func<RaftStatus, bool> wanted, TimeSpan limit, CancellationToken cancellationToken) =>
         client.WaitFor(node, what, status => Task.FromResult(wanted(status)), limit, cancellationToken);
 
-    /// <summary>Until the node has applied a recent commit index of the leader.</summary>
+    /// <summary>
+    /// Until the node's log has reached a recent commit index of the leader, and the node has applied that index. The
+    /// goal stops moving in between: under full load even a follower that was never away can lag in applying.
+    /// </summary>
     /// <exception cref="TimeoutException">It did not in time.</exception>
     public static Task<RaftStatus> WhenCaughtUp(
         this ClusterClient client, string node, Action<RaftStatus> seen, TimeSpan limit, CancellationToken cancellationToken)
@@ -22,7 +25,7 @@ internal static class StatusWatch
         return client.WaitFor(node, "to catch up", async status =>
         {
             seen(status);
-            if (goal > LogIndex.Zero && status.AppliedIndex >= goal) return true;
+            if (goal > LogIndex.Zero && status.LastEntry.Index >= goal) return status.AppliedIndex >= goal;
             var leader = (status.Leader ?? (await client.FindLeader(limit, cancellationToken)).Node).Value;
             goal = (await client.TryStatus(leader, s_answerTime, cancellationToken))?.CommitIndex ?? goal;
             return false;
