@@ -34,8 +34,8 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
         await ThePageSays(cluster, "\"isWell\":true");
         await KillOnThePageOfTheLauncher(cluster, followers[0]);
         await ThePageSays(cluster, $"\"what\":\"Node {followers[0].Id} does not answer.\"");
-        var without = await Hashmap.Run("status", "--peers", cluster.Peers, "--json");
-        without.ExitCode.ShouldBe(1, $"{without}");
+        var without = await Eventually.Holds("a status with a warning",
+            () => Hashmap.Run("status", "--peers", cluster.Peers, "--json"), run => run.ExitCode == 1);
         JsonNode.Parse(without.Output)!["nodes"]!.AsArray().Single(node => (string?)node!["node"] == followers[0].Id)!["answers"]!.GetValue<bool>().ShouldBeFalse();
 
         await followers[1].Kill();

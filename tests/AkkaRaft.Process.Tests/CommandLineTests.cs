@@ -28,7 +28,7 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
 
         async Task Expect(int exitCode, string? stdout, params string[] arguments)
         {
-            var run = await Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", "50s"]);
+            var run = await Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", Hashmap.Timeout]);
             run.ExitCode.ShouldBe(exitCode, $"hashmap {string.Join(' ', arguments)}: {run}");
             if (stdout is not null) run.Output.ShouldBe(stdout, $"hashmap {string.Join(' ', arguments)}");
         }
@@ -94,8 +94,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
         await using (var server = ChildProcess.Start(start))
         {
             await server.Errors.WaitFor("ready", line => line == "ready", Patience);
-            (await Hashmap.Run("put", "k", "1", "--peers", "1")).ExitCode.ShouldBe(0);
-            (await Hashmap.Run("get", "k")).Output.ShouldBe("1");
+            (await Hashmap.Run("put", "k", "1", "--peers", "1", "--timeout", Hashmap.Timeout)).ExitCode.ShouldBe(0);
+            (await Hashmap.Run("get", "k", "--timeout", Hashmap.Timeout)).Output.ShouldBe("1");
             Directory.Exists(Path.Combine(folder.FullName, "hashmap-data", "1")).ShouldBeTrue();
             server.Output.Lines.ShouldBeEmpty();
         }
@@ -138,7 +138,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
         var second = await Hashmap.Run("server", "1", $"1=127.0.0.1:{FreePorts.InARow(1)}", "--data", node.DataFolder);
 
         ShouldBeRefused(second, "is in use");
-        (await Hashmap.Run("put", "k", "1", "--peers", cluster.Peers)).ExitCode.ShouldBe(0);
+        (await Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--timeout", Hashmap.Timeout))
+            .ExitCode.ShouldBe(0);
     });
 
     [Fact]

@@ -24,8 +24,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await using var second = Serve(folder, 2, "released", Members);
             await using var third = Serve(folder, 3, "released", Members);
             await HoldsAll(format, "released", Members);
-            string[] where = ["--peers", string.Join(',', Members), "--cluster", "released", "--timeout", "30s"];
-            await Eventually.Holds("the newest format", () => Hashmap.Run(["status", .. where]),
+            await Eventually.Holds("the newest format", () => Hashmap.Run(["status", .. Where("released", Members)]),
                 run => run.Output.Contains($"format {Release.NewestFormat}", StringComparison.Ordinal));
             await Task.WhenAll(End(first), End(second), End(third));
         }
@@ -49,6 +48,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         HashmapProgram.WithArguments(
             ["server", $"{node}", .. members, "--data", Path.Combine(folder, $"node{node}"), "--cluster", cluster]));
 
+    static string[] Where(string cluster, string[] members) =>
+        ["--peers", string.Join(',', members), "--cluster", cluster, "--timeout", "30s"];
+
     static async Task End(ChildProcess node)
     {
         node.Terminate();
@@ -58,7 +60,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     static async Task HoldsAll(string format, string cluster, params string[] members)
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Released(format, "expected.json")))!.AsObject();
-        string[] where = ["--peers", string.Join(',', members), "--cluster", cluster, "--timeout", "30s"];
+        var where = Where(cluster, members);
         var keys = await Eventually.Holds("the keys", () => Hashmap.Run(["keys", .. where]), run => run.ExitCode == 0);
         JsonNode.Parse(keys.Output)!.AsArray().Select(key => (string)key!).ShouldBe(expected.Select(pair => pair.Key), ignoreOrder: true);
 

@@ -127,7 +127,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
 
         async Task<JsonElement> Status()
         {
-            var run = await Hashmap.Run("status", "--peers", $"{node}", "--json");
+            var run = await Hashmap.Run("status", "--peers", $"{node}", "--json", "--timeout", Hashmap.Timeout);
             return JsonDocument.Parse(run.Output).RootElement.GetProperty("nodes")[0];
         }
     }

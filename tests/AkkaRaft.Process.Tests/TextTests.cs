@@ -21,19 +21,17 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
-        foreach (var text in s_texts) (await Run("put", text, Json(text))).ExitCode.ShouldBe(0, text);
+        foreach (var text in s_texts) (await Run(cluster, "put", text, Json(text))).ExitCode.ShouldBe(0, text);
         await cluster.Nodes[0].Stop();
         await cluster.Start(Patience);
 
-        foreach (var text in new[] { "-5", "@k", "👩‍🔧 😀" }) (await Run("get", text)).Output.ShouldBe(Json(text));
+        foreach (var text in new[] { "-5", "@k", "👩‍🔧 😀" })
+            (await Run(cluster, "get", text)).Output.ShouldBe(Json(text));
         await using var session = DriveSession.Start(cluster, 4);
         var reads = await Task.WhenAll(s_texts.Select(text => session.Send(new DriveRequest(OperationKind.Get, text))));
         foreach (var read in reads) ((string?)JsonNode.Parse(read.Answer.Value ?? "null")).ShouldBe(read.Request.Key, $"{read}");
         var keys = string.Join(',', s_texts.Order(StringComparer.Ordinal).Select(Json));
-        (await Run("keys")).Output.ShouldBe($"[{keys}]");
-
-        Task<HashmapRun> Run(params string[] arguments) =>
-            Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", "50s"]);
+        (await Run(cluster, "keys")).Output.ShouldBe($"[{keys}]");
 
         static string Json(string text) => $"\"{text.Replace("\\", "\\\\")}\"";
     });
@@ -70,7 +68,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         old.ExitCode.ShouldBe(2, $"{old}");
         old.Errors.ShouldHaveSingleItem().ShouldStartWith("Argument 2 is no text in UTF-8: byte 4, after caf, is 0xE9");
         typed.ExitCode.ShouldBe(0, $"{typed}");
-        (await Hashmap.Run("keys", "--peers", cluster.Peers)).Output.ShouldBe("[\"caf�\"]");
+        (await Run(cluster, "keys")).Output.ShouldBe("[\"caf�\"]");
     });
 
     [Fact]
@@ -103,11 +101,17 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
             .ShouldContain("cluster.txt does not say which nodes there are: \"127.0.0.1:5”\"");
     });
 
+    static Task<HashmapRun> Run(HashmapCluster cluster, params string[] arguments) =>
+        Hashmap.Run([.. arguments, "--peers", cluster.Peers, "--timeout", Hashmap.Timeout]);
+
     static async Task<List<JsonNode>> Drive(HashmapCluster cluster, byte[] input)
     {
-        var program = HashmapProgram.WithArguments("drive", "--peers", cluster.Peers);
+        var program = HashmapProgram.WithArguments("drive", "--peers", cluster.Peers, "--timeout", Hashmap.Timeout);
         await using var drive = ChildProcess.Start(program, input: true);
         await drive.Input.BaseStream.WriteAsync(input);
+        // Drive gives up the lines that still wait some seconds after its input has ended.
+        await drive.Input.FlushAsync();
+        await Eventually.Holds("both answers", () => drive.Output.Lines.Count >= 2 || drive.HasExited);
         drive.Input.Close();
         (await drive.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', drive.Errors.Lines));
         return [.. drive.Output.Lines.Select(line => JsonNode.Parse(line)!)];
@@ -120,8 +124,8 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         var start = new ProcessStartInfo(
             "/bin/sh",
             [
-                "-c", $"exec \"$@\" put \"$(printf '{key}')\" 1 --peers {cluster.Peers}", "sh",
-                program.FileName, .. program.ArgumentList,
+                "-c", $"exec \"$@\" put \"$(printf '{key}')\" 1 --peers {cluster.Peers} --timeout {Hashmap.Timeout}",
+                "sh", program.FileName, .. program.ArgumentList,
             ]);
         await using var child = ChildProcess.Start(start);
         var exitCode = await child.Exited.WaitAsync(Patience);

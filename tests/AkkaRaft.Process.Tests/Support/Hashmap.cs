@@ -7,6 +7,9 @@ internal sealed record HashmapRun(int ExitCode, string Output, IReadOnlyList<str
 
 internal static class Hashmap
 {
+    /// <summary>For a command that must succeed: on a busy machine a cold client needs more than its default.</summary>
+    public const string Timeout = "50s";
+
     public static Task<HashmapRun> Run(params string[] arguments) => Run(new Dictionary<string, string>(), arguments);
 
     public static async Task<HashmapRun> Run(IReadOnlyDictionary<string, string> environment, params string[] arguments)
