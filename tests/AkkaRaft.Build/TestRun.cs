@@ -23,11 +23,14 @@ internal sealed class TestRun(Shell shell, Installer installer)
     static readonly string[] UnitProjects =
         [LibraryTests, "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj"];
 
-    /// <summary>Tests that wait for disks and timeouts come first: those that only compute fill the end.</summary>
+    /// <summary>
+    /// Tests that wait for disks and timeouts come first: those that only compute fill the end. The mutant is built
+    /// while the compiler server is still warm.
+    /// </summary>
     static readonly string[] Order =
     [
-        "Process.Tests", "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
-        "Dashboard.Tests", "Hosting.Tests", Mutants, "Simulation.Tests",
+        "Process.Tests", Mutants, "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
+        "Dashboard.Tests", "Hosting.Tests", "Simulation.Tests",
     ];
 
     /// <summary>The process tests start these from their own folders.</summary>

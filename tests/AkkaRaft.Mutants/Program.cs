@@ -17,7 +17,7 @@ var budget = new Option<int?>("--budget") { Description = "Seconds for one mutan
 var again = new Option<bool>("--again") { Description = "Try also those whose fate is known for this source." };
 var firstCatch = new Option<bool>("--first-catch")
 {
-    Description = "Stop at the first stage that catches a mutant, and begin with the one that caught it last.",
+    Description = "Stop at the first stage that catches a mutant.",
 };
 var built = new Option<bool>("--built")
 {

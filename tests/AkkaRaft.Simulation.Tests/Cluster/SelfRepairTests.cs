@@ -95,9 +95,10 @@ public sealed class SelfRepairTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Properties")]
     public void A_crash_at_any_step_of_a_repair_keeps_the_floor()
     {
-        for (var messages = 1; messages < 140; messages += 3)
+        for (var messages = 1; messages < 140; messages += PropertyHunt.IsLong ? 3 : 9)
         {
             Start(seed: (ulong)messages);
             _cluster.Crash(Third);
