@@ -14,8 +14,11 @@ public sealed class DeterminismTests
         RunScript(8).ShouldNotBe(RunScript(7));
     }
 
-    /// <summary>Another process has other string hash codes. Seed 16 shares no compiled code between hosts.</summary>
-    [Theory, InlineData(1UL), InlineData(2UL), InlineData(3UL), InlineData(5UL), InlineData(16UL)]
+    /// <summary>Seed 16 shares no compiled code between hosts.</summary>
+    public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 5, 16] : [1, 16];
+
+    /// <summary>Another process has other string hash codes.</summary>
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
     public void Another_process_does_the_same_with_the_same_seed(ulong seed)
     {
         var scenario = Simulate.Defined(Hunts.Of("map", Hunts.Profiles[nameof(Faults.All)]));

@@ -25,7 +25,12 @@ public sealed class TableRowsTests : IDisposable
         _temp.Delete(recursive: true);
     }
 
-    [Theory, InlineData(true, 1), InlineData(true, 2), InlineData(false, 1), InlineData(false, 2)]
+    public static IEnumerable<object[]> FilesAndSeeds =>
+        from isReal in (bool[])[true, false]
+        from seed in Enumerable.Range(1, (int)PropertyHunt.Seeds(1, 2))
+        select new object[] { isReal, seed };
+
+    [Theory, MemberData(nameof(FilesAndSeeds)), Trait("Category", "Properties")]
     public void Buffers_and_file_act_as_a_sorted_dictionary_and_old_versions_never_change(bool isReal, int seed)
     {
         var (random, file) = (new Random(seed), Open(isReal));
