@@ -128,10 +128,11 @@ public sealed class LeadershipTests
         (cluster.Now - began).ShouldBeInRange(1900.Milliseconds(), 4.Seconds());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Properties")]
     public void Handing_over_again_and_again_breaks_nothing()
     {
-        var counters = Simulate.Seeds(10, cluster => cluster.Nodes(3).For(10.Seconds()).Faults(Faults.Transfers).StateMachine(() => new Journaled())
+        var counters = Simulate.Seeds(PropertyHunt.IsLong ? 10 : 4, cluster => cluster
+            .Nodes(3).For(10.Seconds()).Faults(Faults.Transfers).StateMachine(() => new Journaled())
             .Clients(3, random => new AddLine($"{random.Between(0, 1000)}")));
 
         counters.TransfersDone.ShouldBeGreaterThan(10);

@@ -9,8 +9,8 @@ public sealed class TimerTests
     public void A_one_day_timer_fires_although_all_nodes_restart_every_hour()
     {
         // Fewer heartbeats make the day pass sooner.
-        using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(2))
-            .WithElectionTimeoutMin(TimeSpan.FromSeconds(10)).WithElectionTimeoutMax(TimeSpan.FromSeconds(20)));
+        using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(8))
+            .WithElectionTimeoutMin(TimeSpan.FromSeconds(32)).WithElectionTimeoutMax(TimeSpan.FromSeconds(48)));
         cluster.SendUntilDone(new Alarm(TimeSpan.FromDays(1), IsTimeOfDay: false));
 
         // Each restart costs the group clock an election and up to a minute.

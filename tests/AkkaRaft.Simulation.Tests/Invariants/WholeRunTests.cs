@@ -5,12 +5,12 @@ namespace AkkaRaft.Simulation.Tests.Invariants;
 public sealed class WholeRunTests(ITestOutputHelper output)
 {
     /// <summary>Some runs with snapshots every few entries, some without any.</summary>
-    [Theory]
+    [Theory, Trait("Category", "Properties")]
     [InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true), InlineData(5, true)]
     public void Nothing_is_wrong_with_real_cores_to_which_anything_happens(int nodes, bool snapshots)
     {
         var (elections, crashes, taken, installed, committed, unknown, answered) = (0, 0, 0, 0, 0, 0, 0);
-        for (var seed = 1; seed <= 20; seed++)
+        for (var seed = 1; seed <= (int)PropertyHunt.Seeds(10, 20); seed++)
         {
             var cluster = new LoopCluster(nodes, seed, ClusterInvariants.All(), snapshots: snapshots);
             for (var i = 0; i < 3000; i++)

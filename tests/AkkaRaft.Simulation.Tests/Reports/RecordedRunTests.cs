@@ -27,7 +27,9 @@ public sealed class RecordedRunTests
         return (result, recorder.Record);
     }
 
-    [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
+    public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 4] : [1, 2];
+
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
     public void A_run_that_is_recorded_is_the_same_run(ulong seed)
     {
         var alone = new ScenarioRun(Scenario, RunPlanner.Plan(Scenario, seed)).Go();

@@ -7,11 +7,11 @@ namespace AkkaRaft.Simulation.Tests.Scenarios;
 [Trait("Category", "Hunt")]
 public sealed class HuntTests(ITestOutputHelper output)
 {
-    /// <summary>A number, so that a busy machine tests no less. <c>./build.sh soak</c> hunts for hours.</summary>
-    const int RunsOfEach = 3;
-
     /// <summary>Enough for each seldom fault to happen.</summary>
     const int ManyRuns = 500;
+
+    /// <summary>One or two are usual. <c>./build.sh soak</c> hunts for hours.</summary>
+    const int MostRounds = 3;
 
     static readonly (string Machine, string Faults)[] Hunted =
     [
@@ -35,32 +35,19 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
 
         var total = new RunCounters();
-        foreach (var (machine, faults) in Hunted)
+        for (var round = 1; round <= MostRounds && Missing(total).Count > 0; round++)
         {
-            var first = Hunt.FreshSeed();
-            var counters = RunnerOf(machine, faults).Run(first, RunsOfEach);
-            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"hunt: {machine}, {faults}, seeds from {first}: {counters}"));
-            total.Add(counters);
+            foreach (var (machine, faults) in Hunted)
+            {
+                var seed = Hunt.FreshSeed();
+                var counters = RunnerOf(machine, faults).Run(seed, 1);
+                output.WriteLine($"hunt: {machine}, {faults}, seed {seed}: {counters}");
+                total.Add(counters);
+            }
         }
 
         output.WriteLine($"hunt: together: {total}");
-        total.Elections.ShouldBeGreaterThan(total.Runs, "each run has a first election, and faults make more");
-        total.Crashes.ShouldBeGreaterThan(0);
-        total.LocalOperations.ShouldBeGreaterThan(0);
-        total.StateMachineStalls.ShouldBeGreaterThan(0);
-        total.Cuts.ShouldBeGreaterThan(0);
-        total.MessagesDuplicated.ShouldBeGreaterThan(0);
-        total.WritesFailed.ShouldBeGreaterThan(0);
-        total.SnapshotsTaken.ShouldBeGreaterThan(total.Runs);
-        total.SnapshotsInstalled.ShouldBeGreaterThan(0);
-        total.TransfersDone.ShouldBeGreaterThan(0);
-        total.Recoveries.ShouldBeGreaterThan(0);
-        total.Bootstraps.ShouldBeGreaterThan(0);
-        total.Upgrades.ShouldBeGreaterThan(0);
-        total.FailedCommands.ShouldBeGreaterThan(0);
-        total.LargeCommands.ShouldBeGreaterThan(0);
-        total.StateChecks.ShouldBeGreaterThan(0);
-        total.Reconfigurations.ShouldBeGreaterThan(total.Runs, "the founders' storages, and then the changes");
+        Missing(total).ShouldBeEmpty();
     }
 
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
@@ -115,6 +102,32 @@ public sealed class HuntTests(ITestOutputHelper output)
     [Fact]
     public void A_start_deletes_no_version_that_the_directory_still_names() =>
         ShouldPass("coordination-on-disk", Faults.All, 800744);
+
+    /// <summary>What a hunt must have met, and has not.</summary>
+    static List<string> Missing(RunCounters total)
+    {
+        (string What, bool IsMet)[] events =
+        [
+            ("elections beyond each run's first", total.Elections > total.Runs),
+            ("crashes", total.Crashes > 0),
+            ("local operations", total.LocalOperations > 0),
+            ("state machine stalls", total.StateMachineStalls > 0),
+            ("cuts", total.Cuts > 0),
+            ("duplicated messages", total.MessagesDuplicated > 0),
+            ("failed writes", total.WritesFailed > 0),
+            ("more snapshots than runs", total.SnapshotsTaken > total.Runs),
+            ("installed snapshots", total.SnapshotsInstalled > 0),
+            ("transfers", total.TransfersDone > 0),
+            ("recoveries", total.Recoveries > 0),
+            ("bootstraps", total.Bootstraps > 0),
+            ("upgrades", total.Upgrades > 0),
+            ("failed commands", total.FailedCommands > 0),
+            ("large commands", total.LargeCommands > 0),
+            ("state checks", total.StateChecks > 0),
+            ("reconfigurations beyond the founders' storages", total.Reconfigurations > total.Runs),
+        ];
+        return [.. events.Where(one => !one.IsMet).Select(one => one.What)];
+    }
 
     static void ShouldPass(string machine, Faults faults, uint seed)
     {

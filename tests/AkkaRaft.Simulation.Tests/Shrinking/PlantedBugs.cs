@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using AkkaRaft.TestKit.Planning;
 using AkkaRaft.TestKit.Scenarios;
+using AkkaRaft.TestKit.Shrinking;
 
 namespace AkkaRaft.Simulation.Tests.Shrinking;
 
@@ -27,10 +29,16 @@ public sealed record PlantedBug(string Name, string Problem, Action<Scenario> De
             .HealsWithin(1.Milliseconds())),
     ];
 
+    static readonly ConcurrentDictionary<PlantedBug, Lazy<ShrinkResult>> s_shrunk = new();
+
     internal Scenario Scenario => Simulate.Defined(cluster => Define(cluster
         .Nodes(3)
         .For(5.Seconds())
         .Clients(3, random => random.Chance(0.3) ? new ReadLines() : new AddLine($"line {random.Between(1, 9)}"), operationsPerSecond: 10)));
+
+    /// <summary>Shrinking takes seconds, so the tests share one result.</summary>
+    internal ShrinkResult Shrunk => s_shrunk.GetOrAdd(this, _ =>
+        new(() => Shrinker.Shrink(Scenario, Fail(), new ShrinkBudget(maxTime: TimeSpan.FromMinutes(10))))).Value;
 
     internal RunResult Fail()
     {

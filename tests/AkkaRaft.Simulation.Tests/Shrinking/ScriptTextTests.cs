@@ -9,11 +9,13 @@ public sealed class ScriptTextTests
 {
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Select(bug => bug.Name)];
 
+    public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 4, 5, 6] : [1, 2];
+
     [Theory, MemberData(nameof(Bugs))]
     public void The_script_of_a_shrunk_run_fails_with_the_same_problem_at_the_same_time(string name)
     {
         var bug = PlantedBug.All.Single(bug => bug.Name == name);
-        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget());
+        var shrunk = bug.Shrunk;
 
         var failure = ScriptCompiler.Run(ScriptText.File(bug.Scenario, shrunk.Run!, name));
 
@@ -23,7 +25,7 @@ public sealed class ScriptTextTests
         failure.Facts.LastTrace(50).ShouldBe(expected.LastTrace(50));
     }
 
-    [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4), InlineData(5), InlineData(6)]
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
     public void The_script_of_any_run_does_the_same_step_by_step(ulong seed)
     {
         var scenario = Simulate.Defined(cluster => cluster

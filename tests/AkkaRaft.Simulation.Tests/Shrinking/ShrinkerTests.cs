@@ -77,9 +77,8 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
     public void The_same_failure_is_shrunk_alike_each_time()
     {
         var bug = Bug("stale reads");
-        var failed = bug.Fail();
 
-        var (first, second) = (Shrinker.Shrink(bug.Scenario, failed, new ShrinkBudget()), Shrinker.Shrink(bug.Scenario, failed, new ShrinkBudget()));
+        var (first, second) = (bug.Shrunk, Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget()));
 
         ScriptText.Body(bug.Scenario, first.Plan!).ShouldBe(ScriptText.Body(bug.Scenario, second.Plan!));
         first.Budget.Runs.ShouldBe(second.Budget.Runs);
@@ -148,9 +147,8 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
 
     (ShrinkResult Result, RunPlan Plan) Shrink(PlantedBug bug)
     {
-        var failed = bug.Fail();
-        var result = Shrinker.Shrink(bug.Scenario, failed, new ShrinkBudget(maxTime: TimeSpan.FromMinutes(10)));
-        output.WriteLine($"{failed.Plan.Actions.Count} actions; {result.Budget.Runs} runs, {result.Budget.Passed.TotalSeconds:0.0} s, {result.Budget.Reached}");
+        var result = bug.Shrunk;
+        output.WriteLine($"{result.Budget.Runs} runs, {result.Budget.Reached}");
         output.WriteLine(ScriptText.Body(bug.Scenario, result.Plan!));
         result.Budget.Reached.ShouldBeNull();
         result.Run!.Failure!.Problem.ShouldBe(bug.Problem);
