@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using AkkaRaft.Samples.ClusterLauncher.Traffic;
+using AkkaRaft.Samples.Hashmap;
 
 namespace AkkaRaft.Process.Tests;
 
@@ -23,9 +25,14 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await using var first = Serve(folder, 1, "released", Members);
             await using var second = Serve(folder, 2, "released", Members);
             await using var third = Serve(folder, 3, "released", Members);
-            await HoldsAll(format, "released", Members);
-            await Eventually.Holds("the newest format", () => Hashmap.Run(["status", .. Where("released", Members)]),
-                run => run.Output.Contains($"format {Release.NewestFormat}", StringComparison.Ordinal));
+            await using var client = ClusterClient.Connect(string.Join(',', Members), "released");
+            await HoldsAll(format, client);
+            foreach (var node in (string[])["1", "2", "3"])
+            {
+                await Statuses.When(client, node, "to have the newest format",
+                    status => status.Upgrade?.Format == Release.NewestFormat);
+            }
+
             await Task.WhenAll(End(first), End(second), End(third));
         }
 
@@ -40,16 +47,14 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             "restore", Released(format, "released.backup"), "1", Members[0], "--data", data, "--cluster", "restored");
         restored.ExitCode.ShouldBe(0, $"{restored}");
         await using var only = Serve(folder, 1, "restored", Members[0]);
+        await using var client = ClusterClient.Connect(Members[0], "restored");
 
-        await HoldsAll(format, "restored", Members[0]);
+        await HoldsAll(format, client);
     });
 
     static ChildProcess Serve(string folder, int node, string cluster, params string[] members) => ChildProcess.Start(
         HashmapProgram.WithArguments(
             ["server", $"{node}", .. members, "--data", Path.Combine(folder, $"node{node}"), "--cluster", cluster]));
-
-    static string[] Where(string cluster, string[] members) =>
-        ["--peers", string.Join(',', members), "--cluster", cluster, "--timeout", "30s"];
 
     static async Task End(ChildProcess node)
     {
@@ -57,31 +62,17 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         (await node.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', node.Errors.Lines));
     }
 
-    static async Task HoldsAll(string format, string cluster, params string[] members)
+    static async Task HoldsAll(string format, ClusterClient client)
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Released(format, "expected.json")))!.AsObject();
-        var where = Where(cluster, members);
-        var keys = await Eventually.Holds("the keys", () => Hashmap.Run(["keys", .. where]), run => run.ExitCode == 0);
-        JsonNode.Parse(keys.Output)!.AsArray().Select(key => (string)key!).ShouldBe(expected.Select(pair => pair.Key), ignoreOrder: true);
+        var keys = await Patiently.Do("the keys", () => client.Raft.Query<KeyPage>(new ListKeys(After: null)));
+        keys.Last.ShouldBeNull("they fit on one page");
+        JsonNode.Parse(keys.Keys)!.AsArray().Select(key => (string)key!)
+            .ShouldBe(expected.Select(pair => pair.Key), ignoreOrder: true);
 
-        await using var drive = ChildProcess.Start(HashmapProgram.WithArguments(["drive", "--clients", "4", .. where]), input: true);
-        foreach (var (key, _) in expected)
-        {
-            var line = new JsonObject { ["id"] = key, ["op"] = "get", ["key"] = key };
-            await drive.Input.WriteLineAsync(line.ToJsonString());
-        }
-
-        // Drive gives up the lines that still wait some seconds after its input has ended.
-        await drive.Input.FlushAsync();
-        await Eventually.Holds("all answers", () => drive.Output.Lines.Count >= expected.Count || drive.HasExited);
-        drive.Input.Close();
-        (await drive.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', drive.Errors.Lines));
-        var answers = drive.Output.Lines.Select(line => JsonNode.Parse(line)!).ToDictionary(answer => (string)answer["id"]!);
-        answers.Count.ShouldBe(expected.Count);
-        foreach (var (key, value) in expected)
-        {
-            JsonNode.DeepEquals(answers[key]["value"], value).ShouldBeTrue($"{key} is {answers[key]}, and was {value}");
-        }
+        var values = await Task.WhenAll(expected.Select(pair => Patiently.Get(client, pair.Key)));
+        foreach (var ((key, was), value) in Enumerable.Zip(expected, values))
+            JsonNode.DeepEquals(JsonNode.Parse(value!), was).ShouldBeTrue($"{key} is {value}, and was {was}");
     }
 
     static async Task Succeeds(string program, params string[] arguments)

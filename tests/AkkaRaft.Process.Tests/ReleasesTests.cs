@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaRaft.Samples.ClusterLauncher.Traffic;
 using AkkaRaft.Tool;
@@ -28,7 +27,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
 
         // All read the newest format, so the leader switches; that ends rollback unless the release reads it too.
         var old = cluster.Nodes[2];
-        await StoresFormat(Release.NewestFormat, old);
+        await StoresFormat(Release.NewestFormat, cluster, old.Id);
         // Twice: this build may migrate the data at its first start after the switch.
         for (var start = 1; start <= 2; start++)
         {
@@ -117,19 +116,12 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         """;
 
     /// <summary>On disk: the node may hear of a format earlier.</summary>
-    static async Task StoresFormat(int format, HashmapNode node)
+    static async Task StoresFormat(int format, HashmapCluster cluster, string node)
     {
-        var switched = await Eventually.Holds($"node {node.Id} to hear of format {format}", Status, status =>
-            status.TryGetProperty("upgrade", out var upgrade) && upgrade.GetProperty("format").GetInt32() == format);
-        var index = switched.GetProperty("last_entry").GetProperty("index").GetInt64();
-        await Eventually.Holds($"node {node.Id} to store entry {index}", Status, status =>
-            status.TryGetProperty("durable_index", out var durable) && durable.GetInt64() >= index);
-
-        async Task<JsonElement> Status()
-        {
-            var run = await Hashmap.Run("status", "--peers", $"{node}", "--json", "--timeout", Hashmap.Timeout);
-            return JsonDocument.Parse(run.Output).RootElement.GetProperty("nodes")[0];
-        }
+        await using var client = Statuses.Client(cluster);
+        var index = (await Statuses.When(client, node, $"to hear of format {format}",
+            status => status.Upgrade?.Format == format)).LastEntry.Index;
+        await Statuses.When(client, node, $"to store entry {index}", status => status.DurableIndex >= index);
     }
 
     static async Task Become(HashmapNode node, string? program, JudgedLoad load)

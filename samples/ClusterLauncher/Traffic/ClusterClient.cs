@@ -17,18 +17,21 @@ internal sealed class ClusterClient : IAsyncDisposable
 
     ClusterClient(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
 
-    public static ClusterClient Connect(HashmapCluster cluster)
+    public static ClusterClient Connect(HashmapCluster cluster) =>
+        Connect(cluster.Peers, HashmapApp.App.Name, cluster.ConfigFile);
+
+    public static ClusterClient Connect(string peers, string clusterId, FileInfo? configFile = null)
     {
         // Akka.Remote's errors about killed nodes would disturb the screen.
         var silence = ConfigurationFactory.ParseString("akka { loglevel = OFF, loggers = [] }");
         var setup = BootstrapSetup.Create()
             .WithConfig(silence.WithFallback(ConfigFile.Over(ProgramHocon.Client("127.0.0.1", LogLevel.ErrorLevel),
-                cluster.ConfigFile)));
+                configFile)));
         var system = ActorSystem.Create("launcher", setup);
         return new ClusterClient(system, RaftClient.Create(system, RaftClientSettings.Default
-            .WithClusterId(ClusterId.Parse(HashmapApp.App.Name))
+            .WithClusterId(ClusterId.Parse(clusterId))
             .WithSystemName(HashmapApp.App.Name)
-            .WithContactPoints(PeerList.Parse([cluster.Peers], HashmapApp.BasePort))));
+            .WithContactPoints(PeerList.Parse([peers], HashmapApp.BasePort))));
     }
 
     /// <summary>Returns the node that acknowledged the write.</summary>

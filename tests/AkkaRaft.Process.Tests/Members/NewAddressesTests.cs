@@ -7,8 +7,11 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
 {
     const int Values = 20;
 
+    /// <summary>Without a late node the test takes the same steps but one.</summary>
+    public static TheoryData<string> LateNodes => Soak.IsRunning ? ["", "3"] : ["3"];
+
     /// <param name="late">A node that starts when the others serve already.</param>
-    [Theory, InlineData(""), InlineData("3")]
+    [Theory, MemberData(nameof(LateNodes))]
     public Task A_cluster_goes_on_when_all_its_addresses_have_changed(string late) => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
