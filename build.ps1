@@ -23,9 +23,8 @@ try {
   foreach ($name in $variables.Keys) { Set-Item "env:$name" $variables[$name] }
   $built = if (Test-Path $program) { (Get-Item $program).LastWriteTime } else { [datetime]::MinValue }
   if (Get-Item tests/AkkaRaft.Build/*.cs*, Directory.*.props | Where-Object LastWriteTime -gt $built) {
-    # A compiler server started here would serve the tests' builds too, without the settings of TestRun.Tune.
-    dotnet build tests/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet '-p:RunAnalyzers=false' `
-      '-p:UseSharedCompilation=false' | ForEach-Object { [Console]::Error.WriteLine($_) }
+    dotnet build tests/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet '-p:RunAnalyzers=false' |
+      ForEach-Object { [Console]::Error.WriteLine($_) }
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     (Get-Item $program).LastWriteTime = Get-Date
   }

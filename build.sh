@@ -11,9 +11,7 @@ if ! command -v dotnet >/dev/null; then
   exit 127
 fi
 if [ ! -f $program ] || [ -n "$(find tests/AkkaRaft.Build/*.cs* Directory.*.props -newer $program)" ]; then
-  # A compiler server started here would serve the tests' builds too, without the settings of TestRun.Tune.
-  dotnet build tests/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet -p:RunAnalyzers=false \
-    -p:UseSharedCompilation=false >&2
+  dotnet build tests/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet -p:RunAnalyzers=false >&2
   touch $program
 fi
 exec dotnet $program "$@"

@@ -51,6 +51,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
         var keepsCompiler = Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
         Tune(compileNodesAhead: projects.Contains(ProcessTests));
+        // A server that an earlier build has left lacks these settings.
+        await StopCompiler();
         if (arguments is ["unit"])
         {
             await RunWhatBuilds(projects);
@@ -66,7 +68,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
             if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
         }
 
-        if (!keepsCompiler) await shell.Run("dotnet", ["build-server", "shutdown", "--vbcscompiler"], TextWriter.Null);
+        if (!keepsCompiler) await StopCompiler();
         shell.ThrowIfInterrupted();
         _results.Print();
     }
@@ -132,6 +134,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
             CompiledAhead.Into(folder, source);
     }
 
+    Task<int> StopCompiler() => shell.Run("dotnet", ["build-server", "shutdown", "--vbcscompiler"], TextWriter.Null);
+
     async Task RunWhatBuilds(List<string> projects)
     {
         foreach (var project in projects)
@@ -194,7 +198,10 @@ internal sealed class TestRun(Shell shell, Installer installer)
     async Task<int?> RunOneMutant(TextWriter output)
     {
         await output.WriteLineAsync("== mutants");
-        string[] one = [Shell.Assembly(Mutants, "mutants"), "--rotate", "--built", "--budget", "90", "--jobs", "1"];
+        string[] one =
+        [
+            Shell.Assembly(Mutants, "mutants"), "--rotate", "--built", "--first-catch", "--budget", "90", "--jobs", "1",
+        ];
         return installer.Machine.Missing(Needs.Git) is null ? await shell.Run("dotnet", one, output) : null;
     }
 }
