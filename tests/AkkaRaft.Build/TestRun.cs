@@ -24,13 +24,13 @@ internal sealed class TestRun(Shell shell, Installer installer)
         [LibraryTests, "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj"];
 
     /// <summary>
-    /// Tests that wait for disks and timeouts come first: those that only compute fill the end. The mutant is built
-    /// while the compiler server is still warm.
+    /// The longest comes first. The simulation only computes, so it runs beside the last tests that wait for timeouts.
+    /// The mutant is built while the compiler server is still warm.
     /// </summary>
     static readonly string[] Order =
     [
         "Process.Tests", Mutants, "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
-        "Dashboard.Tests", "Hosting.Tests", "Simulation.Tests",
+        "Simulation.Tests", "Dashboard.Tests", "Hosting.Tests",
     ];
 
     /// <summary>The process tests start these from their own folders.</summary>
