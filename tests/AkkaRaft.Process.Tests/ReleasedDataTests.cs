@@ -72,7 +72,10 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
 
         var values = await Task.WhenAll(expected.Select(pair => Patiently.Get(client, pair.Key)));
         foreach (var ((key, was), value) in Enumerable.Zip(expected, values))
-            JsonNode.DeepEquals(JsonNode.Parse(value!), was).ShouldBeTrue($"{key} is {value}, and was {was}");
+        {
+            JsonNode.DeepEquals(JsonNode.Parse(value.ShouldNotBeNull(key)), was)
+                .ShouldBeTrue($"{key} is {value}, and was {was}");
+        }
     }
 
     static async Task Succeeds(string program, params string[] arguments)

@@ -39,12 +39,27 @@ public sealed class AccountTextTests
         var leader = nodes[0]!;
         ((string?)leader["role"]).ShouldBe("leader");
         ((long?)leader["last_entry"]!["index"]).ShouldBe(9);
+        ((long?)leader["durable_index"]).ShouldBe(8);
         ((double?)leader["journal"]!["mean_ms"]).ShouldBe(1.2);
         ((string?)leader["started_at"]).ShouldBe("2026-11-23T08:30:00.125Z");
         ((long?)leader["snapshot"]!["receiving"]!["stored_bytes"]).ShouldBe(32);
         ((string?)leader["peers"]![1]!["state"]).ShouldBe("snapshot");
         leader["peers"]![1]!["heard_ms"].ShouldBeNull();
         ((string?)nodes[1]!["why_stopped"]).ShouldBe("Node 2 has stopped: the disk is full.");
+    }
+
+    [Fact]
+    public void Status_names_the_releases_and_the_groups_format()
+    {
+        var status = Leader.Status with { Release = new("0.3.0", 5, 0), Upgrade = new(Format: 4, MachineVersion: 2) };
+        var group = Diagnosis.Of([new RaftExplanation(status)], []);
+
+        var lines = StatusText.Status(group).Split('\n');
+        var json = JsonNode.Parse(StatusJson.Status(group).ToJsonString())!;
+
+        lines.ShouldContain("releases: node 1 0.3.0 (format 5)");
+        lines.ShouldContain("the group runs format 4 and version 2 of its state machine");
+        ((int?)json["nodes"]![0]!["upgrade"]!["format"]).ShouldBe(4);
     }
 
     [Fact]
