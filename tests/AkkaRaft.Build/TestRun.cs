@@ -184,11 +184,10 @@ internal sealed class TestRun(Shell shell, Installer installer)
         if (_filters.TryGetValue(project, out var filter)) test = [.. test, "--filter", filter];
         // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
         if (project.Contains("AccountTests", StringComparison.Ordinal)) test = [.. test, "-e", "AKKARAFT_SEED=1"];
-        // In hexadecimal milliseconds: nodes that live for seconds skip tier-1 compilation, a quarter of their CPU.
-        // The others have waited long enough by then, and get the default of 30 calls.
+        // Nodes live for seconds, and most of their code is compiled ahead. The rest is compiled once, as fast as
+        // possible. The soak runs them with the default JIT.
         var exitCode = await (project == ProcessTests
-            ? shell.Run("dotnet", test, output,
-                ("DOTNET_TC_CallCountingDelayMs", "1000"), ("DOTNET_TC_CallCountThreshold", "1E"))
+            ? shell.Run("dotnet", test, output, ("DOTNET_TieredCompilation", "0"), ("DOTNET_JITMinOpts", "1"))
             : shell.Run("dotnet", test, output));
         shell.ThrowIfInterrupted();
         return exitCode;

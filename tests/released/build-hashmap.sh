@@ -9,4 +9,6 @@ target="${2:?build-hashmap.sh needs a folder}"
 source="$(mktemp -d)"
 trap 'rm -rf "$source"' EXIT
 bash "$(dirname "${BASH_SOURCE[0]}")/source.sh" "$commit" "$source"
-dotnet build "$source/samples/Hashmap" -c Release -o "$target" -v quiet -p:RunAnalyzers=false -p:RollForward=Major
+# Analyzers, XML documentation and nullable warnings take time and change no code.
+dotnet build "$source/samples/Hashmap" -c Release -o "$target" -v quiet -p:RunAnalyzers=false -p:RollForward=Major \
+  -p:GenerateDocumentationFile=false -p:Nullable=annotations
