@@ -3,7 +3,7 @@ namespace AkkaRaft.Process.Tests.Support;
 /// <summary><c>./build.sh soak</c> sets these variables.</summary>
 internal static class Soak
 {
-    public static int KillRounds => Number("AKKARAFT_KILL_ROUNDS", 3);
+    public static int KillRounds => Number("AKKARAFT_KILL_ROUNDS", 2);
 
     public static int DowningRounds => Number("AKKARAFT_DOWNING_ROUNDS", 1);
 

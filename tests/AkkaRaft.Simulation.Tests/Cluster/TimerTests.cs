@@ -5,16 +5,17 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 /// <summary>When timers fire, in whole clusters on virtual time.</summary>
 public sealed class TimerTests
 {
-    [Fact]
-    public void A_one_day_timer_fires_although_all_nodes_restart_every_hour()
+    [Fact, Trait("Category", "Properties")]
+    public void A_long_timer_fires_although_all_nodes_restart_every_hour()
     {
-        // Fewer heartbeats make the day pass sooner.
-        using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(8))
-            .WithElectionTimeoutMin(TimeSpan.FromSeconds(32)).WithElectionTimeoutMax(TimeSpan.FromSeconds(48)));
-        cluster.SendUntilDone(new Alarm(TimeSpan.FromDays(1), IsTimeOfDay: false));
+        var hours = PropertyHunt.IsLong ? 24 : 3;
+        // Fewer heartbeats make the time pass sooner.
+        using var cluster = Started(settings => settings.WithHeartbeatInterval(TimeSpan.FromSeconds(2))
+            .WithElectionTimeoutMin(TimeSpan.FromSeconds(10)).WithElectionTimeoutMax(TimeSpan.FromSeconds(20)));
+        cluster.SendUntilDone(new Alarm(TimeSpan.FromHours(hours), IsTimeOfDay: false));
 
         // Each restart costs the group clock an election and up to a minute.
-        for (var hour = 1; hour <= 24; hour++)
+        for (var hour = 1; hour <= hours; hour++)
         {
             cluster.RunFor(TimeSpan.FromHours(1));
             Rung(cluster).ShouldBe(0);
@@ -22,7 +23,7 @@ public sealed class TimerTests
             for (var node = 1; node <= 3; node++) cluster.Restart(node);
         }
 
-        cluster.RunFor(TimeSpan.FromHours(1));
+        cluster.RunFor(hours * TimeSpan.FromMinutes(2.5));
 
         Rung(cluster).ShouldBe(1);
     }

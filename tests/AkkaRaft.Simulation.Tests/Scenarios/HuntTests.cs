@@ -10,7 +10,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     /// <summary>Enough for each seldom fault to happen.</summary>
     const int ManyRuns = 500;
 
-    /// <summary>One or two are usual. <c>./build.sh soak</c> hunts for hours.</summary>
+    /// <summary>A short hunt ends with the round in which it has met everything, usually the first.</summary>
     const int MostRounds = 3;
 
     static readonly (string Machine, string Faults)[] Hunted =
@@ -25,7 +25,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         ("map", nameof(Faults.Network)), ("map", nameof(Faults.Disk)), ("map", "Joins"),
     ];
 
-    [Fact]
+    [Fact, Trait("Category", "Properties")]
     public void No_seed_breaks_a_cluster()
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is { } count)
@@ -34,13 +34,12 @@ public sealed class HuntTests(ITestOutputHelper output)
             return;
         }
 
-        var total = new RunCounters();
-        for (var round = 1; round <= MostRounds && Missing(total).Count > 0; round++)
+        var (total, seed) = (new RunCounters(), Hunt.FreshSeed());
+        for (var round = 1; round <= MostRounds && (PropertyHunt.IsLong || Missing(total).Count > 0); round++)
         {
             foreach (var (machine, faults) in Hunted)
             {
-                var seed = Hunt.FreshSeed();
-                var counters = RunnerOf(machine, faults).Run(seed, 1);
+                var counters = RunnerOf(machine, faults).Run(++seed, 1);
                 output.WriteLine($"hunt: {machine}, {faults}, seed {seed}: {counters}");
                 total.Add(counters);
             }

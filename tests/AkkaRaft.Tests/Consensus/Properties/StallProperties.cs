@@ -10,14 +10,14 @@ public sealed class StallProperties
 
     /// <summary>A majority with the leader pauses at most the minimum election timeout less two heartbeats.</summary>
     [Theory, InlineData(3, 25), InlineData(3, 50), InlineData(5, 25), InlineData(5, 50)]
-    [Trait("RaftBug", "B91")]
+    [Trait("RaftBug", "B91"), Trait("Category", "Properties")]
     public void Short_pauses_bring_no_election(int nodes, int tick)
     {
         var options = new CoreOptions();
         var most = (int)(options.ElectionTimeoutMin - (2 * options.HeartbeatInterval)).TotalMilliseconds;
         foreach (var work in Work)
         {
-            for (var seed = 0; seed < 20; seed++)
+            for (var seed = 0; seed < (int)PropertyHunt.Seeds(5, 20); seed++)
             {
                 var cluster = Led(nodes, options: options);
                 var changes = new List<TellRole>();
