@@ -34,8 +34,11 @@ internal static class Formats
     /// <summary>The same format, for bundles of messages between two processes.</summary>
     public const int Bundles = SelfRepair;
 
+    /// <summary>Release 0.4: rules that keep the fault of one value or handler from spreading.</summary>
+    public const int Containment = 6;
+
     /// <summary>What this version of the library reads.</summary>
-    public const int Newest = SelfRepair;
+    public const int Newest = Containment;
 }
 
 /// <summary>
