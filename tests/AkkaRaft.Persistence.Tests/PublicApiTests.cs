@@ -2,7 +2,13 @@ namespace AkkaRaft.Persistence.Tests;
 
 public sealed class PublicApiTests
 {
+    const string Folder = "tests/AkkaRaft.Persistence.Tests";
+
     [Fact]
     public void The_public_API_is_the_approved_one() =>
-        PublicApi.ShouldBeAsApproved(typeof(RaftPersistence).Assembly, "tests/AkkaRaft.Persistence.Tests");
+        PublicApi.ShouldBeAsApproved(typeof(RaftPersistence).Assembly, Folder);
+
+    [Fact]
+    public void All_that_was_released_is_still_there() =>
+        PublicApi.MissingSinceRelease(typeof(RaftPersistence).Assembly, Folder).ShouldBeEmpty();
 }

@@ -54,13 +54,14 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     });
 
     [TheoryWith(Needs.Shell | Needs.History)]
-    [InlineData("Counter", "counter", "3", "total 3, leader 1")]
-    [InlineData("Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces")]
-    [InlineData("Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces")]
-    public Task A_console_program_answers(string sample, string name, string line, string answer) =>
+    [InlineData("0.2", "Counter", "counter", "3", "total 3, leader 1")]
+    [InlineData("0.2", "Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces")]
+    [InlineData("0.2", "Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces")]
+    [InlineData("0.3", "Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1")]
+    public Task A_console_program_answers(string release, string sample, string name, string line, string answer) =>
         WithFolder(async folder =>
         {
-            var program = samples.Program("0.2", sample, name);
+            var program = samples.Program(release, sample, name);
             var port = FreePorts.InARow(1);
             await File.WriteAllTextAsync(Path.Combine(folder, $"{name}.conf"), $"""
                 include "{Path.ChangeExtension(program, "conf")}"
@@ -76,12 +77,12 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
             await node.Output.WaitFor(answer, said => said == answer, Patience);
         });
 
-    [FactWith(Needs.Shell | Needs.History)]
-    public Task The_order_service_takes_stock_and_shows_its_dashboard() => WithFolder(async folder =>
+    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.2"), InlineData("0.3")]
+    public Task The_order_service_takes_stock_and_shows_its_dashboard(string release) => WithFolder(async folder =>
     {
         await using var service = ChildProcess.Start(new("dotnet",
         [
-            samples.Program("0.2", "Orders", "orders"), "--urls=http://127.0.0.1:0", "--Raft:ClusterId=orders",
+            samples.Program(release, "Orders", "orders"), "--urls=http://127.0.0.1:0", "--Raft:ClusterId=orders",
             "--Raft:NodeId=1", $"--Raft:Members:0=1=127.0.0.1:{FreePorts.InARow(1)}", "--Raft:DataDir=data",
         ]) { WorkingDirectory = folder });
         var listening = await service.Output.WaitFor("its address", line => line.Contains("Now listening"), Patience);

@@ -50,6 +50,15 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
 
         await load.GoesOn();
         await load.Judge(Report.WriteLine);
+
+        // Clients may be upgraded last.
+        foreach (var command in (string[][])[["add", "old client", "7"], ["get", "old client"]])
+        {
+            await using var client = ChildProcess.Start(HashmapProgram.StartedBy([], released,
+                [.. command, "--peers", cluster.Peers, "--timeout", Hashmap.Timeout]));
+            (await client.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', client.Errors.Lines));
+            client.Output.Lines.ShouldBe(["7"]);
+        }
     });
 
     /// <summary>Each start leaves a mark that release 0.1 does not know.</summary>

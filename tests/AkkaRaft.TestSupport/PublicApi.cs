@@ -35,7 +35,9 @@ internal static partial class PublicApi
         var files = Release.All.Select(release => FileOf(package, folder, $"{release.Number}.released.api")).ToList();
         // A package may be younger than the first release.
         var released = files.SkipWhile(file => !File.Exists(file))
-            .SelectMany(file => MembersOf(File.ReadAllText(file))).ToList();
+            .SelectMany(file => MembersOf(File.ReadAllText(file)))
+            // It names a generated type, whose number changes whenever the class gains a member.
+            .Where(member => !member.Contains("AsyncIteratorStateMachine(", StringComparison.Ordinal)).ToList();
         released.ShouldNotBeEmpty();
         // A type that had no base may get one.
         return released.Except(MembersOf(TextOf(package))

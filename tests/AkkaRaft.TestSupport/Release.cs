@@ -1,3 +1,5 @@
+using Akka.Configuration;
+
 namespace AkkaRaft.TestSupport;
 
 /// <summary>A published release, with which every later build stays compatible (tests/released).</summary>
@@ -23,4 +25,17 @@ internal sealed record Release(string Number, string Commit, int Format)
     public string Settings => RepositoryRoot.Read("tests", "released", $"settings-{Number}.conf");
 
     public static Release Of(string number) => All.Single(release => release.Number == number);
+
+    /// <summary>The keys below a path that any release had, and that a package's defaults lack.</summary>
+    public static IEnumerable<string> SettingsMissingFrom(Config defaults, string path)
+    {
+        var released = All.Select(release => ConfigurationFactory.ParseString(release.Settings))
+            .Where(settings => settings.HasPath(path)).SelectMany(settings => KeysBelow(path, settings)).ToList();
+        released.ShouldNotBeEmpty();
+        return released.Where(key => !defaults.HasPath(key));
+    }
+
+    static IEnumerable<string> KeysBelow(string path, Config settings) => settings.GetValue(path).IsObject()
+        ? settings.GetValue(path).GetObject().Items.Keys.SelectMany(key => KeysBelow($"{path}.{key}", settings))
+        : [path];
 }

@@ -280,7 +280,7 @@ public sealed class FormatTests : IDisposable
     public static TheoryData<string, string, string> Broken => new()
     {
         { "no version", "VQ", "no format version" },
-        { "newer version", "VQ", "format version is 6" },
+        { "newer version", "VQ", $"format version is {Formats.Newest + 1}" },
         { "no header", "VQ", "no header" },
         { "empty cluster", "VQ", "cluster id is empty" },
         { "bad node id", "VQ", "no node id" },

@@ -1,0 +1,25 @@
+using AkkaRaft.Released;
+
+namespace AkkaRaft.Persistence.Tests;
+
+public sealed class ReleasedJournalTests
+{
+    [Theory, InlineData("0.3", false), InlineData("0.3", true)]
+    public async Task Events_tags_snapshots_and_deletions_open_intact(string release, bool isRestored)
+    {
+        await using var data = new ReleasedGroup(release, "persistence", isRestored);
+        (await JournalContent.Read(await data.Start(RaftPersistence.DefaultConfig()))).ShouldBe(data.Expected);
+        await data.WhenUpgraded();
+
+        var system = await data.Start(RaftPersistence.DefaultConfig());
+
+        (await JournalContent.Read(system)).ShouldBe(data.Expected);
+        var last = (await system.Queries().CurrentAllEvents(Offset.NoOffset()).All(system))[^1].Offset;
+        (await new Entity(system, "emptied").TryWrite("new")).ShouldBe(isRestored ? 3L : 5L);
+        (await system.Queries().CurrentAllEvents(last).Events(system)).ShouldBe(["new"]);
+    }
+
+    [Fact]
+    public void Every_released_setting_is_still_known() =>
+        Release.SettingsMissingFrom(RaftPersistence.DefaultConfig(), "akka.persistence").ShouldBeEmpty();
+}
