@@ -12,7 +12,7 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         context.Response.OnStarting(SendAway, context);
         try
         {
-            await Answer(context);
+            await Answer(context).NoContext();
         }
         catch (Exception error) when (error is IRaftFailure && !context.Response.HasStarted)
         {
@@ -22,7 +22,8 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
             context.Response.Clear();
             if (answer.RetryAfter is { } wait)
                 context.Response.Headers.RetryAfter = wait.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status).ExecuteAsync(context);
+            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status).ExecuteAsync(context)
+                .NoContext();
         }
     }
 
@@ -39,11 +40,12 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
 
     async Task Answer(HttpContext context)
     {
-        await using var end = new StreamEnd(context, drain.Over);
+        var end = new StreamEnd(context, drain.Over);
+        await using var ending = end.NoContext();
         var feeds = FeedsOfRequest.Current.Value = new FeedsOfRequest(drain.Over);
         try
         {
-            await next(context);
+            await next(context).NoContext();
         }
         catch (OperationCanceledException cancelled) when (end.HasCome || feeds.AreEnded)
         {

@@ -37,8 +37,8 @@ internal sealed class StreamEnd : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isOver = true;
-        await _ofQuietStream.DisposeAsync();
-        await _ofBegunAnswer.DisposeAsync();
+        await _ofQuietStream.DisposeAsync().NoContext();
+        await _ofBegunAnswer.DisposeAsync().NoContext();
         _context.RequestAborted = _client;
         _end.Dispose();
     }

@@ -23,7 +23,8 @@ public static class RaftClusterHostingExtensions
         {
             var settings = RaftClusterSettings.Create(system);
             settings = configure?.Invoke(settings) ?? settings;
-            foreach (var group in await GroupStarts.NodesOf(akka)) RaftCluster.Get(system).Attach(group, settings);
+            foreach (var group in await GroupStarts.NodesOf(akka).NoContext())
+                RaftCluster.Get(system).Attach(group, settings);
         });
     }
 }

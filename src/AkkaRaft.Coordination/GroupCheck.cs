@@ -10,7 +10,7 @@ internal sealed class GroupCheck(IRaft<CoordinationMachine> raft) : IHostedLifec
     {
         try
         {
-            await raft.GetClient(TimeSpan.FromMilliseconds(1), cancellationToken);
+            await raft.GetClient(TimeSpan.FromMilliseconds(1), cancellationToken).NoContext();
         }
         catch (GroupNotRunningException missing)
         {

@@ -53,7 +53,7 @@ public static class RaftDashboardExtensions
         RequestDelegate Guarded(RequestDelegate answer, bool isForScripts = false) => async context =>
         {
             Answers.AddHeaders(context.Response);
-            if (await access.MayRead(context, isForScripts)) await answer(context);
+            if (await access.MayRead(context, isForScripts).NoContext()) await answer(context).NoContext();
         };
     }
 }

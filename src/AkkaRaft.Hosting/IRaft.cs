@@ -79,7 +79,7 @@ public interface IRaft<T>
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(
             cancellationToken, Stopping.FeedsOfRequest.Current.Value?.BeginReading() ?? default);
-        var client = await GetClient(Timeout.InfiniteTimeSpan, end.Token);
-        await foreach (var change in client.Changes<TChange>(feed, after, end.Token)) yield return change;
+        var client = await GetClient(Timeout.InfiniteTimeSpan, end.Token).NoContext();
+        await foreach (var change in client.Changes<TChange>(feed, after, end.Token).NoContext()) yield return change;
     }
 }

@@ -81,7 +81,8 @@ public static class PersistenceHostingExtensions
             .WithActors(async (system, _) =>
             {
                 if (isDefault) DefaultPlugins.RequireOurs(named, system.Settings.Config);
-                GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None)).Settings);
+                GroupStart.Check((await RaftPersistence.Get(system).Link.Client(CancellationToken.None).NoContext())
+                    .Settings);
             });
     }
 }

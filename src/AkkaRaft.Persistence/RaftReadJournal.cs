@@ -102,7 +102,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         Names.Checked(query.Name);
         return Source.UnfoldResourceAsync(
                 () => Task.FromResult(new QueryRun(_shared.Link, live ? _shared.Wakeups : null, query, fromEnd)),
-                async run => await run.Next() is { } entries
+                async run => await run.Next().NoContext() is { } entries
                     ? Option<List<T>>.Create([.. entries.SelectMany(convert)])
                     : Option<List<T>>.None,
                 run =>

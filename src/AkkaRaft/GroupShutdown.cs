@@ -24,7 +24,7 @@ internal sealed class GroupShutdown : UntypedActor
         {
             if (!system.Settings.CoordinatedShutdownTerminateActorSystem)
             {
-                await group.Stop();
+                await group.Stop().NoContext();
                 return Done.Instance;
             }
 
@@ -32,7 +32,7 @@ internal sealed class GroupShutdown : UntypedActor
                 $"stop-{name}");
             system.SystemGuardian.Tell(RegisterTerminationHook.Instance, hook);
             // The node may have been elected again since, and remoting ends together with it.
-            return await Transfer(group);
+            return await Transfer(group).NoContext();
         });
     }
 
@@ -46,7 +46,7 @@ internal sealed class GroupShutdown : UntypedActor
 
     static async Task<Done> Transfer(RaftGroup group)
     {
-        if (group.Settings.TransferOnStop) await group.TransferBeforeStop();
+        if (group.Settings.TransferOnStop) await group.TransferBeforeStop().NoContext();
         return Done.Instance;
     }
 }

@@ -65,7 +65,7 @@ public sealed class RaftGroup
     /// <remarks>This process's node answers local reads, unless <see cref="ReadOptions.From"/> names another.</remarks>
     public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await QueryDetailed<T>(query, options, timeout, cancellationToken)).Value;
+        (await QueryDetailed<T>(query, options, timeout, cancellationToken).NoContext()).Value;
 
     /// <inheritdoc cref="RaftClient.QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
     /// <remarks>This process's node answers local reads, unless <see cref="ReadOptions.From"/> names another.</remarks>

@@ -8,7 +8,7 @@ internal sealed class LeaseHealthCheck : IAkkaHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context,
         CancellationToken cancellationToken) =>
-        await SystemLeases.Of(context.ActorSystem).Configured().Trial.WhyNot(cancellationToken) is { } why
+        await SystemLeases.Of(context.ActorSystem).Configured().Trial.WhyNot(cancellationToken).NoContext() is { } why
             ? new HealthCheckResult(context.Registration.FailureStatus, why)
             : HealthCheckResult.Healthy();
 }

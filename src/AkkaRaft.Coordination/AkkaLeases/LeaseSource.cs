@@ -39,7 +39,7 @@ internal sealed class LeaseSource
         LeaseTimes.Check(_system.Settings.Config, _duration);
         try
         {
-            await _find(NoWait, CancellationToken.None);
+            await _find(NoWait, CancellationToken.None).NoContext();
         }
         catch (GroupNotRunningException missing)
         {

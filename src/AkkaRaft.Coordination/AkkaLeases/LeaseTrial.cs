@@ -26,9 +26,9 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
     {
         var log = Logging.GetLogger(system, typeof(RaftLease));
         var (started, isReported) = (TimeProvider.System.GetTimestamp(), false);
-        while (!await TryOnce())
+        while (!await TryOnce().NoContext())
         {
-            await Task.Delay(BetweenTries, TimeProvider.System);
+            await Task.Delay(BetweenTries, TimeProvider.System).NoContext();
             if (system.WhenTerminated.IsCompleted) return;
             if (isReported || TimeProvider.System.GetElapsedTime(started) < limit) continue;
             isReported = true;
@@ -44,7 +44,7 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
     {
         try
         {
-            await _passed.Task.WaitAsync(limit, TimeProvider.System, cancellationToken);
+            await _passed.Task.WaitAsync(limit, TimeProvider.System, cancellationToken).NoContext();
         }
         catch (TimeoutException)
         {
@@ -58,7 +58,7 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
         if (!_passed.Task.IsCompleted) return Explained(_cause);
         try
         {
-            await locks.GetHolder(Name, cancellationToken);
+            await locks.GetHolder(Name, cancellationToken).NoContext();
             return null;
         }
         catch (Exception error) when (error is not OperationCanceledException)
@@ -75,8 +75,12 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
     {
         try
         {
-            await using var held = await locks.TryAcquire(Name);
-            if (held is not null) return true;
+            if (await locks.TryAcquire(Name).NoContext() is { } held)
+            {
+                await held.DisposeAsync().NoContext();
+                return true;
+            }
+
             _cause = "The group was just restored, or an earlier process at this address still holds the trial lease.";
         }
         catch (Exception error)

@@ -23,15 +23,15 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
         Exception? lastError = null;
         try
         {
-            for (; ; await Task.Delay(BetweenPolls, TimeProvider.System, end.Token))
+            for (; ; await Task.Delay(BetweenPolls, TimeProvider.System, end.Token).NoContext())
             {
                 try
                 {
                     var (held, seen) =
-                        await locks.Take(settings.LeaseName, TimeSpan.Zero, settings.OwnerName, end.Token);
+                        await locks.Take(settings.LeaseName, TimeSpan.Zero, settings.OwnerName, end.Token).NoContext();
                     if (held is not null || (seen != 0 && renewals.Add(seen) && renewals.Count > 2)) return held;
                     lastError = null;
-                    await UntilWorthAClaim(hasHolder: seen != 0, end.Token);
+                    await UntilWorthAClaim(hasHolder: seen != 0, end.Token).NoContext();
                 }
                 catch (Exception error) when (Connection.IsTransient(error))
                 {
@@ -53,7 +53,7 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
     {
         var started = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(started) + BetweenPolls < BetweenClaims
-            && !(hasHolder && await locks.GetHolder(settings.LeaseName, cancellationToken) is null))
-            await Task.Delay(BetweenPolls, TimeProvider.System, cancellationToken);
+            && !(hasHolder && await locks.GetHolder(settings.LeaseName, cancellationToken).NoContext() is null))
+            await Task.Delay(BetweenPolls, TimeProvider.System, cancellationToken).NoContext();
     }
 }

@@ -58,8 +58,8 @@ public sealed class RaftLease : Lease
     {
         ArgumentNullException.ThrowIfNull(system);
         var source = SystemLeases.Of(system).Configured();
-        await source.CheckSetup();
-        await source.Trial.Passed(cancellationToken);
+        await source.CheckSetup().NoContext();
+        await source.Trial.Passed(cancellationToken).NoContext();
     }
 
     /// <summary>
@@ -119,7 +119,7 @@ public sealed class RaftLease : Lease
         Task? released;
         lock (_gate) (released, _attempt) = (_attempt?.Abandon(), null);
         // The next owner's acquire waits for a release that is still on its way.
-        if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true }) await released;
+        if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true }) await released.NoContext();
         return true;
     }
 
@@ -163,7 +163,7 @@ public sealed class RaftLease : Lease
         {
             try
             {
-                OnAnswered(await new LeaseWait(_lease._source.Locks, Settings).Run(_abandoned.Token));
+                OnAnswered(await new LeaseWait(_lease._source.Locks, Settings).Run(_abandoned.Token).NoContext());
                 Held?.Lost.Register(() => _ = TellLossUntilHeard());
             }
             catch (Exception error)
@@ -192,7 +192,7 @@ public sealed class RaftLease : Lease
             TellLoss();
             while (_caller is { MayMissALoss: true } && !_abandoned.IsCancellationRequested)
             {
-                await Task.Delay(BetweenReminders, TimeProvider.System);
+                await Task.Delay(BetweenReminders, TimeProvider.System).NoContext();
                 TellLoss(again: true);
             }
         }

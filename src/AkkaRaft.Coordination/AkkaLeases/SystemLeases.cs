@@ -53,7 +53,7 @@ internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
     {
         if (system.Settings.Setup.Get<DependencyResolverSetup>() is { HasValue: true } setup
             && setup.Value.DependencyResolver.GetService<IRaft<CoordinationMachine>>() is { } hosted)
-            return await hosted.GetClient(timeout, cancellationToken);
+            return await hosted.GetClient(timeout, cancellationToken).NoContext();
         return group.Length == 0 ? _client.Value : Raft.Get(system).Group(group).Client;
     }
 

@@ -24,5 +24,5 @@ public sealed class KeyLease : IAsyncDisposable
     public CancellationToken Lost => _loss.Token;
 
     /// <summary>Ends the lease. If the group is unreachable, the lease expires instead; this never throws.</summary>
-    public async ValueTask DisposeAsync() => await _lease.End();
+    public async ValueTask DisposeAsync() => await _lease.End().NoContext();
 }

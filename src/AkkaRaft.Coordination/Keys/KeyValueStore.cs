@@ -32,7 +32,8 @@ public sealed class KeyValueStore
     /// <summary>Reads a key; null if it is missing.</summary>
     public async Task<KeyEntry?> Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default) =>
-        StoredKey.In(await _group.Query(new GetKey(KeyLimits.Checked(key)), cancellationToken, consistency))?.At(key);
+        StoredKey.In(await _group.Query(new GetKey(KeyLimits.Checked(key)), cancellationToken, consistency).NoContext())
+            ?.At(key);
 
     /// <summary>Reads a page of the keys that start with a prefix. Each page is linearizable by itself.</summary>
     /// <param name="prefix">Empty for all keys.</param>
@@ -54,8 +55,10 @@ public sealed class KeyValueStore
     /// <inheritdoc cref="Transact" path="/exception" />
     public async Task<long> Put(string key, ReadOnlyMemory<byte> value, KeyLease? lease = null,
         CancellationToken cancellationToken = default) => lease is null
-        ? PutKey.RevisionIn(await _group.Propose<byte[]>(PutKey.Command(key, value.Span), cancellationToken))
-        : (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken)).Revision;
+        ? PutKey.RevisionIn(await _group.Propose<byte[]>(PutKey.Command(key, value.Span), cancellationToken)
+            .NoContext())
+        : (await Transact([], [KeyOperation.Put(key, value.Span, lease)], null, cancellationToken).NoContext())
+            .Revision;
 
     /// <summary>Writes text, in UTF-8, and returns its revision.</summary>
     /// <inheritdoc cref="Transact" path="/exception" />
@@ -72,8 +75,8 @@ public sealed class KeyValueStore
         KeyLease? lease = null, CancellationToken cancellationToken = default)
     {
         var put = lease is null ? KeyOperation.Replace(key, value.Span) : KeyOperation.Put(key, value.Span, lease);
-        return (await Transact([KeyCondition.RevisionIs(key, expectedRevision)], [put], null, cancellationToken))
-            .Succeeded;
+        return (await Transact([KeyCondition.RevisionIs(key, expectedRevision)], [put], null, cancellationToken)
+            .NoContext()).Succeeded;
     }
 
     /// <inheritdoc cref="CompareAndSet(string, long, ReadOnlyMemory{byte}, KeyLease, CancellationToken)" />
@@ -83,7 +86,7 @@ public sealed class KeyValueStore
 
     /// <summary>Deletes a key, and returns whether it existed.</summary>
     public async Task<bool> Delete(string key, CancellationToken cancellationToken = default) =>
-        (await Transact([], [KeyOperation.Delete(key)], null, cancellationToken)).Deleted > 0;
+        (await Transact([], [KeyOperation.Delete(key)], null, cancellationToken).NoContext()).Deleted > 0;
 
     /// <summary>Atomically checks conditions and runs one of two branches. Each list has at most 128 items.</summary>
     /// <param name="conditions">All must hold.</param>
@@ -96,7 +99,7 @@ public sealed class KeyValueStore
         IEnumerable<KeyOperation>? otherwise = null, CancellationToken cancellationToken = default)
     {
         var transact = new Transact(Listed(conditions), Listed(then), Listed(otherwise ?? []));
-        return await _group.Propose(transact, null, cancellationToken) switch
+        return await _group.Propose(transact, null, cancellationToken).NoContext() switch
         {
             { Result: { } result } => result,
             { Exceeded: { } quota } => throw new QuotaExceededException(quota),
@@ -114,7 +117,7 @@ public sealed class KeyValueStore
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, TimeSpan.FromDays(1));
-        return new KeyLease(await RenewedLease.Grant(_group, duration, cancellationToken));
+        return new KeyLease(await RenewedLease.Grant(_group, duration, cancellationToken).NoContext());
     }
 
     /// <summary>
@@ -132,11 +135,11 @@ public sealed class KeyValueStore
         KeyLimits.Checked(prefix, mayBeEmpty: true);
         while (true)
         {
-            var watcher = await _watches.Join(prefix, afterRevision, cancellationToken);
+            var watcher = await _watches.Join(prefix, afterRevision, cancellationToken).NoContext();
             try
             {
                 using var waking = cancellationToken.Register(watcher.Wake);
-                while (await watcher.Next(cancellationToken) is { } changes) yield return changes;
+                while (await watcher.Next(cancellationToken).NoContext() is { } changes) yield return changes;
             }
             finally
             {

@@ -19,7 +19,7 @@ internal sealed class WatchReaders(Connection group)
     /// <exception cref="RevisionCompactedException">The revision is of another history, or in the future.</exception>
     public async Task<Watcher> Join(string prefix, long after, CancellationToken cancellationToken)
     {
-        var start = await group.QueryPatiently(new GetWatchStart(after), cancellationToken);
+        var start = await group.QueryPatiently(new GetWatchStart(after), cancellationToken).NoContext();
         var position = start.Position ?? throw new RevisionCompactedException(after);
         var watcher = new Watcher(prefix, after, group.Options.MaxWatchBacklog);
         lock (_gate)
@@ -58,7 +58,8 @@ internal sealed class WatchReaders(Connection group)
         ArrayBufferWriter<byte> row = new();
         try
         {
-            await foreach (var read in group.Changes<byte[]>(CoordinationMachine.KeyFeed, position, reader.Ended.Token))
+            await foreach (var read in
+                group.Changes<byte[]>(CoordinationMachine.KeyFeed, position, reader.Ended.Token).NoContext())
             {
                 var change = new KeyChanged(read.Value);
                 row.Write(change.Part);

@@ -74,7 +74,7 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
                 changed = (_changed = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
 
-            await changed;
+            await changed.NoContext();
         }
     }
 

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 namespace AkkaRaft.Coordination.Leases;
 
 /// <summary>The way to the group, which may start later than its users.</summary>
-/// <remarks>Awaits in this package stay on the current scheduler, so that a simulation can run it.</remarks>
 internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftClient>> find,
     CoordinationOptions? options)
 {
@@ -46,22 +45,26 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     }
 
     public async Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
+        await (await Client(timeout, cancellationToken).NoContext()).Propose(command, timeout, cancellationToken)
+            .NoContext();
 
     public Task<T> Propose<T>(byte[] command, CancellationToken cancellationToken)
     {
         return _client?.Propose<T>(command, null, cancellationToken) ?? Later();
 
         async Task<T> Later() =>
-            await (await Client(null, cancellationToken)).Propose<T>(command, null, cancellationToken);
+            await (await Client(null, cancellationToken).NoContext()).Propose<T>(command, null, cancellationToken)
+                .NoContext();
     }
 
     public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        await (await Client(timeout, cancellationToken)).Propose(command, timeout, cancellationToken);
+        await (await Client(timeout, cancellationToken).NoContext()).Propose(command, timeout, cancellationToken)
+            .NoContext();
 
     public async Task<T> Query<T>(IRaftQuery<T> query, CancellationToken cancellationToken,
         ReadConsistency consistency = ReadConsistency.Linearizable) =>
-        await (await Client(null, cancellationToken)).Query(query, consistency, null, cancellationToken);
+        await (await Client(null, cancellationToken).NoContext()).Query(query, consistency, null, cancellationToken)
+            .NoContext();
 
     /// <summary>Retries through outages until it is canceled.</summary>
     public async Task<T> QueryPatiently<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
@@ -70,11 +73,11 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         {
             try
             {
-                return await Query(query, cancellationToken);
+                return await Query(query, cancellationToken).NoContext();
             }
             catch (Exception error) when (IsTransient(error))
             {
-                await Pause(error, cancellationToken);
+                await Pause(error, cancellationToken).NoContext();
             }
         }
     }
@@ -82,8 +85,8 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     public async IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var client = await Client(Timeout.InfiniteTimeSpan, cancellationToken);
-        await foreach (var change in client.Changes<T>(feed, after, cancellationToken)) yield return change;
+        var client = await Client(Timeout.InfiniteTimeSpan, cancellationToken).NoContext();
+        await foreach (var change in client.Changes<T>(feed, after, cancellationToken).NoContext()) yield return change;
     }
 
     /// <summary>Before a retry. A caller that waits without a limit would never see why, so it is logged.</summary>
@@ -112,5 +115,5 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     }
 
     async ValueTask<RaftClient> Client(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        _client ??= await find(timeout, cancellationToken);
+        _client ??= await find(timeout, cancellationToken).NoContext();
 }

@@ -54,8 +54,8 @@ internal sealed class RenewedLease
         for (var attempt = 0; attempt < 3; attempt++)
         {
             var sentAt = group.Time.GetTimestamp();
-            var lease = new RenewedLease(
-                group, await group.Propose(new GrantLease(duration), null, cancellationToken), duration, sentAt);
+            var id = await group.Propose(new GrantLease(duration), null, cancellationToken).NoContext();
+            var lease = new RenewedLease(group, id, duration, sentAt);
             // A grant that waited for an election has too little time left.
             if (lease.Remaining > lease._validity / 2) return lease;
         }
@@ -97,7 +97,7 @@ internal sealed class RenewedLease
         Lose();
         try
         {
-            await _group.Propose(new EndLease(Id), null, CancellationToken.None);
+            await _group.Propose(new EndLease(Id), null, CancellationToken.None).NoContext();
         }
         catch (Exception error) when (error is IRaftFailure)
         {
@@ -114,12 +114,12 @@ internal sealed class RenewedLease
         {
             try
             {
-                await send(remaining);
+                await send(remaining).NoContext();
                 return true;
             }
             catch (Exception error) when (Connection.IsTransient(error))
             {
-                await _group.Pause(error, CancellationToken.None);
+                await _group.Pause(error, CancellationToken.None).NoContext();
             }
             catch (Exception)
             {
@@ -137,10 +137,10 @@ internal sealed class RenewedLease
     {
         do
         {
-            await Task.Delay(UntilRenewal(), _group.Time, Ended);
-            if (IsValid && isUnused()) await End();
+            await Task.Delay(UntilRenewal(), _group.Time, Ended).NoContext();
+            if (IsValid && isUnused()) await End().NoContext();
         }
-        while (await TrySend(RenewOnce));
+        while (await TrySend(RenewOnce).NoContext());
     }
 
     /// <summary>Renewals fall on multiples of their period, so that those of one process share a round.</summary>
@@ -156,7 +156,7 @@ internal sealed class RenewedLease
     async Task RenewOnce(TimeSpan timeout)
     {
         var sentAt = _group.Time.GetTimestamp();
-        var isRenewed = await _group.Propose(new RenewLease(Id), timeout, CancellationToken.None);
+        var isRenewed = await _group.Propose(new RenewLease(Id), timeout, CancellationToken.None).NoContext();
         lock (_gate)
         {
             if (isRenewed && IsValid)

@@ -10,11 +10,12 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
 
     public async ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout = default,
         CancellationToken cancellationToken = default) =>
-        await locks.TryAcquire(name, timeout, null, cancellationToken) is { } held ? new Handle(held) : null;
+        await locks.TryAcquire(name, timeout, null, cancellationToken).NoContext()
+            is { } held ? new Handle(held) : null;
 
     public async ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        new Handle(await locks.Acquire(name, timeout, null, cancellationToken));
+        new Handle(await locks.Acquire(name, timeout, null, cancellationToken).NoContext());
 
     // Detached, since the blocked thread may be the only one of its scheduler.
     public IDistributedSynchronizationHandle? TryAcquire(TimeSpan timeout = default,

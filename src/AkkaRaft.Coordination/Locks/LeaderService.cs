@@ -38,12 +38,13 @@ public abstract class LeaderService(RaftLocks locks, string election) : Backgrou
     {
         while (!stoppingToken.IsCancellationRequested)
         {
-            await using var leadership = await locks.Acquire(election, null, Owner, stoppingToken);
+            var leadership = await locks.Acquire(election, null, Owner, stoppingToken).NoContext();
+            await using var resigning = leadership.NoContext();
             using var term = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.PrivatelyLost);
             try
             {
-                await Lead(leadership, term.Token);
-                await new TaskCompletionSource().Task.WaitAsync(term.Token);
+                await Lead(leadership, term.Token).NoContext();
+                await new TaskCompletionSource().Task.WaitAsync(term.Token).NoContext();
             }
             catch (OperationCanceledException) when (term.IsCancellationRequested || !leadership.IsHeld)
             {

@@ -82,7 +82,7 @@ internal sealed class LockSession
 
     async Task<ClaimResult> Propose(Claim claim, ClaimLock command)
     {
-        var result = await _group.Propose(command, null, CancellationToken.None);
+        var result = await _group.Propose(command, null, CancellationToken.None).NoContext();
         if (result.State == ClaimState.LeaseEnded) Lease.Lose();
         if (result.State == ClaimState.Granted) claim.Granted.TrySetResult(result.Token);
         if (result.State == ClaimState.Queued && !Interlocked.Exchange(ref _isFollowing, true))
@@ -96,7 +96,7 @@ internal sealed class LockSession
         var mayBeInFlight = false;
         try
         {
-            if ((await sent).State is not (ClaimState.Granted or ClaimState.Queued)) return;
+            if ((await sent.NoContext()).State is not (ClaimState.Granted or ClaimState.Queued)) return;
         }
         catch (Exception error)
         {
@@ -105,7 +105,7 @@ internal sealed class LockSession
         }
 
         var withdraw = new WithdrawClaim(Lease.Id, claim.Request, mayBeInFlight);
-        await Lease.TrySend(timeout => _group.Propose(withdraw, timeout, CancellationToken.None));
+        await Lease.TrySend(timeout => _group.Propose(withdraw, timeout, CancellationToken.None)).NoContext();
     }
 
     /// <returns>Whether the lease is unused too.</returns>
@@ -138,10 +138,10 @@ internal sealed class LockSession
         {
             try
             {
-                var grants = await _group.QueryPatiently(new GetGrants(Lease.Id), Lease.Ended);
+                var grants = await _group.QueryPatiently(new GetGrants(Lease.Id), Lease.Ended).NoContext();
                 foreach (var (request, token) in grants.Held) OnGranted(request, token);
                 await foreach (var change in
-                    _group.Changes<LockChanged>(CoordinationMachine.LockFeed, grants.Position, Lease.Ended))
+                    _group.Changes<LockChanged>(CoordinationMachine.LockFeed, grants.Position, Lease.Ended).NoContext())
                 {
                     if (change.Value is { Holder: { } holder } grant && grant.Lease == Lease.Id)
                         OnGranted(grant.Request, holder.FencingToken);

@@ -34,7 +34,7 @@ public sealed class RaftLock : IAsyncDisposable, IDisposable
     /// <summary>
     /// Releases the lock, and waits until the group has applied that or the lease is lost. It never throws.
     /// </summary>
-    public async ValueTask DisposeAsync() => await _claim.Session.Withdraw(_claim);
+    public async ValueTask DisposeAsync() => await _claim.Session.Withdraw(_claim).NoContext();
 
     /// <summary>The same as <see cref="DisposeAsync"/>, but it blocks.</summary>
     public void Dispose() => _claim.Session.Withdraw(_claim).GetAwaiter().GetResult();

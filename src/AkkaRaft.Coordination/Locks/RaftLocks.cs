@@ -35,7 +35,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     /// <exception cref="RaftException">The group was unavailable at the timeout.</exception>
     public async Task<RaftLock> Acquire(string name, TimeSpan? timeout = null, string? owner = null,
         CancellationToken cancellationToken = default) =>
-        await TryAcquire(name, timeout ?? Timeout.InfiniteTimeSpan, owner, cancellationToken)
+        await TryAcquire(name, timeout ?? Timeout.InfiniteTimeSpan, owner, cancellationToken).NoContext()
         ?? throw new TimeoutException($"The lock \"{name}\" did not become free within {timeout}. This call "
         + "did not get it. GetHolder names the holder, which may be this process: locks are not reentrant.");
 
@@ -49,11 +49,11 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     /// <exception cref="RaftException">The group was unavailable at the timeout.</exception>
     public async Task<RaftLock?> TryAcquire(string name, TimeSpan timeout = default, string? owner = null,
         CancellationToken cancellationToken = default) =>
-        (await Take(name, timeout, owner, cancellationToken)).Lock;
+        (await Take(name, timeout, owner, cancellationToken).NoContext()).Lock;
 
     /// <summary>The holder of a lock, as the group knows it; null if it is free.</summary>
     public async Task<LockHolder?> GetHolder(string name, CancellationToken cancellationToken = default) =>
-        HolderIn(await _group.Query(new GetHolders(KeyLimits.Checked(name), 1), cancellationToken), name);
+        HolderIn(await _group.Query(new GetHolders(KeyLimits.Checked(name), 1), cancellationToken).NoContext(), name);
 
     /// <summary>
     /// Gives the holder of a lock, such as an elected leader, and then each change; null while it is free. It continues
@@ -65,12 +65,12 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
         KeyLimits.Checked(name);
         while (true)
         {
-            var present = await _group.QueryPatiently(new GetHolders(name, 1), cancellationToken);
+            var present = await _group.QueryPatiently(new GetHolders(name, 1), cancellationToken).NoContext();
             yield return HolderIn(present, name);
-            await using var feed = _group
-                .Changes<LockChanged>(CoordinationMachine.LockFeed, present.Position, cancellationToken)
+            var feed = _group.Changes<LockChanged>(CoordinationMachine.LockFeed, present.Position, cancellationToken)
                 .GetAsyncEnumerator(cancellationToken);
-            while (await TryMoveNext(feed))
+            await using var closing = feed.NoContext();
+            while (await TryMoveNext(feed).NoContext())
             {
                 if (feed.Current.Value.Name == name) yield return feed.Current.Value.Holder;
             }
@@ -83,7 +83,8 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     {
         for (var from = ""; ;)
         {
-            var page = (await _group.Query(new GetHolders(from, HoldersPerPage + 1), cancellationToken)).Found;
+            var page =
+                (await _group.Query(new GetHolders(from, HoldersPerPage + 1), cancellationToken).NoContext()).Found;
             foreach (var holder in page.Take(HoldersPerPage)) yield return holder;
             if (page.Length <= HoldersPerPage) yield break;
             from = page[^1].Name;
@@ -114,7 +115,8 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     {
         Dispose();
         // A lease that is still being granted has no requests.
-        if (_session is { IsCompletedSuccessfully: true } opened) await (await opened).EndUnlessHeld();
+        if (_session is { IsCompletedSuccessfully: true } opened)
+            await (await opened.NoContext()).EndUnlessHeld().NoContext();
     }
 
     /// <returns>The lock; or else <see cref="ClaimResult.HolderSeen"/>, if the timeout is zero.</returns>
@@ -134,14 +136,15 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
             Claim? claim = null;
             try
             {
-                claim = await Open(cancellationToken);
+                claim = await Open(cancellationToken).NoContext();
                 var result = await claim.Session.Send(claim, name, owner, !deadline.IsCancellationRequested)
-                    .WaitAsync(cancellationToken);
+                    .WaitAsync(cancellationToken).NoContext();
                 if (result.State == ClaimState.Busy) return (null, result.HolderSeen);
                 var granted = claim.Granted;
                 using var impatience = patience.Token.Register(() => granted.TrySetCanceled(patience.Token));
                 // After a lost lease it starts again, at the end of the queue.
-                if (await granted.Task is not (not 0 and var token) || !claim.Session.TryTake(claim)) continue;
+                if (await granted.Task.NoContext() is not (not 0 and var token) || !claim.Session.TryTake(claim))
+                    continue;
                 var held = new RaftLock(claim, name, token);
                 claim = null;
                 return (held, 0);
@@ -153,7 +156,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
             }
             catch (Exception error) when (Connection.IsTransient(error) && !deadline.IsCancellationRequested)
             {
-                await _group.Pause(error, cancellationToken);
+                await _group.Pause(error, cancellationToken).NoContext();
             }
             finally
             {
@@ -168,7 +171,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     {
         try
         {
-            return await feed.MoveNextAsync();
+            return await feed.MoveNextAsync().NoContext();
         }
         catch (ChangesUnavailableException)
         {
@@ -190,11 +193,11 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
                 session = _session;
             }
 
-            if ((await session.WaitAsync(cancellationToken)).TryOpen() is { } claim) return claim;
+            if ((await session.WaitAsync(cancellationToken).NoContext()).TryOpen() is { } claim) return claim;
             ended = session;
         }
     }
 
     async Task<LockSession> NewSession() =>
-        new(_group, await RenewedLease.Grant(_group, _group.Options.LeaseDuration, CancellationToken.None));
+        new(_group, await RenewedLease.Grant(_group, _group.Options.LeaseDuration, CancellationToken.None).NoContext());
 }

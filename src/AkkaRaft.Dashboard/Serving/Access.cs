@@ -30,16 +30,16 @@ internal sealed class Access
             ?? (_options.ReadPolicy is null ? LocalBrowser.WhyNot(context, nameof(_options.ReadPolicy)) : null);
         if (why is not null)
         {
-            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why);
+            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why).NoContext();
             return false;
         }
 
         if (_options.ReadPolicy is null) return true;
-        var (policy, result) = await Judge(context, _options.ReadPolicy);
+        var (policy, result) = await Judge(context, _options.ReadPolicy).NoContext();
         if (result.Succeeded) return true;
         // Sends to the login, or whatever else the application does.
         await _services.GetRequiredService<IAuthorizationMiddlewareResultHandler>()
-            .HandleAsync(_ => Task.CompletedTask, context, policy, result);
+            .HandleAsync(_ => Task.CompletedTask, context, policy, result).NoContext();
         return false;
     }
 
@@ -55,18 +55,18 @@ internal sealed class Access
                 + $"{LocalBrowser.HowToAllow(option)}.";
         }
 
-        return (await Judge(context, _options.ActPolicy)).Result.Succeeded
+        return (await Judge(context, _options.ActPolicy).NoContext()).Result.Succeeded
             ? null
             : $"This action requires the authorization policy \"{_options.ActPolicy}\". Nothing was done.";
     }
 
     async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Judge(HttpContext context, string name)
     {
-        var policy = await _services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(name)
+        var policy = await _services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(name).NoContext()
             ?? throw Unknown(name);
         var evaluator = _services.GetRequiredService<IPolicyEvaluator>();
-        var user = await evaluator.AuthenticateAsync(policy, context);
-        return (policy, await evaluator.AuthorizeAsync(policy, user, context, context));
+        var user = await evaluator.AuthenticateAsync(policy, context).NoContext();
+        return (policy, await evaluator.AuthorizeAsync(policy, user, context, context).NoContext());
     }
 
     static InvalidOperationException Unknown(string policy) => new(

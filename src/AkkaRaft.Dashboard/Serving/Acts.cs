@@ -26,40 +26,42 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
 
     public async Task Token(HttpContext context)
     {
-        if (await access.WhyNotAct(context) is { } why)
-            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why);
-        else await Answers.Json(context, new { token = _tokens.Make(context) });
+        if (await access.WhyNotAct(context).NoContext() is { } why)
+            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why).NoContext();
+        else await Answers.Json(context, new { token = _tokens.Make(context) }).NoContext();
     }
 
     public async Task Transfer(HttpContext context)
     {
-        if (await Read<TransferOrder>(context) is not { } order) return;
-        if (await TargetOf(context, order.Group, order.To) is not var (client, target)) return;
+        if (await Read<TransferOrder>(context).NoContext() is not { } order) return;
+        if (await TargetOf(context, order.Group, order.To).NoContext() is not var (client, target)) return;
         var to = target.Node;
         var whom = to is null ? "any node" : $"node {to}";
         await Do(context, $"transfer leadership of {order.Group} to {whom}", async ended =>
         {
             // A late click must not take leadership from another leader than the page has shown.
-            var now = await client.FindLeader(cancellationToken: ended);
+            var now = await client.FindLeader(cancellationToken: ended).NoContext();
             if (now.Node != to && (now.Node.Value != order.Leader || (order.Term ?? now.Term.Value) != now.Term.Value))
                 throw new InvalidOperationException($"The leader has changed: it is node {now.Node}, in term "
                     + $"{now.Term}. Nothing was done. Check the group's current state before you retry.");
-            var leader = await client.TransferLeadership(to, cancellationToken: ended);
+            var leader = await client.TransferLeadership(to, cancellationToken: ended).NoContext();
             return $"Node {leader.Node} is the leader in term {leader.Term}.";
-        });
+        }).NoContext();
     }
 
     public async Task Run(HttpContext context)
     {
-        if (await Read<CommandOrder>(context) is not { } order) return;
+        if (await Read<CommandOrder>(context).NoContext() is not { } order) return;
         if (options.Commands.FirstOrDefault(one => one.Name == order.Command) is not { } command)
-            await Refuse(context, $"Unknown command \"{order.Command}\".");
+            await Refuse(context, $"Unknown command \"{order.Command}\".").NoContext();
         else if (command.NeedsNode && order.Node is null)
-            await Refuse(context, $"The command \"{order.Command}\" requires a node.");
-        else if (await TargetOf(context, order.Group, command.NeedsNode ? order.Node : null) is var (_, target))
+            await Refuse(context, $"The command \"{order.Command}\" requires a node.").NoContext();
+        else if (await TargetOf(context, order.Group, command.NeedsNode ? order.Node : null).NoContext()
+            is var (_, target))
         {
             var node = target.Node is { } one ? $"node {one} of " : "";
-            await Do(context, $"run \"{command.Name}\" for {node}{order.Group}", ended => command.Run(target, ended));
+            await Do(context, $"run \"{command.Name}\" for {node}{order.Group}", ended => command.Run(target, ended))
+                .NoContext();
         }
     }
 
@@ -69,7 +71,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     {
         if (groups.Find(group) is not { } client)
         {
-            await Refuse(context, $"Unknown group \"{group}\".");
+            await Refuse(context, $"Unknown group \"{group}\".").NoContext();
             return null;
         }
 
@@ -80,7 +82,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         }
         catch (FormatException cause)
         {
-            await Refuse(context, cause.Message);
+            await Refuse(context, cause.Message).NoContext();
             return null;
         }
     }
@@ -88,15 +90,15 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     /// <summary>Null if the request was refused, and answered.</summary>
     async Task<T?> Read<T>(HttpContext context) where T : class
     {
-        if (await access.WhyNotAct(context) is { } why)
+        if (await access.WhyNotAct(context).NoContext() is { } why)
         {
-            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why);
+            await Answers.Refuse(context, StatusCodes.Status403Forbidden, why).NoContext();
             return null;
         }
 
         if (!_tokens.IsIn(context))
         {
-            await Refuse(context, $"The header {ActTokens.Header} has no valid token. Reload the page.");
+            await Refuse(context, $"The header {ActTokens.Header} has no valid token. Reload the page.").NoContext();
             return null;
         }
 
@@ -105,7 +107,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         try
         {
             if (context.Request.HasJsonContentType()
-                && await context.Request.ReadFromJsonAsync<T>(Strict, context.RequestAborted) is { } order)
+                && await context.Request.ReadFromJsonAsync<T>(Strict, context.RequestAborted).NoContext() is { } order)
                 return order;
         }
         catch (Exception cause) when (cause is JsonException or BadHttpRequestException)
@@ -113,7 +115,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
             // Said below.
         }
 
-        await Refuse(context, "The request body is not the expected JSON.");
+        await Refuse(context, "The request body is not the expected JSON.").NoContext();
         return null;
     }
 
@@ -130,7 +132,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         string text;
         try
         {
-            text = await act(limit.Token);
+            text = await act(limit.Token).NoContext();
             Done(_log, user, what, text);
         }
         catch (Exception cause)
@@ -146,8 +148,8 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         }
 
         if (context.RequestAborted.IsCancellationRequested) return;
-        if (refusal is { } status) await Answers.Refuse(context, status, text);
-        else await Answers.Json(context, new { done = true, text });
+        if (refusal is { } status) await Answers.Refuse(context, status, text).NoContext();
+        else await Answers.Json(context, new { done = true, text }).NoContext();
     }
 
     static Task Refuse(HttpContext context, string why) =>

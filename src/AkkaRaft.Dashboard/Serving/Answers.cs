@@ -24,7 +24,7 @@ internal static class Answers
     {
         context.Response.ContentType = type;
         context.Response.ContentLength = content.Length;
-        await context.Response.Body.WriteAsync(content, context.RequestAborted);
+        await context.Response.Body.WriteAsync(content, context.RequestAborted).NoContext();
     }
 
     public static Task Json<T>(HttpContext context, T value) => Write(context, MediaTypeNames.Application.Json,

@@ -22,14 +22,14 @@ internal sealed class StateAnswers(Lookout lookout, Access access, RaftDashboard
 
     public async Task Now(HttpContext context)
     {
-        var mayAct = await access.WhyNotAct(context) is null;
-        var view = await lookout.Look(null, context.RequestAborted);
-        await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, mayAct));
+        var mayAct = await access.WhyNotAct(context).NoContext() is null;
+        var view = await lookout.Look(null, context.RequestAborted).NoContext();
+        await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, mayAct)).NoContext();
     }
 
     public async Task Live(HttpContext context)
     {
-        var mayAct = await access.WhyNotAct(context) is null;
+        var mayAct = await access.WhyNotAct(context).NoContext() is null;
         var closing = context.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, closing ?? _stopping);
         context.Response.ContentType = MediaTypeNames.Text.EventStream;
@@ -41,14 +41,14 @@ internal sealed class StateAnswers(Lookout lookout, Access access, RaftDashboard
         try
         {
             // How soon, in milliseconds.
-            await context.Response.Body.WriteAsync("retry: 500\n\n"u8.ToArray(), end.Token);
+            await context.Response.Body.WriteAsync("retry: 500\n\n"u8.ToArray(), end.Token).NoContext();
             for (View? view = null; time.GetElapsedTime(began) < LongestStream;)
             {
-                var next = await lookout.Look(view, end.Token);
+                var next = await lookout.Look(view, end.Token).NoContext();
                 byte[] message = [.. "data: "u8, .. Json(next, mayAct, isNews: next.Follows(view)), .. "\n\n"u8];
                 view = next;
-                await context.Response.Body.WriteAsync(message, end.Token);
-                await context.Response.Body.FlushAsync(end.Token);
+                await context.Response.Body.WriteAsync(message, end.Token).NoContext();
+                await context.Response.Body.FlushAsync(end.Token).NoContext();
             }
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)

@@ -22,7 +22,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
     public async Task<GroupData> Look()
     {
         var reading = Task.WhenAll(_tables.Select(table => table.Look(Patience)));
-        var answers = await Task.WhenAll(_roster.ToAsk.Select(Ask));
+        var answers = await Task.WhenAll(_roster.ToAsk.Select(Ask)).NoContext();
         var told = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
         var silent = _roster.Hear(told);
         var activities = answers.Select(answer => answer.Activity).OfType<RaftActivity>().ToList();
@@ -32,7 +32,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
             Nodes = _lastAnswers.Add(group.Nodes),
             Events = _timeline.Add(activities),
             Traffic = _traffic.Add(time.GetUtcNow(), activities),
-            Tables = [.. (await reading).OfType<TableData>()],
+            Tables = [.. (await reading.NoContext()).OfType<TableData>()],
         };
     }
 
@@ -42,11 +42,12 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
         RaftExplanation? told = null;
         try
         {
-            told = await client.Explain(node, Patience, CancellationToken.None);
+            told = await client.Explain(node, Patience, CancellationToken.None).NoContext();
             // A node of release 0.1 names no release, and would log the question as unreadable.
             if (told.Status.Release is null) return (told, null);
             var left = Patience - time.GetElapsedTime(began);
-            return (told, await client.GetActivity(node, left > Least ? left : Least, CancellationToken.None));
+            return (told,
+                await client.GetActivity(node, left > Least ? left : Least, CancellationToken.None).NoContext());
         }
         catch (Exception cause) when (cause is IRaftFailure)
         {

@@ -68,13 +68,13 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time, params Raf
     async Task Work()
     {
         // The first viewer does not wait here.
-        await Task.Yield();
+        await Task.CompletedTask.NoContext(ConfigureAwaitOptions.ForceYielding);
         while (true)
         {
             var began = time.GetTimestamp();
             try
             {
-                var view = await LookAtAll();
+                var view = await LookAtAll().NoContext();
                 lock (_changing)
                 {
                     _last = view;
@@ -101,7 +101,7 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time, params Raf
             }
 
             var rest = Interval - time.GetElapsedTime(began);
-            if (rest > TimeSpan.Zero) await Task.Delay(rest, time, CancellationToken.None);
+            if (rest > TimeSpan.Zero) await Task.Delay(rest, time, CancellationToken.None).NoContext();
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time, params Raf
             if (!_watches.ContainsKey(client)) _watches.Add(client, new GroupWatch(client, time, tables));
         }
 
-        var all = await Task.WhenAll(_watches.Values.Select(watch => watch.Look()));
+        var all = await Task.WhenAll(_watches.Values.Select(watch => watch.Look())).NoContext();
         return _before = View.After(_before, time.GetUtcNow(),
             [.. all.OrderBy(group => group.Id, StringComparer.Ordinal)]);
     }

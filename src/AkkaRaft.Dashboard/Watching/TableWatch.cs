@@ -21,7 +21,7 @@ internal sealed class TableWatch(RaftDashboardTable table, RaftClient client, Ti
         try
         {
             // The application's code may block, or ignore the token.
-            return _last = await Task.Run(() => Read(token), token).WaitAsync(token);
+            return _last = await Task.Run(() => Read(token), token).WaitAsync(token).NoContext();
         }
         catch (Exception cause) when (cause is OperationCanceledException or IRaftFailure && _last is null)
         {
@@ -40,7 +40,7 @@ internal sealed class TableWatch(RaftDashboardTable table, RaftClient client, Ti
     async Task<TableData> Read(CancellationToken cancellationToken)
     {
         var rows = await table.Read(client, cancellationToken).Take(MaxRows + 1).Select(Cells)
-            .ToListAsync(cancellationToken);
+            .ToListAsync(cancellationToken).NoContext();
         return new TableData(table.Title, table.Columns)
         {
             Rows = [.. rows.Take(MaxRows)], HasMore = rows.Count > MaxRows, ReadAt = time.GetUtcNow().UtcDateTime,

@@ -22,8 +22,8 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
         using var stop = new CancellationTokenSource();
         using var metrics = new BackupMetrics(group.Settings, time, _started);
         var loop = Loop(metrics, stop.Token);
-        await group.WhenStopped;
-        await stop.CancelAsync();
+        await group.WhenStopped.NoContext();
+        await stop.CancelAsync().NoContext();
         await loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -37,7 +37,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
             var pause = RetryAfter;
             try
             {
-                pause = await Look(metrics, stop);
+                pause = await Look(metrics, stop).NoContext();
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
@@ -46,7 +46,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
                     + $"and is retried in a minute. Earlier backups are kept. {failure.Message}");
             }
 
-            await Task.Delay(pause, time, stop);
+            await Task.Delay(pause, time, stop).NoContext();
         }
     }
 
@@ -59,10 +59,10 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
         metrics.Set(newest, due);
         if (newest is not null && now < due)
             return due - now < LookEvery ? due - now + TimeSpan.FromMilliseconds(1) : LookEvery;
-        if ((await group.GetProgress(stop)).Status.Role != RaftRole.Leader) return LookEvery;
+        if ((await group.GetProgress(stop).NoContext()).Status.Role != RaftRole.Leader) return LookEvery;
 
         var file = _folder.Begin(now);
-        await group.Client.Backup(file, cancellationToken: stop);
+        await group.Client.Backup(file, cancellationToken: stop).NoContext();
         var backup = RaftBackup.Verify(file, stop);
         log.Info("group {0}: the scheduled backup {1} is verified: {2} bytes, up to entry {3}", group.Settings.GroupId,
             _folder.Complete(now, backup.LastEntry.Index), backup.FileBytes, backup.LastEntry.Index);

@@ -6,8 +6,8 @@ internal static class Liveness
     public static async Task<string?> WhyNot(RaftGroup? node, CancellationToken cancellationToken)
     {
         if (node is null) return null;   // the host is about to start it
-        await node.GetProgress(cancellationToken);
-        return node.WhenStopped.IsCompleted && (await node.WhenStopped).Cause is { } cause
+        await node.GetProgress(cancellationToken).NoContext();
+        return node.WhenStopped.IsCompleted && (await node.WhenStopped.NoContext()).Cause is { } cause
             ? $"Node {node.Settings.NodeId} has stopped: {cause.Message}"
             : null;
     }

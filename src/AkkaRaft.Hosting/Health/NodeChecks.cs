@@ -30,13 +30,14 @@ internal static class NodeChecks
     }
 
     static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>
-        node is not null && (await node.GetProgress(cancellationToken)).Status.Actions.Findings()
+        node is not null && (await node.GetProgress(cancellationToken).NoContext()).Status.Actions.Findings()
             .ToList() is [_, ..] all
             ? $"Group {node.Settings.GroupId}: {string.Join(' ', all.Select(found => found.Verdict))}"
             : null;
 
     static async Task<string?> WhyDiverged(RaftGroup? node, CancellationToken cancellationToken) =>
-        node is not null && (await node.GetProgress(cancellationToken)).Status.StateCheck.Divergence is { } found
+        node is not null
+            && (await node.GetProgress(cancellationToken).NoContext()).Status.StateCheck.Divergence is { } found
             ? $"In group {node.Settings.GroupId} {found}. {found.Advice}"
             : null;
 }
@@ -52,7 +53,7 @@ internal sealed class NodeCheck(DeclaredGroup declared, Func<RaftGroup?, Cancell
         CancellationToken cancellationToken)
     {
         return (EndsWithHost && IsStopping(context) ? "The host is about to stop."
-                : await whyNot(declared.Node, cancellationToken)) is { } why
+                : await whyNot(declared.Node, cancellationToken).NoContext()) is { } why
             ? new HealthCheckResult(context.Registration.FailureStatus, why)
             : HealthCheckResult.Healthy();
     }

@@ -17,12 +17,13 @@ internal static class Readiness
         CancellationToken cancellationToken)
     {
         if (node is null) return "The node has not started.";
-        var progress = await node.GetProgress(cancellationToken);
+        var progress = await node.GetProgress(cancellationToken).NoContext();
         var why = WhyNot(progress, TimeToBeHeard(node.Settings));
         if (!progress.Status.Bootstrap.IsNewGroup || !(progress.Silence >= TimeToBeHeard(node.Settings))) return why;
         foreach (var other in ofProcess.Where(other => other != node))
         {
-            if (WhyNot(await other.GetProgress(cancellationToken), TimeToBeHeard(other.Settings)) is null) return null;
+            if (WhyNot(await other.GetProgress(cancellationToken).NoContext(), TimeToBeHeard(other.Settings)) is null)
+                return null;
         }
 
         return why;

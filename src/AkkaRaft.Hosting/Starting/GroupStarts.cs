@@ -39,7 +39,8 @@ internal static class GroupStarts
     /// <summary>The groups with a node in this process, when all have started.</summary>
     public static async Task<IReadOnlyList<RaftGroup>> NodesOf(AkkaConfigurationBuilder akka)
     {
-        var all = await Task.WhenAll(Declared.GetOrCreateValue(akka).Select(declared => declared.WhenStarted));
+        var all = await Task.WhenAll(Declared.GetOrCreateValue(akka).Select(declared => declared.WhenStarted))
+            .NoContext();
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 

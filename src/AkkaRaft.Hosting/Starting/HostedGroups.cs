@@ -49,7 +49,7 @@ internal sealed class HostedGroups(TimeProvider time)
     {
         try
         {
-            return await Find(type, name).WaitAsync(limit, time, cancellationToken);
+            return await Find(type, name).WaitAsync(limit, time, cancellationToken).NoContext();
         }
         catch (TimeoutException)
         {
@@ -60,16 +60,16 @@ internal sealed class HostedGroups(TimeProvider time)
 
     async Task<HostedGroup> Find(Type type, string? name)
     {
-        var candidates = (await _declared.Task).Where(group => group.Type == type).ToList();
+        var candidates = (await _declared.Task.NoContext()).Where(group => group.Type == type).ToList();
         if (candidates.Count == 0)
             throw Missing(type, name, [], $"has no group: call WithRaft<{type.Name}> or WithRaftClient<{type.Name}> in "
                 + "AddAkka.");
-        if (name is null && candidates.Count == 1) return await candidates[0].WhenStarted;
+        if (name is null && candidates.Count == 1) return await candidates[0].WhenStarted.NoContext();
 
         var others = new List<GroupId>();
         foreach (var candidate in candidates)
         {
-            var group = await candidate.WhenStarted;
+            var group = await candidate.WhenStarted.NoContext();
             if (group.Id.Value == name) return group;
             others.Add(group.Id);
         }

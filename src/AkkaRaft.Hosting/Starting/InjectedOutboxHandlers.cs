@@ -18,9 +18,10 @@ internal static class InjectedOutboxHandlers
             return null;
         return async (message, context, cancellation) =>
         {
-            await using var scope = services.CreateAsyncScope();
+            var scope = services.CreateAsyncScope();
+            await using var closing = scope.NoContext();
             return await scope.ServiceProvider.GetRequiredService<IOutboxHandler<T>>()
-                .Deliver((T)message, context, cancellation);
+                .Deliver((T)message, context, cancellation).NoContext();
         };
     }
 }

@@ -21,21 +21,21 @@ internal class InjectedRaft<T> : IRaft<T>
     public async Task<TResult> Propose<TResult>(object command, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken);
-        return await group.Client.Propose<TResult>(command, left, cancellationToken);
+        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        return await group.Client.Propose<TResult>(command, left, cancellationToken).NoContext();
     }
 
     public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken);
-        await group.Client.Propose(command, left, cancellationToken);
+        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        await group.Client.Propose(command, left, cancellationToken).NoContext();
     }
 
     public async Task<RaftResult<TResult>> ProposeDetailed<TResult>(object command, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken);
-        return await group.Client.ProposeDetailed<TResult>(command, left, cancellationToken);
+        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        return await group.Client.ProposeDetailed<TResult>(command, left, cancellationToken).NoContext();
     }
 
     public Task<TResult> Query<TResult>(object query, ReadConsistency consistency, TimeSpan? timeout,
@@ -44,23 +44,23 @@ internal class InjectedRaft<T> : IRaft<T>
 
     public async Task<TResult> Query<TResult>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellationToken) =>
-        (await QueryDetailed<TResult>(query, options, timeout, cancellationToken)).Value;
+        (await QueryDetailed<TResult>(query, options, timeout, cancellationToken).NoContext()).Value;
 
     public async Task<RaftResult<TResult>> QueryDetailed<TResult>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken);
+        var (group, left) = await Started(timeout, cancellationToken).NoContext();
         return group.Node is { } node
-            ? await node.QueryDetailed<TResult>(query, options, left, cancellationToken)
-            : await group.Client.QueryDetailed<TResult>(query, options, left, cancellationToken);
+            ? await node.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext()
+            : await group.Client.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext();
     }
 
     public async Task<RaftClient> GetClient(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        (await Started(timeout, cancellationToken)).Group.Client;
+        (await Started(timeout, cancellationToken).NoContext()).Group.Client;
 
     public async Task<RaftGroup> GetGroup(TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var (group, _) = await Started(timeout, cancellationToken);
+        var (group, _) = await Started(timeout, cancellationToken).NoContext();
         return group.Node ?? throw new GroupNotRunningException($"No node of group \"{group.Id}\" runs in this "
             + "process: WithRaftClient connects it to nodes elsewhere. Use GetClient.", group.Id, []);
     }
@@ -73,7 +73,7 @@ internal class InjectedRaft<T> : IRaft<T>
         var search = _groups.Find(typeof(T), _name, timeout ?? RaftClientSettings.Default.RequestTimeout,
             cancellationToken);
         var hadStarted = search.IsCompletedSuccessfully;
-        var group = _known = await search;
+        var group = _known = await search.NoContext();
         if (hadStarted || timeout == Timeout.InfiniteTimeSpan) return (group, timeout);
         var left = (timeout ?? group.Client.Settings.RequestTimeout) - _groups.Time.GetElapsedTime(began);
         return (group, left > ShortestWait ? left : ShortestWait);

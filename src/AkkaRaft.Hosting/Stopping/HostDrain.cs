@@ -39,7 +39,7 @@ internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider ser
                 options.DrainTime);
         await Task.Delay(options.DrainTime, time ?? TimeProvider.System, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the host's own patience may be over before
-        await _over.CancelAsync();
+        await _over.CancelAsync().NoContext();
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -9,7 +9,7 @@ internal sealed class NodeFailures(
 {
     public async Task Watch(RaftGroup group)
     {
-        if (await group.WhenStopped is not { Cause: { } cause } || !options.StopHostWithNode) return;
+        if (await group.WhenStopped.NoContext() is not { Cause: { } cause } || !options.StopHostWithNode) return;
         log.LogCritical(cause, "The host is stopping because node {Node} of group {Group} has failed permanently.",
             group.Settings.NodeId, group.Settings.GroupId);
         if (Environment.ExitCode == 0) Environment.ExitCode = 1;

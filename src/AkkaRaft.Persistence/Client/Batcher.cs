@@ -51,7 +51,7 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
 
     async Task Drain()
     {
-        while (Next() is { } batch) await Propose(batch);
+        while (Next() is { } batch) await Propose(batch).NoContext();
     }
 
     List<Waiting>? Next()
@@ -82,7 +82,7 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
         if (batch.Count == 0) return;
         try
         {
-            var refused = await link.Write(batch.ConvertAll(waiting => waiting.Operation));
+            var refused = await link.Write(batch.ConvertAll(waiting => waiting.Operation)).NoContext();
             foreach (var (place, waiting) in batch.Index())
             {
                 if (refused.Contains(place)) waiting.SetException(new WriterFencedException(waiting.Id));

@@ -17,13 +17,13 @@ internal static class GroupHealth
     {
         try
         {
-            await link.Read(PageQuery.HeadOf(""), Patience, cancel);
-            return await breaker;
+            await link.Read(PageQuery.HeadOf(""), Patience, cancel).NoContext();
+            return await breaker.NoContext();
         }
         catch (RaftException error)
         {
             return new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy,
-                $"The persistence group does not answer: {error.Message}", error, (await breaker).Data);
+                $"The persistence group does not answer: {error.Message}", error, (await breaker.NoContext()).Data);
         }
     }
 }

@@ -33,7 +33,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
         or ResultUnavailableException or QueryFailedException { AwaitsUpgrade: true };
 
     public async ValueTask<RaftClient> Client(CancellationToken cancel) =>
-        _client ??= await find(timeouts.Startup, cancel);
+        _client ??= await find(timeouts.Startup, cancel).NoContext();
 
     public CommandRejectedException TooLarge(string what, long bytes) => new(
         $"{what} has {bytes} bytes with its metadata, and the limit is {MaxOperationBytes}. Nothing of it was stored. "
@@ -46,7 +46,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
         // The client itself resends a command within its session. Ours would be a new command.
         return Operation.RefusedIn(await Retried(timeouts.Request,
             (client, left) => client.Propose<byte[]>(command, left),
-            error => error.IsSurelyNotApplied, CancellationToken.None));
+            error => error.IsSurelyNotApplied, CancellationToken.None).NoContext());
     }
 
     /// <summary>Linearizable.</summary>
@@ -58,7 +58,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
         var bytes = query.ToBytes();
         var answer = await Retried(timeout,
             (client, left) => client.Query<byte[]>(bytes, ReadConsistency.Linearizable, left, cancel),
-            _ => true, cancel);
+            _ => true, cancel).NoContext();
         _hasAnswered = true;
         return Page.Read(answer);
     }
@@ -68,7 +68,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
     {
         while (!query.IsEmpty)
         {
-            var page = await Read(query, cancel);
+            var page = await Read(query, cancel).NoContext();
             yield return page;
             query = query.Following(page);
         }
@@ -77,20 +77,20 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
     async Task<byte[]> Retried(TimeSpan timeout, Func<RaftClient, TimeSpan, Task<byte[]>> send,
         Func<RaftException, bool> isSafe, CancellationToken cancel)
     {
-        var (client, time) = (await Client(cancel), TimeProvider.System);
+        var (client, time) = (await Client(cancel).NoContext(), TimeProvider.System);
         var (began, left) = (time.GetTimestamp(), timeout);
         while (true)
         {
             try
             {
-                return await send(client, left);
+                return await send(client, left).NoContext();
             }
             catch (RaftException error) when (IsTransient(error) && isSafe(error))
             {
                 var pause = (error as OverloadedException)?.RetryAfter ?? Backoff;
                 left = timeout - time.GetElapsedTime(began) - pause;
                 if (left < Backoff) throw;
-                await Task.Delay(pause, time, cancel);
+                await Task.Delay(pause, time, cancel).NoContext();
             }
         }
     }

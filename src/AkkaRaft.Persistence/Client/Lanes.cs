@@ -13,17 +13,17 @@ internal sealed class Lanes
 
     public Task Run(string id, Func<Task> request) => Run(id, async () =>
     {
-        await request();
+        await request().NoContext();
         return true;
     });
 
     public async Task<T> Run<T>(string id, Func<Task<T>> request)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (Enter(id, done.Task) is { } previous) await previous;
+        if (Enter(id, done.Task) is { } previous) await previous.NoContext();
         try
         {
-            return await request();
+            return await request().NoContext();
         }
         finally
         {

@@ -8,9 +8,10 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     /// <summary>The target must be empty, or end with an event of the source.</summary>
     public async Task RequirePrefix(string id)
     {
-        var last = await target.Highest(id);
+        var last = await target.Highest(id).NoContext();
         if (last == 0) return;
-        var (ours, theirs) = (await source.Replay(id, last, last, 1), await target.Replay(id, last, last, 1));
+        var (ours, theirs) =
+            (await source.Replay(id, last, last, 1).NoContext(), await target.Replay(id, last, last, 1).NoContext());
         if (ours.Highest < last
             || (ours.Events is [var one] && !(theirs.Events is [var other] && AreEqual(one, other))))
             throw new JournalMismatchException(id, $"the target's event {last} is not the source's");
@@ -19,13 +20,14 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     /// <returns>The number of events.</returns>
     public async Task<long> RequireEqual(string id)
     {
-        var (highest, copied) = (await source.Highest(id), await target.Highest(id));
+        var (highest, copied) = (await source.Highest(id).NoContext(), await target.Highest(id).NoContext());
         // The highest number may be that of a snapshot after a rejection, which other journals do not count.
-        if (highest != copied && (highest < copied || (await source.Replay(id, copied + 1, highest, 1)).Events.Count > 0
-            || (await source.Replay(id, 1, copied, 1)).Events.Count == 0))
+        if (highest != copied
+            && (highest < copied || (await source.Replay(id, copied + 1, highest, 1).NoContext()).Events.Count > 0
+            || (await source.Replay(id, 1, copied, 1).NoContext()).Events.Count == 0))
             throw new JournalMismatchException(id, $"the source's highest number is {highest}, the target's {copied}");
-        var count = highest == 0 ? 0 : await RequireEqualEvents(id, highest);
-        await foreach (var (number, _) in DifferentSnapshots(id))
+        var count = highest == 0 ? 0 : await RequireEqualEvents(id, highest).NoContext();
+        await foreach (var (number, _) in DifferentSnapshots(id).NoContext())
             throw new JournalMismatchException(id, $"snapshot {number} is not the same in both");
         return count;
     }
@@ -33,15 +35,16 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     /// <summary>The numbers at which the two differ, each with the source's snapshot if it has one.</summary>
     public async IAsyncEnumerable<(long Number, SelectedSnapshot? OfSource)> DifferentSnapshots(string id)
     {
-        var (ours, theirs) = (await source.Snapshot(id, long.MaxValue), await target.Snapshot(id, long.MaxValue));
+        var (ours, theirs) = (await source.Snapshot(id, long.MaxValue).NoContext(),
+            await target.Snapshot(id, long.MaxValue).NoContext());
         while (Math.Max(NumberOf(ours), NumberOf(theirs)) is var number and >= 0)
         {
             var (one, other) = (NumberOf(ours) == number ? ours : null, NumberOf(theirs) == number ? theirs : null);
             if (one is null || other is null || !source.AreEqual(one.Snapshot, other.Snapshot))
                 yield return (number, one);
             if (number == 0) break;
-            if (one is not null) ours = await source.Snapshot(id, number - 1);
-            if (other is not null) theirs = await target.Snapshot(id, number - 1);
+            if (one is not null) ours = await source.Snapshot(id, number - 1).NoContext();
+            if (other is not null) theirs = await target.Snapshot(id, number - 1).NoContext();
         }
 
         static long NumberOf(SelectedSnapshot? snapshot) => snapshot?.Metadata.SequenceNr ?? -1;
@@ -50,16 +53,17 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     async Task<long> RequireEqualEvents(string id, long highest)
     {
         var count = 0L;
-        await using var theirs = target.Events(id, highest).GetAsyncEnumerator();
-        await foreach (var one in source.Events(id, highest))
+        var theirs = target.Events(id, highest).GetAsyncEnumerator();
+        await using var closing = theirs.NoContext();
+        await foreach (var one in source.Events(id, highest).NoContext())
         {
-            if (!await theirs.MoveNextAsync() || !AreEqual(one.Stored, theirs.Current.Stored)
+            if (!await theirs.MoveNextAsync().NoContext() || !AreEqual(one.Stored, theirs.Current.Stored)
                 || !one.Tags.ToHashSet().SetEquals(theirs.Current.Tags)) throw Differs(one);
             RequireManifest(one.Stored, theirs.Current.Stored);
             count++;
         }
 
-        return await theirs.MoveNextAsync() ? throw Differs(theirs.Current) : count;
+        return await theirs.MoveNextAsync().NoContext() ? throw Differs(theirs.Current) : count;
 
         JournalMismatchException Differs(CopiedEvent odd) =>
             new(id, $"event {odd.Stored.SequenceNr} is not the same in both");

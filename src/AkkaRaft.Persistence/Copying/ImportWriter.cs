@@ -23,7 +23,7 @@ internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
                 throw link.TooLarge($"Event {stored.SequenceNr} of \"{id}\"", append.Length);
             if (bytes + append.Length > link.BatchBytes)
             {
-                await Write(batch);
+                await Write(batch).NoContext();
                 (batch, bytes) = ([], 0);
             }
 
@@ -31,12 +31,13 @@ internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
             bytes += append.Length + sizeof(int);
         }
 
-        await Write(batch);
+        await Write(batch).NoContext();
     }
 
     async Task Write(List<(string Id, ReadOnlyMemory<byte> Operation)> batch)
     {
-        if (batch.Count > 0 && await link.Write(batch.ConvertAll(one => one.Operation)) is { Count: > 0 } refused)
+        if (batch.Count > 0
+            && await link.Write(batch.ConvertAll(one => one.Operation)).NoContext() is { Count: > 0 } refused)
             throw new JournalMismatchException(batch[refused.Min()].Id, "the target was written during the copy");
     }
 }

@@ -60,7 +60,7 @@ internal sealed class JournalAccess
 
     public IAsyncEnumerable<IEnumerable<EventEnvelope>> Pages() => Paged(_all.CurrentAllEvents(Offset.NoOffset()));
 
-    public async Task<long> Highest(string id) => (await Replay(id, 1, 0, 0)).Highest;
+    public async Task<long> Highest(string id) => (await Replay(id, 1, 0, 0).NoContext()).Highest;
 
     public Task<JournalRequest.Answer> Replay(string id, long from, long to, long max) =>
         Send(actor => new ReplayMessages(from, to, max, id, actor));
@@ -69,11 +69,12 @@ internal sealed class JournalAccess
     public async IAsyncEnumerable<CopiedEvent> Events(string id, long highest)
     {
         var from = 1L;
-        await foreach (var page in Paged(_byId.CurrentEventsByPersistenceId(id, 1, highest)).WithCancellation(Cancel))
+        await foreach (var page in
+            Paged(_byId.CurrentEventsByPersistenceId(id, 1, highest)).NoContext().WithCancellation(Cancel))
         {
             var queried = page.ToDictionary(envelope => envelope.SequenceNr);
             var to = queried.Keys.Max();
-            foreach (var stored in (await Replay(id, from, to, queried.Count + 1)).Events)
+            foreach (var stored in (await Replay(id, from, to, queried.Count + 1).NoContext()).Events)
             {
                 var envelope = queried.GetValueOrDefault(stored.SequenceNr) ?? throw Unqueried(stored);
                 yield return new CopiedEvent(stored, envelope.Tags, envelope.Timestamp);
@@ -82,7 +83,8 @@ internal sealed class JournalAccess
             from = to + 1;
         }
 
-        if (from <= highest && (await Replay(id, from, highest, 1)).Events is [var beyond]) throw Unqueried(beyond);
+        if (from <= highest && (await Replay(id, from, highest, 1).NoContext()).Events is [var beyond])
+            throw Unqueried(beyond);
 
         JournalMismatchException Unqueried(IPersistentRepresentation stored) =>
             new(id, $"event {stored.SequenceNr} is replayed, but no query gives it");
@@ -98,7 +100,7 @@ internal sealed class JournalAccess
                 .Select(one => one.Tags.Length == 0
                     ? one.Stored
                     : one.Stored.WithPayload(new Tagged(one.Stored.Payload, one.Tags))).ToImmutableList();
-            await Send(actor => new WriteMessages([new AtomicWrite(run)], actor, 1), run.Count);
+            await Send(actor => new WriteMessages([new AtomicWrite(run)], actor, 1), run.Count).NoContext();
             place += run.Count;
         }
     }
@@ -107,7 +109,7 @@ internal sealed class JournalAccess
 
     /// <summary>The newest one up to a number.</summary>
     public async Task<SelectedSnapshot?> Snapshot(string id, long upTo) =>
-        await Ask(new LoadSnapshot(id, new SnapshotSelectionCriteria(upTo), upTo)) switch
+        await Ask(new LoadSnapshot(id, new SnapshotSelectionCriteria(upTo), upTo)).NoContext() switch
         {
             LoadSnapshotFailed failed => throw failed.Cause,
             var loaded => ((LoadSnapshotResult)loaded).Snapshot,
@@ -115,13 +117,14 @@ internal sealed class JournalAccess
 
     public async Task Save(SelectedSnapshot snapshot)
     {
-        if (await Ask(new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot)) is SaveSnapshotFailure failure)
+        if (await Ask(new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot)).NoContext()
+            is SaveSnapshotFailure failure)
             throw failure.Cause;
     }
 
     public async Task DeleteSnapshot(string id, long number)
     {
-        if (await Ask(new DeleteSnapshot(new SnapshotMetadata(id, number, DateTime.MinValue)))
+        if (await Ask(new DeleteSnapshot(new SnapshotMetadata(id, number, DateTime.MinValue))).NoContext()
             is DeleteSnapshotFailure failure) throw failure.Cause;
     }
 
@@ -144,7 +147,7 @@ internal sealed class JournalAccess
         {
             _journal.Tell(request(actor), actor);
             // A write is not abandoned: it would race with those of the next run.
-            return await done.Task.WaitAsync(Patience, writes > 0 ? CancellationToken.None : Cancel);
+            return await done.Task.WaitAsync(Patience, writes > 0 ? CancellationToken.None : Cancel).NoContext();
         }
         finally
         {

@@ -54,7 +54,7 @@ internal sealed class AppendBatch(ExtendedActorSystem system, GroupLink link, Wr
         {
             // The time that its predecessors took is no sign of overload.
             var (bytes, highest) = _operations[place];
-            await batcher.Send(writer.Id, bytes.Written, place == 0 ? since : batcher.Now);
+            await batcher.Send(writer.Id, bytes.Written, place == 0 ? since : batcher.Now).NoContext();
             writer.Confirm(highest);
         }
 

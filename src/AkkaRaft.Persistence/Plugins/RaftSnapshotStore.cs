@@ -58,8 +58,8 @@ internal sealed class RaftSnapshotStore : SnapshotStore
         return _shared.SnapshotLanes.Run(persistenceId, async () =>
         {
             var query = QueryOf(PageKind.Snapshots, persistenceId, criteria);
-            await foreach (var page in _shared.Link.Pages(query, cancellationToken))
-                await Delete(persistenceId, fence, page.Entries);
+            await foreach (var page in _shared.Link.Pages(query, cancellationToken).NoContext())
+                await Delete(persistenceId, fence, page.Entries).NoContext();
         });
     }
 
@@ -70,7 +70,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     async Task<SelectedSnapshot?> Load(IActorRef actor, PageQuery query, CancellationToken cancel)
     {
         var listing = query with { Kind = PageKind.Snapshots };
-        await foreach (var page in _shared.Link.Pages(query, cancel))
+        await foreach (var page in _shared.Link.Pages(query, cancel).NoContext())
         {
             if (page.Entries is not [var found]) continue;
             _shared.SnapshotLoads.Put(actor, new SnapshotLoad(listing with { After = found.Position }, page.History));
@@ -94,7 +94,8 @@ internal sealed class RaftSnapshotStore : SnapshotStore
             step.Add(new SnapshotKey(listed[place].Position, reader.Number()));
             bytes += reader.Number();
             if (bytes < BytesPerDelete && place < listed.Count - 1) continue;
-            await _shared.Batcher.Send(id, Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes);
+            await _shared.Batcher.Send(id, Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes)
+                .NoContext();
             (step, bytes) = ([], 0);
         }
     }

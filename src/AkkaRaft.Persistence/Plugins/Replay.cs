@@ -17,11 +17,11 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
     /// <param name="cancel">Ends the wait.</param>
     public Task<long> ReadHighest(long after, CancellationToken cancel) => shared.EventLanes.Run(id, async () =>
     {
-        var head = await shared.Link.Read(PageQuery.HeadOf(id), cancel);
+        var head = await shared.Link.Read(PageQuery.HeadOf(id), cancel).NoContext();
         (_history, _deletedTo) = (head.History, head.DeletedTo);
         // Events may be deleted without a snapshot. So a gap is an error only if another load would narrow it.
         if (_load is not null && ((_load.History ?? _history) != _history
-            || (_deletedTo > after && await HasNewer(_load)))) throw Overtaken();
+            || (_deletedTo > after && await HasNewer(_load).NoContext()))) throw Overtaken();
         _writer.Recover(new LastEvent(head.End, head.Writer));
         return head.End;
 
@@ -34,7 +34,8 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
     {
         var after = Math.Max(from, 1) - 1;
         if (max <= 0) return;
-        await foreach (var page in shared.Link.Pages(new(PageKind.EventsOfId, id, after, to), CancellationToken.None))
+        await foreach (var page in
+            shared.Link.Pages(new(PageKind.EventsOfId, id, after, to), CancellationToken.None).NoContext())
         {
             if (page.End < to || page.History != _history || page.DeletedTo > Math.Max(after, _deletedTo))
                 throw Overtaken();

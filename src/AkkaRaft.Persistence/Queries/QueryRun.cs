@@ -21,11 +21,11 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
     /// <returns>Null at the end.</returns>
     public async Task<IReadOnlyList<PageEntry>?> Next()
     {
-        if (_fromEnd > 0) await SeekFromEnd();
+        if (_fromEnd > 0) await SeekFromEnd().NoContext();
         while (!_rest.IsEmpty)
         {
             var written = wakeups?.Next(_name, _stopped.Token);
-            var page = await Read(_rest);
+            var page = await Read(_rest).NoContext();
             if (_rest.Kind == PageKind.EventsOfId && page.History != (_history ??= page.History))
                 throw new InvalidOperationException("The persistence group was restored or recovered during a query "
                     + $"of \"{_rest.Name}\", so sequence numbers may be used again. Check the last events that the "
@@ -36,7 +36,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
             _rest = _rest.Following(page);
             if (page.Entries.Count > 0) return page.Entries;
             if (written is not null && !_rest.IsEmpty && page.Cursor >= page.End)
-                await written.WaitAsync(_stopped.Token);
+                await written.WaitAsync(_stopped.Token).NoContext();
         }
 
         return null;
@@ -52,7 +52,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
     {
         for (var back = _rest with { IsBackward = true }; _fromEnd > 0 && !back.IsEmpty;)
         {
-            var page = await Read(back);
+            var page = await Read(back).NoContext();
             if (page.Entries.Count >= _fromEnd) _rest = _rest with { After = page.Entries[_fromEnd - 1].Position - 1 };
             (back, _fromEnd) = (back.Following(page), _fromEnd - page.Entries.Count);
         }
@@ -66,7 +66,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
         {
             try
             {
-                var page = await link.Read(next, _stopped.Token);
+                var page = await link.Read(next, _stopped.Token).NoContext();
                 if (wakeups is null) _rest = _rest with { Through = Math.Min(_rest.Through, page.End) };
                 return page;
             }

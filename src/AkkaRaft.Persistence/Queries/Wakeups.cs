@@ -50,16 +50,17 @@ internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
     {
         try
         {
-            var client = await link.Client(terminated);
-            var start = await client.Query(new GetFeedStart(), cancellationToken: terminated);
+            var client = await link.Client(terminated).NoContext();
+            var start = await client.Query(new GetFeedStart(), cancellationToken: terminated).NoContext();
             Wake(WrittenNames.All);
-            await foreach (var change in client.Changes<byte[]>(PersistenceMachine.Feed, start.Position, terminated))
+            await foreach (var change in
+                client.Changes<byte[]>(PersistenceMachine.Feed, start.Position, terminated).NoContext())
                 Wake(change.Value);
         }
         catch (Exception)
         {
             // Whatever it was, the queries read again: they catch up or meet the error, and start a new reader.
-            await Task.Delay(Backoff, TimeProvider.System, CancellationToken.None);
+            await Task.Delay(Backoff, TimeProvider.System, CancellationToken.None).NoContext();
         }
 
         lock (_lock) _isFollowing = false;

@@ -35,7 +35,8 @@ public sealed class OutboxHandlers : IOutboxSender
     {
         try
         {
-            attempt.End(await Find(attempt.Outbox)!(attempt.Message, attempt.Context, attempt.Cancellation), null);
+            attempt.End(await Find(attempt.Outbox)!(attempt.Message, attempt.Context, attempt.Cancellation).NoContext(),
+                null);
         }
         catch (Exception cause)
         {

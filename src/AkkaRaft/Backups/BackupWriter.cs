@@ -18,7 +18,7 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
     {
         Invariant.Holds(Written + piece.Length <= header.Snapshot.Length);
         _content.Append(piece.Span);
-        await Write(piece, cancellation);
+        await Write(piece, cancellation).NoContext();
         Written += piece.Length;
     }
 
@@ -27,8 +27,8 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
     {
         if (Written != header.Snapshot.Length || _content.Value != header.Snapshot.Checksum)
             return null;
-        await Write(_all.GetCurrentHash(), cancellation);
-        await stream.FlushAsync(cancellation);
+        await Write(_all.GetCurrentHash(), cancellation).NoContext();
+        await stream.FlushAsync(cancellation).NoContext();
         return header.Told(_fileBytes, Convert.ToHexStringLower(_all.GetCurrentHash()));
     }
 
@@ -38,6 +38,6 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
     {
         _all.AppendData(bytes.Span);
         _fileBytes += bytes.Length;
-        await stream.WriteAsync(bytes, cancellation);
+        await stream.WriteAsync(bytes, cancellation).NoContext();
     }
 }

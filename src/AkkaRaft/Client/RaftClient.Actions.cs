@@ -114,7 +114,7 @@ public sealed partial class RaftClient
     {
         ArgumentNullException.ThrowIfNull(order.Selection, "selection");
         return (await Begin((limit, deadline) => new ActionsOperation(order.OfOutbox, [], order, limit, deadline),
-            timeout, cancellationToken)).Changed;
+            timeout, cancellationToken).NoContext()).Changed;
     }
 
     async IAsyncEnumerable<T> List<T>(bool ofOutbox, Func<Row, ActionsReply, T> read, TimeSpan? timeout,
@@ -123,7 +123,7 @@ public sealed partial class RaftClient
         for (byte[] from = []; ;)
         {
             var page = await Begin((limit, deadline) => new ActionsOperation(ofOutbox, from, null, limit, deadline),
-                timeout, cancellationToken);
+                timeout, cancellationToken).NoContext();
             if (page.Rows is not [.., var last]) yield break;
             foreach (var row in page.Rows) yield return read(new Row(row), page);
             from = [.. new Row(last).Key, 0];

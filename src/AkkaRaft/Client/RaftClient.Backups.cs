@@ -48,7 +48,7 @@ public sealed partial class RaftClient
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
         using var target = BackupFileTarget.Open(path, options.Overwrite);
         var backup = await Backup(target, options, progress, until, waitsForNodes: timeout is not null,
-            cancellationToken);
+            cancellationToken).NoContext();
         if (DurableFolder.Warning(Path.GetDirectoryName(target.Name)!) is { } unsynced)
             Logging.GetLogger(_system, typeof(RaftClient)).Warning("{0}", unsynced);
         return backup;
@@ -68,7 +68,7 @@ public sealed partial class RaftClient
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
         using var target = new BackupStreamTarget(stream);
         return await Backup(target, options ?? RaftBackupOptions.Default, progress, until,
-            waitsForNodes: timeout is not null, cancellationToken);
+            waitsForNodes: timeout is not null, cancellationToken).NoContext();
     }
 
     async Task<RaftBackup> Backup(BackupTarget target, RaftBackupOptions options,
@@ -82,8 +82,9 @@ public sealed partial class RaftClient
         {
             if (places.Count == 0)
             {
-                if (tries > 0) await Pause(cancellation);
-                var leader = await GetLeaderStatus(waitsForNodes ? until : UntilOfStep(until), cancellation);
+                if (tries > 0) await Pause(cancellation).NoContext();
+                var leader = await GetLeaderStatus(waitsForNodes ? until : UntilOfStep(until), cancellation)
+                    .NoContext();
                 places = Places(leader, options.From);
             }
 
@@ -91,7 +92,7 @@ public sealed partial class RaftClient
             try
             {
                 var ready = await AskForBackup(node, address, mayWait: places.Count == 0, progress, until,
-                    cancellation);
+                    cancellation).NoContext();
                 if (ready.Outcome == BackupOutcome.NoSnapshots) throw BackupErrors.NoSnapshots(node);
                 if (ready.Outcome != BackupOutcome.Ready)
                 {
@@ -102,7 +103,8 @@ public sealed partial class RaftClient
                 }
 
                 if (target.Begin() is not { } stream) throw BackupErrors.OneWay(last);
-                if (await Pull(stream, target, node, address, ready, progress, until, cancellation) is { } whole)
+                if (await Pull(stream, target, node, address, ready, progress, until, cancellation).NoContext()
+                    is { } whole)
                 {
                     target.Commit();
                     return whole;
@@ -150,7 +152,7 @@ public sealed partial class RaftClient
         {
             progress?.Report(new RaftBackupProgress(node, 0, 0));
             var reply = await Begin((limit, deadline) => new BackupOperation(node, address, request, mayWait, limit,
-                deadline), Left(UntilOfStep(until)), cancellation);
+                deadline), Left(UntilOfStep(until)), cancellation).NoContext();
             if (reply.Outcome != BackupOutcome.Working || _intake.Now >= until) return reply;
         }
     }
@@ -168,21 +170,21 @@ public sealed partial class RaftClient
         var window = new Queue<(Task<BackupChunk> Chunk, TimeSpan AskedAt)>();
         try
         {
-            await writer.Begin(cancellation);
+            await writer.Begin(cancellation).NoContext();
             for (var (asked, size) = (0L, BackupWindow.Least); writer.Written < snapshot.Length;)
             {
                 for (; window.Count < size && asked < snapshot.Length; asked += ready.PieceBytes)
                     window.Enqueue((Ask(asked), _intake.Now));
                 var (chunk, askedAt) = window.Dequeue();
-                var piece = await chunk;
+                var piece = await chunk.NoContext();
                 size = Math.Clamp(_intake.Now - askedAt < BackupDelay ? size + 1 : size / 2, BackupWindow.Least,
                     BackupWindow.Most);
                 if (piece.IsGone) return null;
-                await writer.Add(piece.Bytes, cancellation);
+                await writer.Add(piece.Bytes, cancellation).NoContext();
                 progress?.Report(new RaftBackupProgress(node, writer.Written, snapshot.Length));
             }
 
-            return await writer.End(cancellation);
+            return await writer.End(cancellation).NoContext();
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or NotSupportedException)
         {
@@ -210,7 +212,7 @@ public sealed partial class RaftClient
     {
         try
         {
-            await left;
+            await left.NoContext();
         }
         catch (Exception)
         {

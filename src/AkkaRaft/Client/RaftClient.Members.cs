@@ -14,7 +14,7 @@ public sealed partial class RaftClient
     /// </returns>
     public async Task<RaftConfiguration> GetConfiguration(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await GetLeaderStatus(UntilOf(timeout), cancellationToken)).Configuration!;
+        (await GetLeaderStatus(UntilOf(timeout), cancellationToken).NoContext()).Configuration!;
 
     /// <summary>
     /// Changes any number of members at once (Raft 6), through a joint configuration if more than one voter changes.
@@ -36,10 +36,10 @@ public sealed partial class RaftClient
         change.Check();
         var until = UntilOf(timeout);
         var changed = await Begin((limit, deadline) => new MembershipOperation(change, limit, deadline), Left(until),
-            cancellationToken);
+            cancellationToken).NoContext();
         try
         {
-            return (await GetLeaderStatus(until, cancellationToken)).Configuration!;
+            return (await GetLeaderStatus(until, cancellationToken).NoContext()).Configuration!;
         }
         catch (Exception unread) when (unread is IRaftFailure)
         {
@@ -158,11 +158,11 @@ public sealed partial class RaftClient
         }
 
         var until = UntilOf(timeout);
-        await AddMember(by, learner: false, Left(until), cancellationToken);
+        await AddMember(by, learner: false, Left(until), cancellationToken).NoContext();
         try
         {
-            await WaitUntilVoter(by.Id, progress, Left(until), cancellationToken);
-            return await RemoveMember(old, force: false, Left(until), cancellationToken);
+            await WaitUntilVoter(by.Id, progress, Left(until), cancellationToken).NoContext();
+            return await RemoveMember(old, force: false, Left(until), cancellationToken).NoContext();
         }
         catch (Exception ended) when (ended is NotLeaderException or NodeUnreachableException or ClientClosedException)
         {
@@ -194,7 +194,7 @@ public sealed partial class RaftClient
             RaftStatus status;
             try
             {
-                status = await GetLeaderStatus(until, cancellationToken);
+                status = await GetLeaderStatus(until, cancellationToken).NoContext();
             }
             catch (Exception unseen) when (unseen is NotLeaderException or NodeUnreachableException)
             {
@@ -213,7 +213,7 @@ public sealed partial class RaftClient
                 && member is null or { Role: RaftMemberRole.Learner, PromoteWhenCaughtUp: false })
                 throw ClientErrors.NotToBeVoter(node, member);
             if (_intake.Now + Settings.LeaderPollInterval >= until) throw ClientErrors.NotYetVoter(node, peer, trouble);
-            await Pause(cancellationToken);
+            await Pause(cancellationToken).NoContext();
         }
     }
 
@@ -228,7 +228,7 @@ public sealed partial class RaftClient
             RaftConfiguration now;
             try
             {
-                now = await GetConfiguration(Left(until), cancellationToken);
+                now = await GetConfiguration(Left(until), cancellationToken).NoContext();
             }
             catch (Exception unread) when (doubt is not null && unread is IRaftFailure)
             {
@@ -240,7 +240,7 @@ public sealed partial class RaftClient
                 if (decide(now) is not { } change) return now;
                 try
                 {
-                    return await ChangeMembers(change, Left(until), cancellationToken);
+                    return await ChangeMembers(change, Left(until), cancellationToken).NoContext();
                 }
                 catch (MembershipChangeException changed)
                     when (changed.Failure == MembershipChangeFailure.ConfigurationChanged && _intake.Now < until)
@@ -256,7 +256,7 @@ public sealed partial class RaftClient
 
             if (_intake.Now + Settings.LeaderPollInterval >= until)
                 throw doubt ?? (Exception)ClientErrors.AnotherChangeUnderWay(now);
-            await Pause(cancellationToken);
+            await Pause(cancellationToken).NoContext();
         }
     }
 
@@ -267,13 +267,13 @@ public sealed partial class RaftClient
         // Ever longer: the leader may only be slow, and a late answer is dropped.
         for (var patience = Settings.RetryInterval; ; patience += patience < LongestPatience ? patience : TimeSpan.Zero)
         {
-            var leader = await FindLeader(Left(until), cancellationToken);
+            var leader = await FindLeader(Left(until), cancellationToken).NoContext();
             try
             {
                 var status = await Begin(
                     (limit, deadline) =>
                         new StatusOperation(leader.Node, limit, deadline, NodeAddress.Parse(leader.Address)),
-                    Left(UntilOfStep(until, patience)), cancellationToken);
+                    Left(UntilOfStep(until, patience)), cancellationToken).NoContext();
                 if (status is { Role: RaftRole.Leader, Configuration: not null }) return status;
             }
             catch (NodeUnreachableException) when (_intake.Now < until)

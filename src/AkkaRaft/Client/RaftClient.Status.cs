@@ -62,16 +62,15 @@ public sealed partial class RaftClient
         var silent = new List<RaftSilentNode>();
         // Discovery gives no ids: any node names them, also without a leader.
         if (Settings.ContactPoints.IsEmpty)
-            await ((Task)FindLeader(timeout, cancellationToken)).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await FindLeader(timeout, cancellationToken).NoContext(ConfigureAwaitOptions.SuppressThrowing);
         var contacts = (Settings.ContactPoints.IsEmpty ? _intake.Members : Settings.ContactPoints)
             .ToDictionary(contact => contact.Id, contact => contact.Address);
-        await Gather(contacts);
+        await Gather(contacts).NoContext();
 
         var others = answers.SelectMany(answer => answer.Status.Peers.Where(peer => answer.Voters.Contains(peer.Node)
             && !contacts.ContainsKey(peer.Node)))
             .DistinctBy(peer => peer.Node).ToDictionary(peer => peer.Node, peer => peer.Address);
-        await Gather(others);
+        await Gather(others).NoContext();
         return Diagnosis.Of(answers, silent);
 
         async Task Gather(IReadOnlyDictionary<NodeId, string> nodes)
@@ -84,7 +83,7 @@ public sealed partial class RaftClient
             {
                 try
                 {
-                    answers.Add(await answer);
+                    answers.Add(await answer.NoContext());
                 }
                 catch (NodeUnreachableException)
                 {

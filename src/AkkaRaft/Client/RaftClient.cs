@@ -137,7 +137,8 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// </returns>
     public async Task<T> Propose<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Run(command, timeout, cancellationToken), cancellationToken)).Value;
+        (await Read<T>(await Run(command, timeout, cancellationToken).NoContext(), cancellationToken).NoContext())
+            .Value;
 
     /// <summary>Proposes a command, and ignores its result.</summary>
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/param"/>
@@ -146,7 +147,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     {
         try
         {
-            var answer = await Run(command, timeout, cancellationToken);
+            var answer = await Run(command, timeout, cancellationToken).NoContext();
             if (answer.Large is not null) LargeAnswers.Release(answer, Begin);
         }
         catch (ResultUnavailableException)
@@ -159,7 +160,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
     public async Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        await Read<T>(await Run(command, timeout, cancellationToken), cancellationToken);
+        await Read<T>(await Run(command, timeout, cancellationToken).NoContext(), cancellationToken).NoContext();
 
     /// <summary>Asks the state machine a query, which changes nothing.</summary>
     /// <typeparam name="T">The type of the answer.</typeparam>
@@ -175,7 +176,8 @@ public sealed partial class RaftClient : IAsyncDisposable
     public async Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken), cancellationToken)).Value;
+        (await Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken).NoContext(),
+            cancellationToken).NoContext()).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"
@@ -196,13 +198,14 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Ask(query, options, timeout, cancellationToken), cancellationToken)).Value;
+        (await Read<T>(await Ask(query, options, timeout, cancellationToken).NoContext(),
+            cancellationToken).NoContext()).Value;
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
     public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        await Read<T>(await Ask(query, options, timeout, cancellationToken), cancellationToken);
+        await Read<T>(await Ask(query, options, timeout, cancellationToken).NoContext(), cancellationToken).NoContext();
 
     /// <summary>Proposes a command that names its result type, and completes when it is applied.</summary>
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
@@ -269,11 +272,11 @@ public sealed partial class RaftClient : IAsyncDisposable
     public async Task<RaftStateCheck> Verify(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         // Without a leader it fails as early as other operations do. A leader of release 0.2 would never answer.
-        var leader = await GetLeaderStatus(UntilOf(timeout), cancellationToken);
+        var leader = await GetLeaderStatus(UntilOf(timeout), cancellationToken).NoContext();
         if (FormatOf(leader) is var format and < Formats.Tables)
             return RaftStateCheck.InOldFormat(leader.Configuration!.Members.Select(member => member.Id), format);
         return await Begin((limit, deadline) => new VerifyOperation(limit, deadline),
-            timeout ?? TimeSpan.FromMinutes(10), cancellationToken);
+            timeout ?? TimeSpan.FromMinutes(10), cancellationToken).NoContext();
     }
 
     /// <summary>
@@ -295,19 +298,20 @@ public sealed partial class RaftClient : IAsyncDisposable
     {
         if (node == from) throw new ArgumentException($"Node {node} cannot be its own source. Nothing was changed.");
         var until = UntilOf(timeout ?? DefaultBackupTimeout);
-        var leader = await GetLeaderStatus(UntilOfStep(until), cancellationToken);
+        var leader = await GetLeaderStatus(UntilOfStep(until), cancellationToken).NoContext();
         var address = NodeAddress.Parse(Known(leader.Configuration!, node).Address);
         Known(leader.Configuration!, from);
         if (FormatOf(leader) < Formats.Tables)
             throw new ResyncFailedException($"A resync needs format {Formats.Tables}, and the group has format "
                 + $"{FormatOf(leader)}. Nothing was changed. Upgrade all members first.");
-        var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken);
+        var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken)
+            .NoContext();
         if (leader.Node == node && leader.Configuration!.Members.Any(
             member => member.Id != node && member.Role == RaftMemberRole.Voter))
-            await TransferLeadership(null, Left(UntilOfStep(until)), cancellationToken);
+            await TransferLeadership(null, Left(UntilOfStep(until)), cancellationToken).NoContext();
         var ended = await Begin((limit, deadline) =>
             new ResyncOperation(node, address, from, _time.GetUtcNow().UtcTicks,
-            limit, deadline), Left(until), cancellationToken);
+            limit, deadline), Left(until), cancellationToken).NoContext();
         return ended.Outcome == ResyncOutcome.Done ? saved : throw new ResyncFailedException(
             $"Node {node} has not replaced its state: {ended.Why}. Nothing was changed. Try again when that is over.");
     }
@@ -316,7 +320,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _system.Stop(_actor);
-        await _intake.WhenClosed;
+        await _intake.WhenClosed.NoContext();
     }
 
     static int FormatOf(RaftStatus leader) => leader.Upgrade?.Format ?? Formats.First;
@@ -412,7 +416,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     {
         cancellationToken.ThrowIfCancellationRequested();
         var (limit, deadline) = LimitOf(timeout);
-        return (TAnswer)await Begin(make(limit, deadline), cancellationToken);
+        return (TAnswer)await Begin(make(limit, deadline), cancellationToken).NoContext();
     }
 
     // Awaits stay on the caller's scheduler: in a simulation nothing may slip to the thread pool.
@@ -436,14 +440,14 @@ public sealed partial class RaftClient : IAsyncDisposable
         // After it was admitted: the actor takes what has arrived before it cancels anything.
         using var registration = cancellationToken.UnsafeRegister(
             (_, token) => _actor.Tell(new CancelOperation(operation, token), ActorRefs.NoSender), null);
-        return await operation.Answer;
+        return await operation.Answer.NoContext();
     }
 
     ValueTask<RaftResult<T>> Read<T>(StateAnswer answer, CancellationToken cancellationToken) =>
         answer.Large is null ? new(Read<T>(answer)) : ReadLarge<T>(answer, cancellationToken);
 
     async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellationToken) =>
-        Read<T>(answer with { Value = await LargeAnswers.Fetch(answer, Begin, cancellationToken) });
+        Read<T>(answer with { Value = await LargeAnswers.Fetch(answer, Begin, cancellationToken).NoContext() });
 
     RaftResult<T> Read<T>(StateAnswer answer)
     {

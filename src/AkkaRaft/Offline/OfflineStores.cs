@@ -39,11 +39,11 @@ internal sealed class OfflineStores : IAsyncDisposable
         var journals = ((ExtendedActorSystem)system).SystemActorOf(OfflineJournals.Props(stores, read));
         try
         {
-            return new OfflineStores(system, stores, journals, await read.Task);
+            return new OfflineStores(system, stores, journals, await read.Task.NoContext());
         }
         catch
         {
-            await Close(system, journals);
+            await Close(system, journals).NoContext();
             stores.Dispose();
             throw;
         }
@@ -71,11 +71,11 @@ internal sealed class OfflineStores : IAsyncDisposable
 
     public async Task<StoredSnapshot> Write(SnapshotMark mark, IAsyncEnumerable<ReadOnlyMemory<byte>> content) =>
         ((SnapshotStored)await Store(JournalKind.Snapshots, new WriteSnapshot(mark, content),
-            answer => answer is SnapshotStored)).Snapshot;
+            answer => answer is SnapshotStored).NoContext()).Snapshot;
 
     public async ValueTask DisposeAsync()
     {
-        await Close(_system, _journals);
+        await Close(_system, _journals).NoContext();
         _stores.Dispose();
     }
 

@@ -47,12 +47,12 @@ public sealed class RaftOfflineGroup : IAsyncDisposable
         {
             // The latest log names the members: repeat until all are open.
             while (group.Missing(settings.NodeId) is { } next)
-                group._nodes.Add(await RaftOfflineNode.Open(system, settings.WithNodeId(next)));
+                group._nodes.Add(await RaftOfflineNode.Open(system, settings.WithNodeId(next)).NoContext());
             return group;
         }
         catch
         {
-            await group.DisposeAsync();
+            await group.DisposeAsync().NoContext();
             throw;
         }
     }
@@ -80,16 +80,16 @@ public sealed class RaftOfflineGroup : IAsyncDisposable
 
         var reached = _nodes.Max(node => Math.Max(node.State.Term.Value, node.Report.Lost?.Term.Value ?? 0));
         var term = new Term(reached + ManualRecovery.TermsAhead);
-        foreach (var node in _nodes) await node.Follow(log, term);
+        foreach (var node in _nodes) await node.Follow(log, term).NoContext();
         // Last: no node may start before all have the log.
-        foreach (var node in _nodes) await node.ForgetLoss();
+        foreach (var node in _nodes) await node.ForgetLoss().NoContext();
         return GetReports();
     }
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in _nodes) await node.DisposeAsync();
+        foreach (var node in _nodes) await node.DisposeAsync().NoContext();
     }
 
     NodeId? Missing(NodeId first)

@@ -15,14 +15,14 @@ public sealed partial class RaftOfflineNode
     /// <summary>Copies the other log as far as possible, in a later term.</summary>
     internal async Task Follow(RaftLog log, Term term)
     {
-        await Mend();
-        await _stores.Persist(new PersistTerm(term, null));
+        await Mend().NoContext();
+        await _stores.Persist(new PersistTerm(term, null)).NoContext();
         _recovered = _recovered with { Term = term, VotedFor = null };
         if (LastInCommon(log) is { } common && common != log.Last)
         {
             var entries = new List<LogEntry>();
             for (var index = common.Index.Next; index <= log.Last.Index; index = index.Next) entries.Add(log[index]);
-            await _stores.Append(new AppendToLog(_writes++, common, entries));
+            await _stores.Append(new AppendToLog(_writes++, common, entries)).NoContext();
             var kept = _recovered.Entries.Where(entry => entry.Index <= common.Index);
             _recovered = _recovered with { Entries = [.. kept, .. entries] };
         }
@@ -34,7 +34,7 @@ public sealed partial class RaftOfflineNode
     internal async Task ForgetLoss()
     {
         if (_lost is null) return;
-        await _stores.ForgetLoss();
+        await _stores.ForgetLoss().NoContext();
         _lost = null;
     }
 

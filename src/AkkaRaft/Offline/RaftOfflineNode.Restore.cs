@@ -42,13 +42,14 @@ public sealed partial class RaftOfflineNode
         // The tool may not know the node's setting. A node in memory reads a file of tables as well as a plain one,
         // but one on disk reads a plain one into its memory.
         if (file.Header.Snapshot.Length > LargeBackup) writing = writing.WithTableStore(RaftTableStore.Disk);
-        await using (var stores = await OfflineStores.Open(system, writing, isRestoring: true))
+        var stores = await OfflineStores.Open(system, writing, isRestoring: true).NoContext();
+        await using (stores.NoContext())
         {
-            await Fill(settings, stores, file, RaftSetup.Of(system).Entropy);
+            await Fill(settings, stores, file, RaftSetup.Of(system).Entropy).NoContext();
             stores.Restored();
         }
 
-        return await Open(system, settings);
+        return await Open(system, settings).NoContext();
     }
 
     static async Task Fill(RaftSettings settings, OfflineStores stores, BackupFile file, Func<ulong> entropy)
@@ -67,16 +68,16 @@ public sealed partial class RaftOfflineNode
         // Identity first, term last: a start in between finds a part missing and refuses, also where no folder can be
         // marked.
         await stores.Persist(new NodeIdentity(settings.ClusterId, settings.GroupId, settings.NodeId, storage,
-            founders));
+            founders)).NoContext();
         var written = await stores.Write(new SnapshotMark(last, founders) { Moment = file.Header.Snapshot.Mark.Moment },
-            Pieces(file));
+            Pieces(file)).NoContext();
         if (written.Length != file.Header.Snapshot.Length || written.Checksum != file.Header.Snapshot.Checksum)
             throw new RaftStorageException(
                 $"What was written to {stores.Place} differs from the backup. Empty that place and try again.");
-        await stores.Begin(storage);
-        await stores.Append(new RestartLog(0, last));
+        await stores.Begin(storage).NoContext();
+        await stores.Append(new RestartLog(0, last)).NoContext();
         // No later entry of the old cluster has the id of an entry of this one.
-        await stores.Persist(new PersistTerm(new Term(last.Term.Value + ManualRecovery.TermsAhead), null));
+        await stores.Persist(new PersistTerm(new Term(last.Term.Value + ManualRecovery.TermsAhead), null)).NoContext();
     }
 
     // First: a used folder must not be marked as unfinished.
@@ -93,7 +94,7 @@ public sealed partial class RaftOfflineNode
     static async IAsyncEnumerable<ReadOnlyMemory<byte>> Pieces(BackupFile file)
     {
         foreach (var piece in file.Content()) yield return piece;
-        await Task.CompletedTask;
+        await Task.CompletedTask.NoContext();
     }
 
     static void Refuse(RaftSettings settings, BackupHeader header)

@@ -82,7 +82,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         if (settings.JournalPluginId.Length == 0 && !NodeStorage.Exists(settings.DataDir, settings.GroupId))
             throw NothingThere(settings,
                 $"{Path.GetFullPath(settings.DataDir)} is no data folder of group \"{settings.GroupId}\"");
-        var stores = await OfflineStores.Open(system, settings);
+        var stores = await OfflineStores.Open(system, settings).NoContext();
         try
         {
             var setup = RaftSetup.Of(system);
@@ -93,7 +93,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         }
         catch
         {
-            await stores.DisposeAsync();
+            await stores.DisposeAsync().NoContext();
             throw;
         }
     }
@@ -114,28 +114,28 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(survivors);
         var entry = EntryOf(survivors);
-        await Mend();
+        await Mend().NoContext();
         // A floor stays: the new entry reaches it, and without that entry the node must not start alone.
         if (_stores.Contents.Term.Basis is not null)
             await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
-                new RepairBasis(entry.Configuration.RecoveryMark, IsOnlyVoter: true)));
+                new RepairBasis(entry.Configuration.RecoveryMark, IsOnlyVoter: true))).NoContext();
         // The term before its entry (B08).
-        await _stores.Persist(new PersistTerm(entry.Term, _identity.Node));
-        await _stores.Append(new AppendToLog(_writes++, _state.Log.Last, [entry]));
+        await _stores.Persist(new PersistTerm(entry.Term, _identity.Node)).NoContext();
+        await _stores.Append(new AppendToLog(_writes++, _state.Log.Last, [entry])).NoContext();
         _recovered = _recovered with
             { Term = entry.Term, VotedFor = _identity.Node, Entries = [.. _recovered.Entries, entry] };
         _state = StateOf(_recovered);
-        await ForgetLoss();
+        await ForgetLoss().NoContext();
         return Report;
     }
 
     // Discards what is corrupt, and finishes an interrupted snapshot installation, as a start would.
     async Task Mend()
     {
-        foreach (var (where, request) in _repair?.Steps ?? []) await _stores.Rewrite(where, request);
+        foreach (var (where, request) in _repair?.Steps ?? []) await _stores.Rewrite(where, request).NoContext();
         _repair = null;
         if (_restart is not { } behind) return;
-        await _stores.Append(new RestartLog(0, behind));
+        await _stores.Append(new RestartLog(0, behind)).NoContext();
         _restart = null;
     }
 

@@ -59,12 +59,13 @@ public sealed class RaftStoredData : IDisposable
     /// <exception cref="RaftStorageException">The snapshot is corrupt, or has the streaming form.</exception>
     public async IAsyncEnumerable<RaftStoredRow> Rows(bool raw = false)
     {
-        await using var rows = ReadRows(raw).GetAsyncEnumerator();
+        var rows = ReadRows(raw).GetAsyncEnumerator();
+        await using var closing = rows.NoContext();
         while (true)
         {
             try
             {
-                if (!await rows.MoveNextAsync()) break;
+                if (!await rows.MoveNextAsync().NoContext()) break;
             }
             catch (Exception cause) when (IsUnreadable(cause))
             {
@@ -142,21 +143,21 @@ public sealed class RaftStoredData : IDisposable
         using var pieces = _content().GetEnumerator();
         var reader = new SnapshotReader(_snapshot,
             _ => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(pieces.MoveNext() ? [pieces.Current] : []));
-        var header = await SnapshotLayout.ReadHeader(reader);
-        await SnapshotLayout.Restore(reader, new ReplicatedState());
+        var header = await SnapshotLayout.ReadHeader(reader).NoContext();
+        await SnapshotLayout.Restore(reader, new ReplicatedState()).NoContext();
         switch (header.Form)
         {
             case Proto.SnapshotForm.Tables:
-                await foreach (var table in TableSnapshots.Read(header, reader))
+                await foreach (var table in TableSnapshots.Read(header, reader).NoContext())
                 {
-                    await foreach (var row in table.Rows)
+                    await foreach (var row in table.Rows.NoContext())
                         yield return RowOf(table.Name, KeyText.Of(row.Key), TableImage.ValueOf(row, table.Forms));
                 }
 
                 break;
             case Proto.SnapshotForm.Value:
-                var state = await reader.Read(header.StateLength, "its state");
-                await reader.RequireEnd();
+                var state = await reader.Read(header.StateLength, "its state").NoContext();
+                await reader.RequireEnd().NoContext();
                 yield return RowOf(null, "null", new Payload(header.Serializer, header.Manifest, state));
                 break;
             default:

@@ -1,50 +1,43 @@
+using System.Collections.Concurrent;
+
 namespace AkkaRaft.Tests.Client;
 
 /// <summary>Continuations run on the test's thread, and only in <see cref="TakeAll"/>.</summary>
-public sealed class Turns : SynchronizationContext
+public sealed class Turns : TaskScheduler
 {
-    readonly Queue<(SendOrPostCallback Turn, object? State)> _waiting = [];
-    readonly Lock _gate = new();
+    readonly ConcurrentQueue<Task> _waiting = [];
+    volatile Thread? _running;
 
     public T Begin<T>(Func<T> call)
     {
-        var before = Current;
-        SetSynchronizationContext(this);
-        try
-        {
-            return call();
-        }
-        finally
-        {
-            SetSynchronizationContext(before);
-        }
+        var task = new Task<T>(call);
+        Run(() => task.RunSynchronously(this));
+        return task.GetAwaiter().GetResult();
     }
 
     /// <returns>Whether there were any.</returns>
     public bool TakeAll()
     {
         var any = false;
-        while (Next() is var (turn, state))
-        {
-            any = true;
-            Begin(() =>
-            {
-                turn(state);
-                return true;
-            });
-        }
-
+        for (; _waiting.TryDequeue(out var turn); any = true) Run(() => TryExecuteTask(turn));
         return any;
     }
 
-    /// <inheritdoc />
-    public override void Post(SendOrPostCallback d, object? state)
-    {
-        lock (_gate) _waiting.Enqueue((d, state));
-    }
+    protected override void QueueTask(Task task) => _waiting.Enqueue(task);
 
-    (SendOrPostCallback Turn, object? State)? Next()
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) =>
+        _running == Thread.CurrentThread && TryExecuteTask(task);
+
+    protected override IEnumerable<Task> GetScheduledTasks() => _waiting;
+
+    void Run(Action turn)
     {
-        lock (_gate) return _waiting.TryDequeue(out var next) ? next : null;
+        // An await would prefer xunit's context to this scheduler.
+        var before = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        _running = Thread.CurrentThread;
+        turn();
+        _running = null;
+        SynchronizationContext.SetSynchronizationContext(before);
     }
 }

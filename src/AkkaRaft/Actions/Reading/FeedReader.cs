@@ -25,7 +25,7 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
         {
             while (true)
             {
-                var (_, history, rows) = await coming;
+                var (_, history, rows) = await coming.NoContext();
                 coming = Next(PositionOf(history, rows[^1]), ended.Token);
                 foreach (var row in rows)
                 {
@@ -58,14 +58,14 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
                 if (failures++ >= nodes.Count)
                 {
                     failures = 0;
-                    if (nodes.Count > 0) await client.Pause(cancellationToken);
-                    await client.FindLeader(Patience, cancellationToken);
+                    if (nodes.Count > 0) await client.Pause(cancellationToken).NoContext();
+                    await client.FindLeader(Patience, cancellationToken).NoContext();
                     if ((nodes = client.KnownNodes).Count == 0) continue;
                 }
 
                 var node = nodes[_turn % nodes.Count];
                 ChangeBatch batch;
-                do batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken);
+                do batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken).NoContext();
                 while (batch is { Outcome: ChangesOutcome.Read, Rows: [] });
 
                 if (batch.Outcome == ChangesOutcome.Read) return batch;

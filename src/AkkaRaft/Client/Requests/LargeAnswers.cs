@@ -24,7 +24,7 @@ internal static class LargeAnswers
                     window.Enqueue(begin(Ask(answer, asked, length), cancellation));
                 }
 
-                var piece = ((Piece)await window.Dequeue()).Bytes?.Bytes
+                var piece = ((Piece)await window.Dequeue().NoContext()).Bytes?.Bytes
                     ?? throw new NodeUnreachableException("the node no longer has it.", answer.Answerer);
                 piece.CopyTo(bytes.AsMemory(received));
                 received += piece.Length;
@@ -58,7 +58,7 @@ internal static class LargeAnswers
     {
         try
         {
-            await left();
+            await left().NoContext();
         }
         catch (Exception ended) when (ended is IRaftFailure or OperationCanceledException)
         {
