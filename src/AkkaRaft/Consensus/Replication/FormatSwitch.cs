@@ -22,7 +22,10 @@ internal static class FormatSwitch
             || IsThereAndReads(node, leader, member.Id, next))) return;
 
         if (next == Formats.GroupClock) leader.Clock = (TimeSpan.Zero, node.Now.Monotonic);
-        LeaderReplication.Append(node, [NoOp(node, next)], effects);
+        // A seed tells the state machines that a leadership begins: they discard the fragments of a large command, and
+        // abandon a state check. After format 5 this leader has logged its seed, and may have both in flight.
+        var entry = next > Formats.Tables ? NoOp(node, next) with { Seed = 0, Origin = 0 } : NoOp(node, next);
+        LeaderReplication.Append(node, [entry], effects);
     }
 
     /// <summary>A leader's first entry of a format.</summary>
@@ -41,15 +44,15 @@ internal static class FormatSwitch
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
     /// <summary>
-    /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one, if
-    /// all members that have spoken read it. No data can be rolled back yet, and a late member of an older release
-    /// refuses the entries by name.
+    /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one that
+    /// all members that have spoken read, from format 5 on. No data can be rolled back yet, and a late member of an
+    /// older release refuses the entries by name.
     /// </summary>
     public static int OfFirstEntry(NodeState node) =>
-        node.Log.Last == EntryId.Zero && node.Options.MaxFormat >= Formats.Tables
-        && node.FormatsRead.Values.All(reads => reads >= node.Options.MaxFormat)
+        node.Log.Last == EntryId.Zero
+        && node.FormatsRead.Values.Append(node.Options.MaxFormat).Min() is >= Formats.Tables and var shared
         && node.VotesGranted.All(voter => voter == node.Self || node.FormatsRead.ContainsKey(voter))
-            ? node.Options.MaxFormat
+            ? shared
             : node.LastMoment.Format;
 
     /// <summary>Whether all members read a newer format, so that the switch only waits to hear them.</summary>

@@ -45,6 +45,34 @@ public sealed class FormatRules
         leader.State.Log.Last.ShouldBe(Entries.Id("2/3"));
     }
 
+    /// <summary>State machines take a seed and origin for a new leader, and discard a partial large command.</summary>
+    [Fact]
+    public void Only_the_switch_to_format_5_looks_like_a_new_leader()
+    {
+        var leader = Core.Leader(term: 3, log: "3", commit: 1,
+            options: new CoreOptions { MaxFormat = Formats.Newest, ClusterHash = 7 });
+
+        leader.Receives(Reads(2, Formats.Newest), Reads(3, Formats.Newest));
+        Serves(leader, seconds: 1);
+
+        leader.State.LastMoment.Format.ShouldBe(Formats.Newest);
+        Enumerable.Range(1, Formats.Newest).Select(index => (NoOpEntry)leader.State.Log[new LogIndex(index)])
+            .Where(entry => entry.Origin != 0).Select(entry => entry.Moment.Format).ShouldBe([Formats.Tables]);
+    }
+
+    [Theory]
+    [InlineData(Formats.OwnLog, Formats.First), InlineData(Formats.Tables, Formats.Tables)]
+    [InlineData(Formats.Newest + 1, Formats.Newest)]
+    public void A_new_group_with_a_late_member_starts_in_the_format_that_the_others_share(int reads, int format)
+    {
+        var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest });
+        node.Receives(Reads(2, reads));
+
+        IsElected(node);
+
+        node.State.LastMoment.Format.ShouldBe(format);
+    }
+
     /// <summary>A wrong wall clock must not change what replicas decide by.</summary>
     [Fact]
     public void The_group_clock_goes_with_the_leaders_monotonic_time()
