@@ -9,6 +9,10 @@ internal sealed record AutopilotMemory(
         Term.Zero, ImmutableSortedDictionary<NodeId, TimeSpan>.Empty, ImmutableSortedDictionary<NodeId, TimeSpan>.Empty,
         ImmutableDictionary<string, TimeSpan>.Empty);
 
+    /// <summary>The learners that the leader is to promote when they have caught up.</summary>
+    public ImmutableSortedDictionary<NodeId, TimeSpan> CatchingUpSince { get; init; } =
+        ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
+
     public AutopilotMemory Failed(string what, TimeSpan now) =>
         this with { FailedAt = FailedAt.SetItem(what, now) };
 

@@ -10,6 +10,13 @@ namespace AkkaRaft.Autopilot;
 /// stays.</remarks>
 internal sealed class AutopilotPolicy
 {
+    /// <summary>
+    /// How long other changes wait for a learner's promotion. One with a full disk or a slow link never catches up.
+    /// Safety does not depend on this wait: a learner counts for no majority, and <see cref="WhyNot"/> checks that a
+    /// majority of the voters responds after each change.
+    /// </summary>
+    static readonly TimeSpan CatchUpWait = TimeSpan.FromMinutes(2);
+
     readonly AutopilotView _view;
     readonly AutopilotMemory _memory;
     readonly AutopilotRules _rules;
@@ -43,6 +50,8 @@ internal sealed class AutopilotPolicy
                 now.Members.Where(member => IsWell(view, rules, member)).Select(member => member.Id), view.Now),
             DeadSince = AutopilotMemory.Since(before.DeadSince,
                 now.Members.Where(member => IsDead(view, member)).Select(member => member.Id), view.Now),
+            CatchingUpSince = AutopilotMemory.Since(before.CatchingUpSince,
+                now.Learners.Where(learner => learner.PromoteWhenCaughtUp).Select(learner => learner.Id), view.Now),
             FailedAt =
                 before.FailedAt.RemoveRange(
                     before.FailedAt.Where(failed => view.Now - failed.Value >= rules.RetryAfter)
@@ -52,7 +61,7 @@ internal sealed class AutopilotPolicy
 
     /// <summary>Whether a learner could vote: cluster and Raft agree on it, and it has nearly the whole log.</summary>
     static bool IsWell(AutopilotView view, AutopilotRules rules, RaftConfigurationMember member) =>
-        member is { Role: RaftMemberRole.Learner, Storage: not null }
+        member is { Role: RaftMemberRole.Learner, Storage: not null, PromoteWhenCaughtUp: false }
         && view.Claims.TryGetValue(member.Id, out var there)
         && there is { IsUp: true, IsLearner: false, Storage: null } && there.Address == member.Address
         && view.IsHeard(member.Id) && view.PeerOf(member.Id) is { State: RaftPeerState.Replicate } peer
@@ -173,8 +182,8 @@ internal sealed class AutopilotPolicy
 
     /// <summary>
     /// A new storage answers under a member's name. The member goes first, as one name cannot stand for two storages;
-    /// the group is no weaker for that, since the member is silent anyway. One at a time, so that a group never gives
-    /// up more voters than it is about to get back.
+    /// the group is no weaker for that, since the member is silent anyway. One at a time, so that a group gets one
+    /// voter back before it gives up the next, unless that takes longer than <see cref="CatchUpWait"/>.
     /// </summary>
     IEnumerable<(AutopilotStep, string)> LostDisks()
     {
@@ -188,9 +197,9 @@ internal sealed class AutopilotPolicy
             else if (DeadFor(member.Id) < _rules.ReplaceAfter || claim.Age < _rules.ReplaceAfter)
                 Wait($"node {member.Id} has a new storage, which replaces the old one once that is unreachable for "
                     + Seconds(_rules.ReplaceAfter));
-            else if (_now.Learners.FirstOrDefault(learner => learner.PromoteWhenCaughtUp && _view.IsHeard(learner.Id))
-                is { } before)
-                Wait($"node {member.Id} is replaced when node {before.Id} has caught up");
+            else if (Awaited().FirstOrDefault(learner => _view.IsHeard(learner.Id)) is { } before)
+                Wait($"node {member.Id} is replaced when node {before.Id} has caught up, or after "
+                    + Seconds(CatchUpWait));
             else
                 yield return (Act(AutopilotStepKind.Replace, $"removes node {member.Id} with storage {member.Storage}",
                     Without(member.Id)), $"that storage is unreachable, and storage {storage} responds under its name");
@@ -231,11 +240,10 @@ internal sealed class AutopilotPolicy
     /// </summary>
     List<RaftConfigurationMember> Promotable()
     {
-        if (_now.Learners.FirstOrDefault(learner => learner.PromoteWhenCaughtUp
-            && !_memory.DeadSince.ContainsKey(learner.Id)) is { } promised)
+        if (Awaited().FirstOrDefault(learner => !_memory.DeadSince.ContainsKey(learner.Id)) is { } promised)
         {
             Wait($"node {promised.Id} was added to become a voter when it has caught up; until then no other node is "
-                + "promoted");
+                + $"promoted, for at most {Seconds(CatchUpWait)}");
             return [];
         }
 
@@ -246,6 +254,9 @@ internal sealed class AutopilotPolicy
             && _view.Now - since >= _rules.StableAfter)
             .OrderBy(learner => _memory.StableSince[learner.Id]).ThenBy(learner => learner.Id)];
     }
+
+    IEnumerable<RaftConfigurationMember> Awaited() => _now.Learners.Where(learner =>
+        _memory.CatchingUpSince.TryGetValue(learner.Id, out var since) && _view.Now - since < CatchUpWait);
 
     /// <summary>The longest dead first.</summary>
     List<RaftConfigurationMember> LongDead(RaftMemberRole role)

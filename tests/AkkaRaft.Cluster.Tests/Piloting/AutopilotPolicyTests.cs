@@ -303,6 +303,33 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
+    public void A_learner_that_never_catches_up_only_delays_the_replacement_of_a_dead_voter()
+    {
+        var scene = new Scene { Settings = Quick }.Voters(1, 2, 3).Learners(4, 5).Dies(3);
+        scene[4].PromoteWhenCaughtUp = true;
+
+        scene.Run(120).ShouldBeEmpty();
+
+        scene.Run(1).ShouldHaveSingleItem().What.ShouldBe("replaces the dead voter 3 by the learner 5");
+    }
+
+    [Fact]
+    public void A_learner_that_never_catches_up_only_delays_the_replacement_of_a_lost_volume()
+    {
+        var scene = new Scene().Voters(1, 2, 3).Learners(4).Dies(3);
+        (scene[4].PromoteWhenCaughtUp, scene[4].Lag) = (true, 1_000_000);
+        var request = new Autopilot.NodeClaim(scene[3].Home) { Storage = new StorageId("bb") };
+        var view = scene.View with { Claims = scene.View.Claims.Clear().Add(Scene.Id(3), request) };
+
+        var (first, memory) = Autopilot.AutopilotPolicy.Decide(view, scene.Memory, new());
+        var (later, _) = Autopilot.AutopilotPolicy.Decide(
+            view with { Now = view.Now + TimeSpan.FromMinutes(2) }, memory, new());
+
+        first.Reason.ShouldContain("node 3 is replaced when node 4 has caught up");
+        later.Step.ShouldNotBeNull(later.Reason).What.ShouldStartWith("removes node 3 with storage");
+    }
+
+    [Fact]
     public void More_voters_than_it_would_make_itself_stay_and_a_dead_one_of_them_is_not_replaced()
     {
         var scene = new Scene { Settings = Quick.WithMaxVoters(3) }.Voters(1, 2, 3, 4, 5).Learners(6);
