@@ -112,8 +112,15 @@ if (TypedArguments.FaultIn(args) is { } fault)
 
 try
 {
+    var commandLine = root.Parse(args);
+    if (AmbiguousWords.FaultIn(args, commandLine) is { } ambiguous)
+    {
+        StderrLogger.Say(ambiguous);
+        return ExitCodes.Usage;
+    }
+
     // After Ctrl-C the nodes have 5 s to stop before they are killed.
-    return await root.Parse(args).InvokeAsync(
+    return await commandLine.InvokeAsync(
         new InvocationConfiguration
         {
             ProcessTerminationTimeout = TimeSpan.FromSeconds(8), EnableDefaultExceptionHandler = false,

@@ -33,9 +33,12 @@ public static class CommandLineProgram
         }
 
         var parsed = root.Parse(args[0] == "help" ? [.. args.Skip(1), "--help"] : args, Parser);
-        if (parsed.Errors.Count > 0 && parsed.Action is not System.CommandLine.Help.HelpAction)
+        var errors = parsed.Action is System.CommandLine.Help.HelpAction
+            ? []
+            : parsed.Errors.Select(e => e.Message).Distinct(StringComparer.Ordinal).ToList();
+        if (args[0] != "help" && AmbiguousWords.FaultIn(args, parsed) is { } ambiguous) errors.Add(ambiguous);
+        if (errors.Count > 0)
         {
-            var errors = parsed.Errors.Select(e => e.Message).Distinct(StringComparer.Ordinal).ToList();
             foreach (var line in errors.Concat(Signs.In(args, errors))) StderrLogger.Say(line);
             StderrLogger.Say($"Try: {Path(parsed)} --help");
             return ExitCodes.Usage;

@@ -54,7 +54,6 @@ internal static class KeyArguments
     /// <exception cref="FormatException">There is no value, or it is too large.</exception>
     public static byte[] Value(string? text, string? file)
     {
-        if (text is not null && file is not null) throw new FormatException("Give either a value or --file.");
         if (text is not null) return Encoding.UTF8.GetBytes(text);
         // An unset variable, or a failed command before the pipe, must not erase a value.
         return (file is not null || Console.IsInputRedirected ? Read(file ?? "-") : []) is var value

@@ -18,6 +18,11 @@ internal static class KeyWrites
         var (revision, same) = (IfRevision(), IfValue());
         var verb = new Command("put", "Writes a value, and prints its revision. Exit code 1 if a condition fails.")
             { key, value, file, missing, revision, same };
+        verb.Validators.Add(result =>
+        {
+            if (result.GetResult(value) is { Tokens.Count: > 0 } && result.GetResult(file) is not null)
+                result.AddError("Give either a value or --file.");
+        });
         return KeyCommands.Complete(app, verb, result =>
         {
             var name = result.GetRequiredValue(key);
