@@ -6,7 +6,8 @@ namespace AkkaRaft.Tool;
 
 /// <summary>
 /// A child with this process's stdin, stdout and stderr. Until this is disposed, a signal does not end this process:
-/// it cancels <see cref="Interrupted"/> before the child starts, and goes to the child afterwards.
+/// it cancels <see cref="Interrupted"/> before the child starts, and goes to the child afterwards. The child may
+/// stop its descendants in its own way; those that it leaves behind get the signal too.
 /// </summary>
 internal sealed partial class SupervisedProcess : IDisposable
 {
@@ -14,10 +15,16 @@ internal sealed partial class SupervisedProcess : IDisposable
     static readonly (PosixSignal Signal, int Number)[] Signals =
         [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, 2), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, 15)];
 
+    /// <summary>Descendants that outlive the child by less than this are not worth a message.</summary>
+    static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1);
+
     readonly Lock _gate = new();
     readonly CancellationTokenSource _interrupted = new();
     readonly PosixSignalRegistration[] _registrations;
+    readonly Descendants _descendants = new();
     Process? _child;
+    (PosixSignal Signal, int Number)? _lastSignal;
+    bool _hasExited;
     bool _isDisposed;
 
     public SupervisedProcess() => _registrations =
@@ -28,7 +35,7 @@ internal sealed partial class SupervisedProcess : IDisposable
     /// <summary>The exit code of a process that this signal has ended.</summary>
     public int InterruptedCode { get; private set; }
 
-    /// <summary>Runs the child, and returns its exit code.</summary>
+    /// <summary>Runs the child, and returns its exit code when no descendant is left.</summary>
     /// <param name="start">The program.</param>
     /// <param name="kill">Kills the child and its descendants at once: they get no time to clean up.</param>
     /// <exception cref="OperationCanceledException">A signal has come, and the child was not started.</exception>
@@ -44,7 +51,29 @@ internal sealed partial class SupervisedProcess : IDisposable
             child = _child = Process.Start(start)!;
         }
 
-        await using (kill.Register(() => KillTree(child))) await child.WaitForExitAsync(CancellationToken.None);
+        var exited = child.WaitForExitAsync(CancellationToken.None);
+        var killed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var killing = kill.Register(() =>
+        {
+            KillTree(child);
+            KillOrphans();
+            killed.SetResult();
+        });
+        var ended = Task.WhenAny(_descendants.WhenGone(child.Id, exited), killed.Task).Unwrap();
+        await exited;
+        lock (_gate)
+        {
+            _hasExited = true;
+            ForwardSignal(child);
+        }
+
+        if (await Task.WhenAny(ended, Task.Delay(Quiet, CancellationToken.None)) != ended)
+        {
+            StderrLogger.Say("The command has ended, but the lock is held until the processes that it started end too"
+                + (_descendants.Find() is [_, ..] left ? $": {string.Join(' ', left)}." : "."));
+        }
+
+        await ended;
         return child.ExitCode;
     }
 
@@ -53,6 +82,7 @@ internal sealed partial class SupervisedProcess : IDisposable
         Array.ForEach(_registrations, registration => registration.Dispose());
         lock (_gate) _isDisposed = true;
         _child?.Dispose();
+        _descendants.Dispose();
         _interrupted.Dispose();
     }
 
@@ -96,6 +126,22 @@ internal sealed partial class SupervisedProcess : IDisposable
         }
     }
 
+    /// <summary>A process may fork between a scan and its kill, so this repeats until it finds no new one.</summary>
+    void KillOrphans()
+    {
+        const int Kill = 9, NotPermitted = 1;
+        HashSet<int> seen = [];
+        for (var hasKilled = true; hasKilled;)
+        {
+            hasKilled = false;
+            foreach (var id in _descendants.Find().Where(seen.Add))
+            {
+                if (SendSignal(id, Kill) == 0 || Marshal.GetLastPInvokeError() != NotPermitted) hasKilled = true;
+                else StderrLogger.Say($"Process {id} cannot be killed, and runs without the lock. Stop it yourself.");
+            }
+        }
+    }
+
     void OnSignal(PosixSignalContext context, int number)
     {
         context.Cancel = true;
@@ -107,16 +153,27 @@ internal sealed partial class SupervisedProcess : IDisposable
                 InterruptedCode = 128 + number;
                 _ = _interrupted.CancelAsync();
             }
-            else if (!_child.HasExited && !ReachesChildAnyway(context.Signal)) _ = SendSignal(_child.Id, number);
+            else
+            {
+                _lastSignal = (context.Signal, number);
+                ForwardSignal(_child);
+            }
         }
     }
 
-    /// <summary>A terminal sends Ctrl-C to both processes, and many programs take a second one as an abort.</summary>
-    static bool ReachesChildAnyway(PosixSignal signal) => OperatingSystem.IsWindows()
-        || (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT
+    void ForwardSignal(Process child)
+    {
+        if (_lastSignal is not var (signal, number)) return;
+        var receivers = _hasExited ? _descendants.Find() : child.HasExited ? [] : [child.Id];
+        foreach (var id in receivers.Where(id => !ReachesAnyway(id, signal))) _ = SendSignal(id, number);
+    }
+
+    /// <summary>A terminal sends Ctrl-C to a whole group, and many programs take a second one as an abort.</summary>
+    static bool ReachesAnyway(int id, PosixSignal signal) => OperatingSystem.IsWindows()
+        || (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && GroupOf(id) == OwnGroup()
             && Enumerable.Range(0, 3).Any(descriptor => ForegroundGroupOf(descriptor) == OwnGroup()));
 
-    [LibraryImport("libc", EntryPoint = "kill")]
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static partial int SendSignal(int processId, int signal);
 
     [LibraryImport("libc", EntryPoint = "signal")]
@@ -124,6 +181,9 @@ internal sealed partial class SupervisedProcess : IDisposable
 
     [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
     private static partial int ForegroundGroupOf(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    private static partial int GroupOf(int processId);
 
     [LibraryImport("libc", EntryPoint = "getpgrp")]
     private static partial int OwnGroup();

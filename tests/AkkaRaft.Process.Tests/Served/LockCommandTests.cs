@@ -6,6 +6,9 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
 {
     const string SaysToken = "echo token $AKKARAFT_FENCING_TOKEN";
 
+    /// <summary>It ends with the test process at the latest.</summary>
+    static readonly string Idles = $"tail -f /dev/null --pid={Environment.ProcessId}";
+
     [FactWith(Needs.Shell)]
     public Task The_lock_passes_on_when_its_command_ends_by_a_forwarded_signal() => WithNode(async (user, _) =>
     {
@@ -48,10 +51,40 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
     });
 
     [FactWith(Needs.Shell)]
+    public Task The_lock_is_held_until_no_descendant_is_left() => WithNode(async (user, _) =>
+    {
+        // Like a daemon, it has its own session and closes inherited files. It survives the first signal.
+        await File.WriteAllTextAsync(Path.Combine(user.Path, "work.sh"), $$"""
+            for file in {3..254}; do eval "exec $file>&-"; done
+            {{Idles}} &
+            trap 'trap - TERM; echo cleans up; exec {{Idles}}' TERM
+            echo works
+            wait
+            """);
+        var holder = user.Start("lock", "job", "--lease", "1m", "--", "sh", "-c", "setsid bash work.sh; echo finished");
+        await Says(holder.Output, "works");
+
+        holder.Terminate();
+
+        await Eventually.Holds("a reaction", () => holder.HasExited || holder.Output.Lines.Contains("cleans up"));
+        await user.Ends(75, "lock", "job", "--timeout", "1ms", "--", "true");
+        holder.Terminate();
+        (await End(holder)).ExitCode.ShouldBe(143);
+
+        // The tool inherits cat as a child, which waits for the tool. The job waits for the end of its own parent.
+        var printed = await Bash.Succeeds(user.Path, $"""
+            (exec dotnet '{AppContext.BaseDirectory}AkkaRaft.Tool.dll' lock job --timeout 1ms -- \
+              sh -c '(tail -f /dev/null -s 0.5 --pid=$$; echo done > job) &' > >(cat))
+            cat job
+            """);
+        printed.ShouldEndWith("done\n");
+    });
+
+    [FactWith(Needs.Shell)]
     public Task A_lost_lock_kills_the_command_and_its_descendants() => WithNode(async (user, node) =>
     {
         var holder = user.Start("lock", "job", "--lease", "4s", "--", "sh", "-c",
-            $"trap '' TERM; sh -c '{SaysToken}; tail -f /dev/null; echo survived'; echo survived");
+            $"trap '' TERM; (setsid {Idles} &); sh -c '{SaysToken}; tail -f /dev/null; echo survived'; echo survived");
         var token = await Says(holder.Output, "token ");
 
         node.Pause();
