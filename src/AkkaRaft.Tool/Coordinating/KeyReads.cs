@@ -52,39 +52,52 @@ internal static class KeyReads
     {
         var prefix = KeyArguments.Prefix();
         var after = KeyArguments.Number("--after", "REVISION", 0,
-            "Resume after this revision, such as the last one printed. [default: the present one]");
+            "Start after all changes of this revision, such as that of a put. [default: the present one]");
+        var resume = new Option<string?>("--resume")
+        {
+            Description = "Print each line's position instead of its revision, and start after this position. Give "
+                + "\"\" at the first start, and the same prefix each time.",
+            HelpName = "POSITION",
+        };
         var present = new Option<bool>("--present") { Description = "First print the keys that exist." };
         var limit = KeyArguments.Number("--limit", "COUNT", 1, "End after this many revisions. [default: no end]");
         var verb = new Command("watch",
             "Prints each change until Ctrl-C, also through failovers: revision, put or delete, key and value. Exit "
-            + "code 1 if the changes after the revision are no longer retained.") { prefix, after, present, limit };
+            + "code 1 if the changes after the revision are no longer retained.")
+            { prefix, after, resume, present, limit };
         return KeyCommands.Complete(app, verb, result =>
         {
             var (start, revision) = (result.GetValue(prefix) ?? "", result.GetValue(after));
             if (revision is not null && result.GetValue(present))
                 throw new FormatException("Give either --after or --present.");
-            return async (keys, asJson) => await Follow(keys, start,
-                revision ?? await Begin(keys, start, result.GetValue(present), asJson), result.GetValue(limit), asJson);
+            var saved = result.GetValue(resume);
+            if (revision is not null && saved is not null)
+                throw new FormatException("Give either --after or --resume.");
+            var from = revision is { } whole ? new WatchPosition(whole) : WatchPosition.Parse(saved ?? "");
+            return async (keys, asJson) =>
+            {
+                var printer = new WatchPrinter(asJson, withPositions: saved is not null);
+                // An interrupted listing starts over. It keeps its revision: keys that it has printed may be gone.
+                if (from is null ? result.GetValue(present) : from.IsListing)
+                    from = await List(keys, start, from?.Revision, printer);
+                from ??= new WatchPosition((await keys.Prefix(start, limit: 1)).Revision);
+                return await Follow(keys, start, from, result.GetValue(limit), printer);
+            };
         });
     }
 
     /// <returns>The first page's revision: a change during later pages may be repeated, but not missed.</returns>
-    static async Task<long> Begin(KeyValueStore keys, string prefix, bool printsKeys, bool asJson)
+    static async Task<WatchPosition> List(KeyValueStore keys, string prefix, long? first, WatchPrinter printer)
     {
-        long? first = null;
-        await foreach (var page in Pages(keys, prefix, null, null, printsKeys ? null : 1))
-        {
-            var revision = first ??= page.Revision;
-            if (printsKeys)
-                KeyText.Write(page.Entries.Select(entry =>
-                    KeyText.Event(revision, "present", new KeyChange(entry.Key, entry), asJson)));
-        }
-
-        return first!.Value;
+        await foreach (var page in Pages(keys, prefix, null, null, null))
+            printer.Present(first ??= page.Revision, page);
+        return new WatchPosition(first!.Value);
     }
 
-    static async Task<int> Follow(KeyValueStore keys, string prefix, long revision, long? limit, bool asJson)
+    static async Task<int> Follow(KeyValueStore keys, string prefix, WatchPosition from, long? limit,
+        WatchPrinter printer)
     {
+        var revision = from.Complete;
         using var signal = new EndSignal();
         using var stop = new CancellationTokenSource();
         StderrLogger.Say($"watches after revision {revision}");
@@ -102,8 +115,7 @@ internal static class KeyReads
                 await foreach (var changed in keys.Watch(prefix, revision, stop.Token))
                 {
                     revision = changed.Revision;
-                    KeyText.Write(changed.Changes.Select(change =>
-                        KeyText.Event(revision, change.Entry is null ? "delete" : "put", change, asJson)));
+                    printer.Changes(changed, from);
                     if (--limit == 0) break;
                 }
 
@@ -113,7 +125,7 @@ internal static class KeyReads
             {
                 return KeyCommands.Refuse(ExitCodes.DataSaysNo, $"The changes after revision {revision} are not "
                     + "available: they were compacted, or the revision is from before a restore or of another group. "
-                    + "Read the keys again: watch with --present instead of --after.");
+                    + "Read the keys again: watch with --present instead of --after, or with an empty --resume.");
             }
         }
     }

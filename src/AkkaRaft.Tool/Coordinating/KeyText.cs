@@ -21,18 +21,20 @@ internal static class KeyText
         return Line(json);
     }
 
-    /// <param name="revision">After which a watch resumes.</param>
+    /// <param name="revision">That of the change or listing.</param>
+    /// <param name="position">For --resume. In text, it replaces the revision.</param>
     /// <param name="kind">put, delete or present.</param>
     /// <param name="change">The key and what it is now.</param>
     /// <param name="asJson">Whether the line is JSON.</param>
-    public static string Event(long revision, string kind, KeyChange change, bool asJson)
+    public static string Event(long revision, string? position, string kind, KeyChange change, bool asJson)
     {
         if (!asJson)
-            return FormattableString.Invariant($"{revision}\t{kind}\t")
+            return FormattableString.Invariant($"{position ?? (object)revision}\t{kind}\t")
                 + (change.Entry is { } entry ? Entry(entry, keyOnly: false, asJson) : Field(change.Key));
         var json = Json(change.Key, change.Entry);
         json.Insert(0, "revision", revision);
         json.Insert(1, "event", kind);
+        if (position is not null) json["position"] = position;
         return Line(json);
     }
 

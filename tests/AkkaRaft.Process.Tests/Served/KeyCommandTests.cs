@@ -79,6 +79,36 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
 
         (await End(watch)).ExitCode.ShouldBe(0);
         watch.Output.Lines.ShouldBe([$"{start}\tpresent\tw/1\tone", $"{last}\tdelete\tw/1", $"{last}\tput\tw/2\ttwo"]);
+        watch.Errors.Lines.ShouldContain(line => line.Contains("use --resume"));
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task A_script_resumes_a_watch_after_any_line() => WithNode(async (user, _) =>
+    {
+        await using var session = Connect(user);
+        var keys = new KeyValueStore(session.Client);
+        await keys.Transact([], [KeyOperation.Put("app/1", "v"), KeyOperation.Put("app/2", "v")]);
+        var watch = user.Start("kv", "watch", "app/", "--present", "--resume", "", "--limit", "1");
+        var start = await Says(watch.Errors, "watches after revision ");
+        var both = (await keys.Transact([], [KeyOperation.Delete("app/1"), KeyOperation.Put("app/3", "v")])).Revision;
+        string[] changes = [$"{both}.1\tdelete\tapp/1", $"{both}\tput\tapp/3\tv"];
+        (await End(watch)).Output.Split('\n')
+            .ShouldBe([$"{start}.present\tpresent\tapp/1\tv", $"{start}\tpresent\tapp/2\tv", .. changes]);
+
+        (await Resume($"{start}.present")).Split('\n')
+            .ShouldBe([$"{start}.present\tpresent\tapp/2\tv", $"{start}\tpresent\tapp/3\tv", .. changes]);
+        (await Resume($"{both}.1", "--json"))
+            .ShouldBe($$"""{"revision":{{both}},"event":"put","key":"app/3","value":"v","position":"{{both}}"}""");
+
+        var position = Path.Combine(user.Path, "position");
+        await File.WriteAllTextAsync(position, $"{start}\n");
+        var script = new ManualPage("docs/tool.md")["resume"].Replace("--present", "--present --limit 1");
+        (await Bash.Succeeds(user.Path, script))
+            .ShouldBe($"watches after revision {start}\ndelete app/1 \nput app/3 v\n");
+        (await File.ReadAllTextAsync(position)).ShouldBe($"{both}\n");
+
+        Task<string> Resume(params string[] from) =>
+            user.Succeeds(["kv", "watch", "app/", "--present", "--limit", "1", "--resume", .. from]);
     });
 
     static ClientSession Connect(ServedFolder user) => ClientSession.Open(new OperatorProgram("coordination", 0),

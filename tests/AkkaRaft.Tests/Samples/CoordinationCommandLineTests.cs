@@ -41,6 +41,8 @@ public sealed class CoordinationCommandLineTests
     [InlineData("kv range a --before b")]
     [InlineData("kv range --limit 0")]
     [InlineData("kv watch --after 1 --present")]
+    [InlineData("kv watch --after 1 --resume 1")]
+    [InlineData("kv watch --resume 5.x")]
     [InlineData("lock a")]
     [InlineData("lock a true")]
     [InlineData("lock -- echo hello")]
