@@ -89,7 +89,9 @@ static class ApplicationFile
             return;
         }
 
-        if (open(said) is { } question) result.AddError(question);
+        if (open(said) is { } question)
+            result.AddError(file is { Exists: true } && ServiceSettings.Is(file) ? question + ServiceSettings.Hint
+                : question);
     }
 
     /// <summary>The error for a missing cluster name, or null.</summary>

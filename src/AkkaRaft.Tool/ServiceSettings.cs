@@ -1,13 +1,20 @@
 using Akka.Configuration;
 using AkkaRaft.Hosting.Reading;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Tool;
 
 /// <summary>A service's appsettings.json, read as its host does: with the environment's file and variables.</summary>
 static class ServiceSettings
 {
+    /// <summary>Ends the error about a setting that nothing gives.</summary>
+    public const string Hint = " The tool reads appsettings.json and its own environment, not that of a running "
+        + "service: export the service's Raft__ variables, or DOTNET_ENVIRONMENT=Development for a development node.";
+
     const string Stem = "appsettings";
+
+    static readonly string[] NodeKeys = ["akka.raft.members", "akka.raft.node-id", "akka.raft.client.contact-points"];
 
     /// <summary>That of the working folder. It need not exist: variables may say everything.</summary>
     public static FileInfo Here => new($"{Stem}.json");
@@ -19,18 +26,16 @@ static class ServiceSettings
     /// <exception cref="FormatException">A file or a setting is unusable.</exception>
     public static Config Read(FileInfo file)
     {
+        var folder = file.DirectoryName!;
         var environment = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
-            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? "Production";
-        var second = file.Name == Here.Name ? $"{Stem}.{environment}.json" : file.Name;
+            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT");
         try
         {
-            var sources = new ConfigurationBuilder();
-            foreach (var path in new[] { Here.Name, second }.Select(name => Path.Combine(file.DirectoryName!, name)))
-            {
-                if (File.Exists(path)) sources.AddJsonFile(path);
-            }
-
-            return AppSettings.ToHocon(sources.AddEnvironmentVariables().Build());
+            if (file.Name != Here.Name) return Read(folder, file.Name);
+            var settings = Read(folder, FileOf(environment ?? Environments.Production));
+            return environment is null && !NodeKeys.Any(settings.HasPath) && IsInDevelopment(folder)
+                ? Read(folder, FileOf(Environments.Development))
+                : settings;
         }
         catch (Exception unusable) when (unusable is InvalidDataException or FormatException or IOException
             or UnauthorizedAccessException)
@@ -39,5 +44,32 @@ static class ServiceSettings
             throw new FormatException($"--config {file}: the service's settings cannot be read, and nothing was done. "
                 + (cause == unusable ? unusable.Message : $"{unusable.Message} {cause.Message}"), unusable);
         }
+    }
+
+    static Config Read(string folder, string ofEnvironment)
+    {
+        var sources = new ConfigurationBuilder();
+        foreach (var path in new[] { Here.Name, ofEnvironment }.Select(name => Path.Combine(folder, name)))
+        {
+            if (File.Exists(path)) sources.AddJsonFile(path);
+        }
+
+        var isDevelopment = ofEnvironment.Equals(FileOf(Environments.Development), StringComparison.OrdinalIgnoreCase);
+        return AppSettings.ToHocon(sources.AddEnvironmentVariables().Build(), isDevelopment ? folder : null);
+    }
+
+    static string FileOf(string environment) => $"{Stem}.{environment}.json";
+
+    /// <summary>
+    /// Missing nodes prove nothing: a deployed service may get them from variables that this shell lacks. But it has
+    /// neither a launch profile, which is not published, nor the data of a development node.
+    /// </summary>
+    static bool IsInDevelopment(string folder)
+    {
+        var profiles = Path.Combine(folder, "Properties", "launchSettings.json");
+        var data = new DirectoryInfo(Path.Combine(folder, SingleNode.DataDir));
+        return (File.Exists(profiles)
+                && File.ReadAllText(profiles).Contains($"\"{Environments.Development}\"", StringComparison.Ordinal))
+            || (data.Exists && data.EnumerateDirectories().Any());
     }
 }

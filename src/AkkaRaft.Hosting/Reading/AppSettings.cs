@@ -15,16 +15,19 @@ internal static class AppSettings
     /// The section <c>Raft</c>, or else the first one with a cluster id, becomes <c>akka.raft</c>; further sections of
     /// nodes become its groups.
     /// </summary>
+    /// <param name="configuration">The service's configuration.</param>
+    /// <param name="developmentFolder">Its content root in the Development environment, the only one in which a
+    /// section without nodes means a single node.</param>
     /// <returns>Empty if no section is of AkkaRaft.</returns>
     /// <exception cref="FormatException">A setting has an unknown name or the wrong form.</exception>
-    public static Config ToHocon(IConfiguration configuration)
+    public static Config ToHocon(IConfiguration configuration, string? developmentFolder = null)
     {
         var sections = SectionsOf(configuration)
             .OrderBy(section => !section.Path.Equals(UsualSection, StringComparison.OrdinalIgnoreCase)).ToList();
         if (sections is not [var first, ..]) return Config.Empty;
         if (IsOfClient(first)) return OfClient(Read(first, OptionKeys.OfClient));
 
-        var hocon = OfNode(Read(first, OptionKeys.OfNode));
+        var hocon = OfNode(Read(first, OptionKeys.OfNode), developmentFolder);
         foreach (var other in sections.Skip(1).Where(section => !IsOfClient(section)))
         {
             var values = Read(other, OptionKeys.OfNode).Values;
@@ -59,11 +62,11 @@ internal static class AppSettings
         return block.ToConfig().WithFallback(new RemotingOptions(options, Config.Empty, null).Given);
     }
 
-    static Config OfNode(OptionSource options)
+    static Config OfNode(OptionSource options, string? developmentFolder)
     {
         var node = RaftSettings.Create(options.Values);
-        var remoting = new RemotingOptions(options, Config.Empty,
-            SingleNode.IsWanted(node) ? SingleNode.At(node) : node);
+        var isSingle = developmentFolder is not null && SingleNode.IsWanted(node);
+        var remoting = new RemotingOptions(options, Config.Empty, isSingle ? SingleNode.At(node) : node);
         var (block, defaults) = (new HoconBlock(), new HoconBlock());
         block.Set(["akka", "raft"], options.Values.Root);
         if (options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, null) is { } system)
@@ -71,10 +74,10 @@ internal static class AppSettings
         // The certificate names the node's host.
         if (remoting.Given.HasPath(Tls.TlsSettings.Section) && remoting.PublicHost is { } host)
             defaults.Set(OptionKeys.Host, host);
-        if (SingleNode.IsWanted(node))
+        if (isSingle)
         {
             defaults.Set($"akka.raft.{SettingKeys.NodeId}", SingleNode.Id);
-            defaults.Set($"akka.raft.{SettingKeys.DataDir}", SingleNode.DataDir);
+            defaults.Set($"akka.raft.{SettingKeys.DataDir}", Path.Combine(developmentFolder!, SingleNode.DataDir));
             defaults.Set($"akka.raft.{SettingKeys.Members}",
                 [$"{SingleNode.Id}={remoting.PublicHost}:{remoting.PublicPort}"]);
         }

@@ -37,7 +37,8 @@ public static class RestoreCommand
             var founders = named is null ? settings
                 : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).WithAutoJoin(false);
             var path = result.GetRequiredValue(file).FullName;
-            StderrLogger.Say($"makes the data of node {settings.NodeId} of cluster {settings.ClusterId} from {path}");
+            StderrLogger.Say($"makes the data of node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
+                + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
             await using var node = await RaftOfflineNode.Restore(system, founders, path);
             StderrLogger.Say(named is null
                 ? $"Done. Restore each of {string.Join(", ", founders.Members.Select(member => member.Id))} from this "
