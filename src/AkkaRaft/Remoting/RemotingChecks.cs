@@ -1,4 +1,5 @@
 using AkkaRaft.Settings;
+using AkkaRaft.Tls;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
@@ -25,8 +26,15 @@ internal static class RemotingChecks
 
     /// <summary>Returns warnings.</summary>
     /// <exception cref="RaftSettingsException">Lists all errors, each with key and value.</exception>
-    public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings) =>
-        Check(system.Settings.Config, system.Provider is IRemoteActorRefProvider, settings, LoopbackName.Of(system));
+    public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings)
+    {
+        var hasPeers = settings.Members.Count > 1 || settings.Join || settings.AutoJoin;
+        if (hasPeers && TlsTransport.FilesOf(system)?.RequireBothUsages() is { } problem)
+            throw new RaftSettingsException(
+                $"{settings.Refusal} its peers would reject its certificate. Nothing was started.", [problem]);
+        return Check(
+            system.Settings.Config, system.Provider is IRemoteActorRefProvider, settings, LoopbackName.Of(system));
+    }
 
     public static IReadOnlyList<string> Check(
         Config config, bool isRemote, RaftSettings settings, LoopbackName? name = null)

@@ -14,6 +14,7 @@ internal sealed class CertificateFiles
 
     TlsCertificates _current;
     string _stamp;
+    bool _hasPeers;
 
     CertificateFiles(TlsSettings settings, TlsCertificates current, string stamp, string host, ILoggingAdapter log,
         TimeProvider time)
@@ -49,7 +50,31 @@ internal sealed class CertificateFiles
         var problems = files._current.Problems(settings, host, time.GetUtcNow()).ToList();
         if (problems.Count > 0) throw new RaftSettingsException(TlsSettings.Refusal, problems);
         files.WarnOfExpiry();
+        files.WarnOfUsage();
         return files;
+    }
+
+    /// <summary>
+    /// Why a node with peers cannot use the certificate; if null, renewals must fit such a node too. A client or a
+    /// single node gets by with one usage, because replies travel on the connection that the client has opened.
+    /// </summary>
+    public string? RequireBothUsages()
+    {
+        lock (_lock)
+        {
+            var problem = _hasPeers ? null : MissingForPeers(_current);
+            _hasPeers = problem is null;
+            return problem;
+        }
+    }
+
+    string? MissingForPeers(TlsCertificates certificates) =>
+        certificates.MissingUsage(Settings, _time.GetUtcNow(), CertificateUsage.Client, CertificateUsage.Server);
+
+    void WarnOfUsage()
+    {
+        if (_current.MissingUsage(Settings, _time.GetUtcNow(), CertificateUsage.Client) is { } problem)
+            _log.Warning("This system cannot connect to any other. {0}", problem);
     }
 
     void Renew()
@@ -62,7 +87,9 @@ internal sealed class CertificateFiles
         try
         {
             var renewed = TlsCertificates.Load(Settings);
-            if (renewed.Problems(Settings, _host, _time.GetUtcNow()).FirstOrDefault() is { } problem)
+            var problem = renewed.Problems(Settings, _host, _time.GetUtcNow()).FirstOrDefault()
+                ?? (_hasPeers ? MissingForPeers(renewed) : null);
+            if (problem is not null)
             {
                 _log.Warning("The changed certificate is not used; the previous one stays in use. {0}", problem);
                 return;
@@ -72,6 +99,7 @@ internal sealed class CertificateFiles
             _log.Info("The certificates were read again: that of this system is now valid until {0:yyyy-MM-dd HH:mm}Z.",
                 renewed.Own.NotAfter.ToUniversalTime());
             WarnOfExpiry();
+            WarnOfUsage();
         }
         catch (RaftSettingsException unusable)
         {

@@ -36,6 +36,7 @@ internal static class CertificateProblem
                 + $"{Time(now.UtcDateTime)} here. Check both clocks.";
 
         var statuses = chain?.ChainStatus ?? [];
+        if (chain is not null && OfMissingRoot(certificate, chain, authority) is { } noRoot) return noRoot;
         if (statuses.Length == 0
             || statuses.Any(s => s.Status is X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain))
         {
@@ -45,7 +46,24 @@ internal static class CertificateProblem
         }
 
         var why = string.Join(", ", statuses.Select(s => s.Status).Distinct());
-        return $"the certificate {Title(certificate)} cannot be accepted ({why}).";
+        var isOfUsage = statuses.Any(s => s.Status == X509ChainStatusFlags.NotValidForUsage);
+        return $"the certificate {Title(certificate)} cannot be accepted ({why})."
+            + (isOfUsage ? $" {CertificateUsage.Advice}" : "");
+    }
+
+    /// <summary>Null unless the chain passes through a configured authority, yet ends at no trusted root.</summary>
+    public static string? OfMissingRoot(X509Certificate2 certificate, X509Chain chain, string authority)
+    {
+        var links = chain.ChainElements.Select(element => element.Certificate).ToList();
+        return chain.ChainStatus.Any(s => s.Status is X509ChainStatusFlags.UntrustedRoot
+                or X509ChainStatusFlags.PartialChain)
+            && links.Skip(1).LastOrDefault(chain.ChainPolicy.CustomTrustStore.Contains) is { } issuing
+            && issuing.Subject != issuing.Issuer
+            ? $"the chain of the certificate {Title(certificate)} leads to {Title(issuing)}, an intermediate "
+                + "certificate authority (CA), but only a self-signed root is trusted. Add "
+                + $"{SettingText.Of(issuing.Issuer)} and any CA above it to {SettingText.Of(authority)}. That admits "
+                + "every certificate below the root, so prefer a root for this cluster alone."
+            : null;
     }
 
     public static string OfName(X509Certificate2 certificate, string host)

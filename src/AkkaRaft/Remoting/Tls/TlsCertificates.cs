@@ -59,8 +59,9 @@ internal sealed class TlsCertificates
         using var chain = new X509Chain { ChainPolicy = Policy(now) };
         chain.ChainPolicy.ExtraStore.AddRange(Between);
         if (!chain.Build(Own))
-            yield return where + CertificateProblem.OfChain(Own, chain, now, settings.Authority)
-                + " Every peer would refuse it. Make a new one, as docs/security.md says.";
+            yield return where + (CertificateProblem.OfMissingRoot(Own, chain, settings.Authority)
+                ?? CertificateProblem.OfChain(Own, chain, now, settings.Authority)
+                + " Every peer would refuse it. Make a new one, as docs/security.md says.");
 
         if (host.Length == 0
             || CertificateProblem.AsAddress(host) is { } any
@@ -76,6 +77,22 @@ internal sealed class TlsCertificates
                 + $"{CertificateProblem.OfName(Own, host)} That is this system's own address. Make one whose "
                 + $"subjectAltName has {CertificateProblem.AltNameOf(host)}, as docs/security.md says.";
         }
+    }
+
+    /// <summary>Null if the certificate and its whole chain allow these usages.</summary>
+    public string? MissingUsage(TlsSettings settings, DateTimeOffset now, params Oid[] usages)
+    {
+        foreach (var usage in usages)
+        {
+            using var chain = new X509Chain { ChainPolicy = Policy(now) };
+            chain.ChainPolicy.ExtraStore.AddRange(Between);
+            chain.ChainPolicy.ApplicationPolicy.Add(usage);
+            if (!chain.Build(Own) && chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotValidForUsage))
+                return $"{TlsSettings.CertificateKey} = {SettingText.Of(settings.Certificate)}: the certificate "
+                    + $"{SettingText.Of(Own.Subject)} is not valid for {usage.FriendlyName}. {CertificateUsage.Advice}";
+        }
+
+        return null;
     }
 
     static X509Certificate2Collection AllIn(string path)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
@@ -26,6 +27,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     const string TcpSection = "akka.remote.dot-netty.tcp";
 
     static readonly SchemeAugmenter Augmenter = new(Scheme);
+    static readonly ConditionalWeakTable<ActorSystem, CertificateFiles> Opened = [];
 
     readonly ExtendedActorSystem _system;
     readonly ILoggingAdapter _log;
@@ -51,12 +53,17 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     CertificateFiles Files => _files ?? throw new InvalidOperationException("The transport does not listen yet.");
 
+    /// <summary>Null for a system without TLS.</summary>
+    public static CertificateFiles? FilesOf(ActorSystem system) =>
+        Opened.TryGetValue(system, out var files) ? files : null;
+
     /// <inheritdoc />
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         try
         {
             _files = CertificateFiles.Open(TlsSettings.Create(_system.Settings.Config), OwnHost(), _log, _time);
+            Opened.AddOrUpdate(_system, _files);
             return base.Listen();
         }
         catch (RaftSettingsException refusal)
