@@ -16,6 +16,9 @@ internal sealed class ContactDiscovery
     /// <summary>For methods that know several ports of a service.</summary>
     const string PortName = "raft";
 
+    /// <summary>Without it, DNS is asked for addresses, not for the SRV records that have the ports.</summary>
+    const string ProtocolName = "tcp";
+
     const string MethodKey = "akka.discovery.method";
     const int MaxAddresses = 256;
 
@@ -68,7 +71,8 @@ internal sealed class ContactDiscovery
     {
         try
         {
-            var found = await _method.Lookup(new Lookup(_service, PortName), Timeout).ConfigureAwait(false);
+            var found = await _method.Lookup(new Lookup(_service, PortName, ProtocolName), Timeout)
+                .ConfigureAwait(false);
             // A node is reached only by the name that it gives itself, which may be either.
             List<string> addresses = [.. found.Addresses
                 .SelectMany(target => new[] { $"{target.Host}:{target.Port}", $"{target.Address}:{target.Port}" })
