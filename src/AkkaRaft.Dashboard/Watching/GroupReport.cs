@@ -21,14 +21,34 @@ internal static class GroupReport
             MachineVersion = told.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
             Actions = told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
-            Verdict = told.CommitStuck.Findings.Count == 0 || leader is null
-                ? told.NoLeader.Verdict
-                : $"{told.NoLeader.Verdict} {told.CommitStuck.Verdict}",
+            Verdict = leader is null ? told.NoLeader.Verdict : VerdictOf(leader.Status, told),
             Findings = [.. findings.Select(Of)],
             Nodes = [.. told.Explanations.Select(answer => (answer.Status.Node, Data: Of(answer, leader?.Status, told)))
                 .Concat(told.Silent.Select(silent => (silent.Node, Data: Of(silent, leader?.Status, told))))
                 .OrderBy(node => node.Node).Select(node => node.Data)],
         };
+    }
+
+    /// <summary>The page's headline is the first sentence, so the worst news comes first.</summary>
+    static string VerdictOf(RaftStatus leader, RaftDiagnosis told)
+    {
+        var isStuck = told.CommitStuck.Findings.Count > 0;
+        if (told.NoLeader.Findings.Count > 0)
+            return isStuck ? $"{told.NoLeader.Verdict} {told.CommitStuck.Verdict}" : told.NoLeader.Verdict;
+
+        var stopped = told.Explanations.Where(one => one.WhyStopped is not null).Select(one => one.Status.Node);
+        var down = Clause([.. told.Silent.Select(silent => silent.Node)], "is unreachable", "are unreachable")
+            + Clause([.. stopped], "has stopped", "have stopped");
+        var nodes = down.Length == 0
+            ? told.NoLeader.Verdict
+            : $"{char.ToUpperInvariant(down[0])}{down[1..]}node {leader.Node} leads term {leader.Term}.";
+        return isStuck ? $"{told.CommitStuck.Verdict} {nodes}" : nodes;
+
+        // A contact point may have been removed from the group.
+        string Clause(List<NodeId> ids, string ofOne, string ofMany) =>
+            ids.FindAll(id => leader.Peers.Any(peer => peer.Node == id)) is [_, ..] members
+                ? $"{Diagnosis.Nodes(members)} {(members.Count == 1 ? ofOne : ofMany)}; "
+                : "";
     }
 
     /// <summary>Clients may reach nodes that this page does not.</summary>
@@ -97,9 +117,11 @@ internal static class GroupReport
             ? members.Find(node)?.Role is RaftMemberRole.Voter or RaftMemberRole.Leaving
             : null;
 
+    // A new leader knows nothing of a peer's log until the peer accepts an append.
     static long? LagOf(NodeId node, RaftStatus? leader) => leader is null ? null
         : leader.Node == node ? 0
         : leader.Peers.FirstOrDefault(peer => peer.Node == node) is { } peer
+            && peer is not { State: RaftPeerState.Probe, Match.Value: 0 }
             ? Math.Max(0, leader.CommitIndex - peer.Match)
             : null;
 

@@ -112,7 +112,8 @@ public static class StatusText
     static string[] Cells(RaftPeerStatus peer) =>
     [
         $"{peer.Node}", $"{peer.State}{(peer.IsRepairing ? ",repairing" : "")}", $"{peer.Match}", $"{peer.Next}",
-        Number(peer.Lag), peer.HeardAgo is { } ago ? $"{Time(ago)} ago" : "never",
+        peer is { State: RaftPeerState.Probe, Match.Value: 0 } ? "unknown" : Number(peer.Lag),
+        peer.HeardAgo is { } ago ? $"{Time(ago)} ago" : "never",
         peer.InflightAppends > 0 ? $"{peer.InflightAppends} ({Bytes(peer.InflightBytes)})"
             : "", peer.Transfer is { } transfer ? Of(transfer) : "",
     ];

@@ -23,6 +23,31 @@ public sealed class GroupReportTests
         data.Verdict.ShouldContain("Entry 9 of term 7 has waited 5.0 s to be committed");
     }
 
+    [Theory]
+    [InlineData(RaftPeerState.Probe, 0, null)]      // the former leader has never answered this one
+    [InlineData(RaftPeerState.Probe, 7, 2L)]
+    [InlineData(RaftPeerState.Snapshot, 0, 9L)]
+    public void A_lag_is_shown_only_if_the_leader_knows_it(RaftPeerState state, long match, long? lag)
+    {
+        var leader = Told.ByLeader(commit: 9, stored: [9, 9, match])
+            .WithPeer(3, peer => peer with { State = state, Match = new LogIndex(match) });
+
+        Of([leader, Told.By(2).Follows(1)], 3).Nodes[2].Lag.ShouldBe(lag);
+    }
+
+    /// <summary>The page shows the first sentence as its headline.</summary>
+    [Fact]
+    public void The_headline_names_what_is_wrong()
+    {
+        RaftExplanation[] two = [Told.ByLeader(commit: 9, stored: [9, 9, 0]), Told.By(2).Follows(1)];
+
+        Of(two, 3).Verdict.ShouldBe("Node 3 is unreachable; node 1 leads term 7.");
+        Of([.. two, Told.By(3) with { WhyStopped = "its disk failed" }]).Verdict
+            .ShouldBe("Node 3 has stopped; node 1 leads term 7.");
+        Of([Told.ByLeader(commit: 8, stored: [9, 8, 8]), Told.By(2).Follows(1), Told.By(3).Follows(1)]).Verdict
+            .ShouldStartWith("Entry 9 of term 7 has waited");
+    }
+
     [Fact]
     public void Without_a_leader_clients_cannot_write() =>
         Of([Told.By(1), Told.By(2), Told.By(3)]).ShouldSatisfyAllConditions(
