@@ -2,8 +2,8 @@ using AkkaRaft.Node;
 
 namespace AkkaRaft.Hosting.Health;
 
-/// <summary>Whether a node is a member and has its group's state. That needs no majority: nodes that start one after
-/// the other, each when the last one is ready, would wait for ever.</summary>
+/// <summary>Whether a node is a member and has its group's state. Without auto-join that needs no majority: nodes
+/// that start one after the other, each when the last one is ready, would wait for ever.</summary>
 internal static class Readiness
 {
     // Under load a follower is always a little behind.
@@ -18,16 +18,19 @@ internal static class Readiness
     {
         if (node is null) return "The node has not started.";
         var progress = await node.GetProgress(cancellationToken).NoContext();
-        var why = WhyNot(progress, TimeToBeHeard(node.Settings));
+        var why = WhyNot(progress, node.Settings);
         if (!progress.Status.Bootstrap.IsNewGroup || !(progress.Silence >= TimeToBeHeard(node.Settings))) return why;
         foreach (var other in ofProcess.Where(other => other != node))
         {
-            if (WhyNot(await other.GetProgress(cancellationToken).NoContext(), TimeToBeHeard(other.Settings)) is null)
+            if (WhyNot(await other.GetProgress(cancellationToken).NoContext(), other.Settings) is null)
                 return null;
         }
 
         return why;
     }
+
+    static string? WhyNot(NodeProgress progress, RaftSettings settings) =>
+        WhyNot(progress, TimeToBeHeard(settings)) ?? VoterContact.WhyNot(progress.Status, settings.AutoJoin);
 
     /// <param name="progress">How far the node is.</param>
     /// <param name="timeToBeHeard">A leader that is silent for so long is not there.</param>
