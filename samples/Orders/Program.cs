@@ -11,7 +11,7 @@ builder.Services.AddHealthChecks();
 builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("AkkaRaft").AddPrometheusExporter());
 builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
 builder.Services.AddAkka("orders", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger())
     .WithRaft<OrderBook>(builder.Configuration.GetSection("Raft")));
 
 var app = builder.Build();

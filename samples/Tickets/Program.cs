@@ -9,7 +9,7 @@ var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddHealthChecks();
 builder.Services.AddRaft();
 builder.Services.AddAkka("tickets", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger())
     .WithRaft<BoxOffice>(builder.Configuration.GetSection("Raft")));
 builder.Services.AddHttpClient<IOutboxHandler<ChargeCard>, CardCharger>(
     payments => payments.BaseAddress = builder.Configuration.GetValue<Uri>("Payments"));

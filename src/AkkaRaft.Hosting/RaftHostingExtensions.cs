@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using AkkaRaft.Hosting.Logs;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Starting;
 using AkkaRaft.Hosting.Stopping;
@@ -36,6 +37,18 @@ public static class RaftHostingExtensions
         services.TryAddSingleton(typeof(IRaft<>), typeof(InjectedRaft<>));
         services.TryAddKeyedSingleton(typeof(IRaft<>), KeyedService.AnyKey, typeof(InjectedRaftOfKey<>));
         return services;
+    }
+
+    /// <summary>
+    /// Sends Akka.NET's log to the host's loggers, in place of <c>AddLoggerFactory</c>. The category is the type that
+    /// logs. Akka.Remote's messages about each lost or failed connection get the level Debug, since a node reports an
+    /// unreachable peer itself.
+    /// </summary>
+    /// <param name="loggers">The builder of <c>ConfigureLoggers</c>.</param>
+    public static LoggerConfigBuilder AddRaftLogger(this LoggerConfigBuilder loggers)
+    {
+        ArgumentNullException.ThrowIfNull(loggers);
+        return loggers.AddLogger<HostLogger>();
     }
 
     /// <summary>

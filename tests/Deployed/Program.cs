@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Service1;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -10,15 +11,21 @@ builder.Services.AddHealthChecks();
 builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
 builder.Services.AddAkka(raft["ClusterId"]!, akka =>
 {
-    akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()).WithRaft<SeatMachine>(raft);
+    akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger()).WithRaft<SeatMachine>(raft);
     if (builder.Configuration["Release"] == "2") akka.WithRaft<SeatMachine>(raft, "balcony");
 });
 
 var app = builder.Build();
 app.UseRaft();
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapGet("/why", async (HealthCheckService health) =>
+    (await health.CheckHealthAsync(check => check.Tags.Contains("ready"))).Entries.First().Value.Description ?? "");
+app.MapGet("/leader", async () => $"{(await Status()).Leader}");
+app.MapGet("/heard", async () => (await Status()).Peers.Count(peer => peer.HeardAgo is not null));
 app.MapPut("/{group}/{seat}", (string group, string seat) => Of(group).Propose(new Reserve(seat, "ann")));
 app.MapGet("/{group}/{seat}", async (string group, string seat) => await Of(group).Query(new BuyerOf(seat)) ?? "");
 app.Run();
+
+async Task<AkkaRaft.RaftStatus> Status() => await (await Of("default").GetGroup()).GetStatus();
 
 IRaft<SeatMachine> Of(string group) => app.Services.GetRequiredKeyedService<IRaft<SeatMachine>>(group);

@@ -41,7 +41,7 @@ Process Start(int id)
     ]) { WorkingDirectory = service, RedirectStandardOutput = true })!;
     node.OutputDataReceived += (_, line) => Console.WriteLine($"{id}| {line.Data}");
     node.BeginOutputReadLine();
-    File.WriteAllText(Path.Combine(Directory.CreateDirectory(data).FullName, $"{id}.pid"), $"{node.Id}");
+    File.WriteAllText(Path.Combine(Directory.CreateDirectory(data).FullName, $"{id}.pid"), $"{node.Id}\n");
     Console.WriteLine($"Node {id} is process {node.Id}.");
     return node;
 }

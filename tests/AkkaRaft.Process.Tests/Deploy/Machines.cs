@@ -12,6 +12,8 @@ internal sealed class Machines : IAsyncDisposable
     const int Count = 5;
 
     readonly string _folder;
+    readonly string _domain;
+    readonly int[] _moves = new int[Count];
     readonly string _network = $"127.{RandomNumberGenerator.GetInt32(64, 250)}.{RandomNumberGenerator.GetInt32(256)}";
     readonly ConcurrentDictionary<int, ChildProcess> _running = [];
     readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -20,9 +22,8 @@ internal sealed class Machines : IAsyncDisposable
 
     public Machines(string folder, Dictionary<string, string> environment, string domain)
     {
-        (_folder, Environment) = (folder, environment);
-        File.WriteAllLines(Path.Combine(folder, "hosts"), Enumerable.Range(0, Count)
-            .Select(host => $"{AddressOf(host)} orders-{host}{domain}").Prepend("127.0.0.1 localhost"));
+        (_folder, Environment, _domain) = (folder, environment, domain);
+        RefreshDns();
         var program = Directory.CreateDirectory(Path.Combine(folder, "app")).FullName;
         foreach (var file in Directory.GetFiles(Built("tests", "Deployed")))
             File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
@@ -36,6 +37,19 @@ internal sealed class Machines : IAsyncDisposable
     public string Backups => Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
 
     public IEnumerable<int> Running => _running.Keys;
+
+    public OutputLog LogOf(int host) => _running[host].Errors;
+
+    /// <summary>Gives a stopped host a new address. Its name resolves to the old one, which is returned.</summary>
+    public string Move(int host)
+    {
+        var old = AddressOf(host);
+        _moves[host]++;
+        return old;
+    }
+
+    public void RefreshDns() => File.WriteAllLines(Path.Combine(_folder, "hosts"), Enumerable.Range(0, Count)
+        .Select(host => $"{AddressOf(host)} orders-{host}{_domain}").Prepend("127.0.0.1 localhost"));
 
     public void Start(params int[] hosts)
     {
@@ -103,7 +117,7 @@ internal sealed class Machines : IAsyncDisposable
     static string Built(string top, string project) =>
         RepositoryRoot.PathOf(top, project, "bin", ReadmeUser.Configuration, "net10.0");
 
-    string AddressOf(int host) => $"{_network}.{host + 10}";
+    string AddressOf(int host) => $"{_network}.{host + 10 + (Count * _moves[host])}";
 
     string VolumeOf(int host) => Directory.CreateDirectory(Path.Combine(_folder, $"volume-{host}")).FullName;
 

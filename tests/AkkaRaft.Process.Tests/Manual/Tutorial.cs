@@ -43,12 +43,14 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         await Repeated(Page["requests"], "true");
         await Repeated(Page["status"], "Leader");
 
+        File.ReadAllText(Path.Combine(Project, "cluster-data", "3.pid")).ShouldEndWith("\n");
         await Type(Page.Commands("failover")[0]);
         await Repeated($"{Page.Commands("failover")[1]}\n", "ann");
 
         var buyers = await Type($"{Page.Commands("status")[1]}\n{Page["backup"]}");
         buyers.ShouldContain("ann");
         buyers.ShouldNotContain("bob");
+        cluster.Output.Where(line => line.Contains("AssociationError") || line.Contains("[INFO]")).ShouldBeEmpty();
     }
 
     // On a busy machine a request can time out.

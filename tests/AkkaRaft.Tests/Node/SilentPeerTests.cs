@@ -32,6 +32,22 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
         Reconnected.ShouldBe([Address(2)]);
     }
 
+    [Fact]
+    public void An_outage_gets_one_warning_and_a_reminder_after_ten_minutes()
+    {
+        StartNode(Settings(3), _ => new Unread());
+        OpenChildren();
+        Recover(Settings(3));
+
+        foreach (var seconds in (int[])[590, 60])
+        {
+            EventFilter.Warning(contains: "cannot reach node 2").ExpectOne(() =>
+            {
+                for (var second = 0; second < seconds; second++) Advance(1000);
+            });
+        }
+    }
+
     void Pass(int seconds)
     {
         for (var tick = 0; tick < 40 * seconds; tick++) Advance(25);

@@ -12,7 +12,7 @@ builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Akk
 builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
 // The tool akkaraft reads the ActorSystem's name from the same setting.
 builder.Services.AddAkka(raft["SystemName"] ?? "the-cluster", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger())
     .WithRaft<SeatMachine>(raft));
 
 var app = builder.Build();

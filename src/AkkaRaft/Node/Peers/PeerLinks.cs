@@ -21,6 +21,9 @@ internal sealed class PeerLinks
     /// <summary>Between a question to a silent peer's ActorSystem and what follows from its answer.</summary>
     static readonly TimeSpan TestPause = TimeSpan.FromSeconds(10);
 
+    /// <summary>Between two warnings about one outage.</summary>
+    static readonly TimeSpan ReminderPause = TimeSpan.FromMinutes(10);
+
     /// <summary>Begins the id of such a question.</summary>
     const string Test = "peer-";
 
@@ -275,13 +278,19 @@ internal sealed class PeerLinks
 
             if (!peer.IsTold && silence > _settings.PeerUnreachableWarningAfter)
             {
-                peer.IsTold = true;
+                (peer.IsTold, peer.ToldAt) = (true, now);
                 _log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
                     + "partitioned, or its canonical address is different: Akka.Remote drops messages whose host:port "
                     + "is not exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a "
                     + "refused certificate, looks the same: then both logs say so.",
                     _me.Node, id, peer.Address, (long)silence.TotalSeconds);
                 if (!peer.IsLost) _publish(new PeerUnreachable(id, peer.Address, silence));
+            }
+            else if (peer.IsTold && now - peer.ToldAt >= ReminderPause)
+            {
+                peer.ToldAt = now;
+                _log.Warning("Node {0} still cannot reach node {1} at {2}, after {3} min. Restart or remove that node.",
+                    _me.Node, id, peer.Address, (long)silence.TotalMinutes);
             }
         }
     }
@@ -412,5 +421,7 @@ internal sealed class PeerLinks
         public bool IsLost { get; set; }
 
         public bool IsTold { get; set; }
+
+        public TimeSpan ToldAt { get; set; }
     }
 }
