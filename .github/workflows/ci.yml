@@ -8,37 +8,82 @@ on:
 permissions:
   contents: read
 
+# Each job installs it into a folder of its own: global.json would also accept one of the runner's SDKs.
+env:
+  SDK: 10.0.401
+
 jobs:
   linux:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the tests build the released commits
       - uses: actions/setup-dotnet@v4
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: ${{ env.SDK }}
       # As root, so that no test is skipped: with CI=true a skip is a failure.
-      - run: sudo env "PATH=$PATH" CI=true ./build.sh test
-      - run: sudo env "PATH=$PATH" ./build.sh demo
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" CI=true ./build.sh test
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" ./build.sh demo
 
   smoke:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: ${{ env.SDK }}
       - uses: mamba-org/setup-micromamba@v2 # the build installs actionlint with it
-      - run: sudo env "PATH=$PATH" CI=true ./build.sh smoke
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" CI=true ./build.sh smoke
+
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
+        with:
+          dotnet-version: ${{ env.SDK }}
+      - name: Build the image of a new service
+        run: |
+          ./build.sh pack
+          dotnet new install artifacts/packages/AkkaRaft.Templates.*.nupkg
+          dotnet new akkaraft --output "$RUNNER_TEMP/Orders"
+          cp --recursive artifacts/packages samples/deploy/Dockerfile "$RUNNER_TEMP/Orders"
+          docker build --tag orders:1 "$RUNNER_TEMP/Orders"
+      - uses: helm/kind-action@v1.14.0
+        with:
+          cluster_name: kind
+      - name: Apply the manifest, and keep a write through a rolling update
+        run: |
+          kind load docker-image orders:1
+          kubectl config set-context --current --namespace orders
+          kubectl apply --filename samples/deploy/kubernetes.yaml
+          kubectl rollout status statefulset orders --timeout 5m
+          seat=/api/v1/namespaces/orders/services/orders:http/proxy/seats/A1
+          echo | kubectl replace --raw "$seat?buyer=ann" --filename -
+          kubectl rollout restart statefulset orders
+          kubectl rollout status statefulset orders --timeout 10m
+          test "$(kubectl get --raw "$seat")" = ann
+          kubectl exec orders-0 -- akkaraft status
+      - if: failure()
+        run: |
+          kubectl describe statefulsets,pods
+          kubectl logs --selector app=orders --prefix --tail 200
 
   other-systems:
     strategy:
       fail-fast: false
       matrix:
-        os: [windows-latest, macos-latest]
+        os: [windows-2025, macos-15]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     defaults:
@@ -47,8 +92,10 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: ${{ env.SDK }}
       - run: ./build.ps1 demo
       # Tests that need Linux are skipped here, and must not count as failures.
       - run: $env:CI = 'false'; ./build.ps1 test portable

@@ -1,16 +1,28 @@
-# For a service created with `dotnet new akkaraft`. Copy this file there and run:
-#   dotnet publish Service --output publish
-#   dotnet tool install AkkaRaft.Tool --tool-path tools
+# For a service created with `dotnet new akkaraft`. Copy this file there, and AkkaRaft's packages into the folder
+# `packages` beside it, unless a NuGet source in the service's nuget.config has them. Then run:
 #   docker build --tag orders:1 .
-# Any image with the ASP.NET Core 10 runtime can replace the first two instructions.
-FROM ubuntu:24.04
+# .NET comes from Ubuntu's archive, at its current patch level. Change the tag to update the rest.
+FROM ubuntu:noble-20261110.1 AS runtime
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends aspnetcore-runtime-10.0 \
+    && apt-get install --yes --no-install-recommends ca-certificates aspnetcore-runtime-10.0 \
     && rm -rf /var/lib/apt/lists/*
 
+# The service and the tool are built here, for the image's system and processor.
+FROM runtime AS build
+RUN apt-get update && apt-get install --yes --no-install-recommends dotnet-sdk-10.0
+WORKDIR /source
+COPY . .
+RUN mkdir --parents packages && dotnet nuget add source /source/packages --name image
+RUN dotnet publish Service --output /app
+# The tool has the version of the library that the service uses.
+RUN version="$(grep --only-matching --max-count 1 --perl-regexp '"AkkaRaft/\K[^"]+' /app/Service.deps.json)" \
+    && dotnet tool install AkkaRaft.Tool --version "$version" --tool-path /opt/akkaraft \
+    && chmod --recursive a+rX /app /opt/akkaraft
+
+FROM runtime
 RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders
-COPY tools /opt/akkaraft
-COPY publish /app
+COPY --from=build /opt/akkaraft /opt/akkaraft
+COPY --from=build /app /app
 # The tool reads appsettings.json in the working directory, and the container's environment.
 WORKDIR /app
 ENV PATH="/opt/akkaraft:${PATH}"

@@ -3,6 +3,7 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: orders
+  labels: { pod-security.kubernetes.io/enforce: restricted }
 ---
 # Gives each pod its name, orders-0.nodes.orders.svc. A pod is ready only when it is a member, so the name must
 # resolve before that.
@@ -39,6 +40,9 @@ spec:
   replicas: 3
   # The first start needs all three initial members at once.
   podManagementPolicy: Parallel
+  # A restarted pod has a new address, and DNS caches keep the old one for up to 30 s. Until then a peer that loses its
+  # connection to the pod cannot open another, so a rolling update waits that long before it stops the next pod.
+  minReadySeconds: 30
   selector:
     matchLabels: { app: orders }
   template:
@@ -47,16 +51,27 @@ spec:
     spec:
       # More than the host's ShutdownTimeout of 30 s.
       terminationGracePeriodSeconds: 40
-      securityContext: { runAsNonRoot: true, fsGroup: 1654, fsGroupChangePolicy: OnRootMismatch }
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch
+      # Only preferred, so that the pods also start on one machine. In production, make it required: a machine with two
+      # of three pods is a single point of failure.
       affinity:
         podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: { app: orders }
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: { app: orders }
       containers:
         - name: orders
           image: orders:1
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: raft, containerPort: 4051 }
@@ -92,16 +107,14 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
+          # In production, request a core and the whole memory limit.
           # No CPU limit: a throttled leader misses its heartbeats.
           resources:
-            requests: { cpu: "1", memory: 1Gi }
+            requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 1Gi }
           volumeMounts:
             - { name: data, mountPath: /var/lib/orders }
             - { name: backups, mountPath: /var/backups/orders }
-      volumes:
-        - name: backups
-          persistentVolumeClaim: { claimName: backups }
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -109,17 +122,14 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
----
-# Shared by all pods. Use a storage class that fails independently of their data volumes.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: backups
-  namespace: orders
-spec:
-  accessModes: [ReadWriteMany]
-  resources:
-    requests: { storage: 50Gi }
+    # Each pod keeps the backups that it took as leader. In production, name a storage class that fails independently
+    # of the data volumes, or mount one shared volume instead.
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 20Gi }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

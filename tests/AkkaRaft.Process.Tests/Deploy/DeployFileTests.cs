@@ -6,7 +6,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     static readonly string s_tools = ThisMachine.Prerequisites.Tools;
 
     [TheoryWith(Needs.Compose | Needs.Systemd | Needs.NpmValidators)]
-    [InlineData("Dockerfile", "COPY tools", "COPPY tools")]
+    [InlineData("Dockerfile", "WORKDIR /app", "WORKDIRR /app")]
     [InlineData("compose.yaml", "hostname: orders-1", "host-name: orders-1")]
     [InlineData("kubernetes.yaml", "replicas: 3", "replicas: three")]
     [InlineData("orders.service", "Restart=on-failure", "Restart=sometimes")]
@@ -29,9 +29,12 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     });
 
     [FactWith(Needs.Mounts)]
-    public Task The_environment_of_the_unit_forms_a_cluster_also_with_TLS() => WithFolder(async folder =>
+    public Task The_environment_of_the_unit_forms_a_cluster_with_TLS_and_is_restored() => WithFolder(async folder =>
     {
         await using var hosts = new Machines(folder, DeployFiles.OfUnit(), ".example.internal");
+        var settings = Path.Combine(folder, "app", "appsettings.Production.json");
+        File.Copy(DeployFiles.PathOf("appsettings.Production.json"), settings);
+        hosts.Environment["Raft__BindHost"] = DeployFiles.AnyAddress;
         using var authority = new TestAuthority(folder, "authority");
         var certificate = authority.Issue("nodes", "*.example.internal");
         hosts.Environment["Raft__Tls__Certificate"] = certificate.Certificate;
@@ -46,6 +49,12 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
             .ToList())
             hosts.Environment.Remove(name);
         (await hosts.Tool(0, "status")).ExitCode.ShouldBe(3, "the nodes answer only with TLS");
+
+        await hosts.LoseVolume(1);
+        File.WriteAllText(settings, File.ReadAllText(settings).Replace("\"orders\"", "\"restored\""));
+        var restore = await hosts.Tool(1, "restore", Directory.GetFiles(hosts.Backups, "*.backup")[0]);
+        restore.ExitCode.ShouldBe(0);
+        restore.Errors[0].ShouldMatch("node orders-1 of cluster restored .* in /var/lib/orders/raft$");
     });
 
     static async Task FormsACluster(Machines machines)

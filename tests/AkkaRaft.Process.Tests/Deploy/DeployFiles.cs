@@ -11,11 +11,13 @@ internal static class DeployFiles
 
     public static string PathOf(string file) => RepositoryRoot.PathOf("samples", "deploy", file);
 
+    public static YamlNode StatefulSet =>
+        Yaml("kubernetes.yaml").Single(document => $"{document["kind"]}" == "StatefulSet");
+
     public static Dictionary<string, string> OfStatefulSet()
     {
-        var set = Yaml("kubernetes.yaml").Single(document => $"{document["kind"]}" == "StatefulSet");
         var environment = OfImage();
-        foreach (var variable in (YamlSequenceNode)set["spec"]["template"]["spec"]["containers"][0]["env"])
+        foreach (var variable in (YamlSequenceNode)StatefulSet["spec"]["template"]["spec"]["containers"][0]["env"])
         {
             var isLiteral = ((YamlMappingNode)variable).Children.TryGetValue("value", out var value);
             if (!isLiteral) $"{variable["valueFrom"]["fieldRef"]["fieldPath"]}".ShouldBe("status.podIP");
@@ -42,7 +44,7 @@ internal static class DeployFiles
         .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
         .Select(line => line[prefix.Length..].Split('=', 2)).ToDictionary(parts => parts[0], parts => parts[1]);
 
-    static IEnumerable<YamlNode> Yaml(string file)
+    public static IEnumerable<YamlNode> Yaml(string file)
     {
         var stream = new YamlStream();
         stream.Load(new Parser(new StringReader(File.ReadAllText(PathOf(file)))));

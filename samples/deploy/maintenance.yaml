@@ -1,0 +1,13 @@
+# A patch for the StatefulSet, for `akkaraft restore` and the other commands that need a stopped node. The pods keep
+# their volumes and settings, but run no service, and no probe restarts them. docs/deployment.md has the steps.
+spec:
+  minReadySeconds: 0
+  template:
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: orders
+          command: [sleep, infinity]
+          startupProbe: null
+          livenessProbe: null
+          readinessProbe: null
