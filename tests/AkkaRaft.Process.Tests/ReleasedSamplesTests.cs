@@ -23,7 +23,8 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
             var ranges = XDocument.Load(manifest).Descendants()
                 .Where(element => element.Attribute("id")?.Value.Split('.')[0] == "Akka")
                 .Select(dependency => dependency.Attribute("version")!.Value).ToList();
-            ranges.ShouldNotBeEmpty(file);
+            // The others inherit the limit from this one.
+            if (package.GetEntry("AkkaRaft.nuspec") is not null) ranges.ShouldNotBeEmpty(file);
             ranges.ShouldAllBe(range => range.EndsWith(", 1.6.0)", StringComparison.Ordinal), file);
         }
     }
