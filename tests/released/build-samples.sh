@@ -26,6 +26,9 @@ for commit in "$@"; do
   bash "$here/source.sh" "$commit" "$commit"
   # The tool is no library that a program can refer to: samples that use its code keep their release's copy.
   find "$commit/src" -mindepth 1 -maxdepth 1 -type d ! -name AkkaRaft.Tool -exec rm -r {} +
+  # Since 0.3 the samples import the analyzers from their source. Here they come with the package.
+  mkdir "$commit/src/AkkaRaft.Analyzers"
+  echo '<Project />' > "$commit/src/AkkaRaft.Analyzers/FromSource.props"
   # An application that upgrades takes the dependencies that the new packages ask for.
   cp "$root/Directory.Packages.props" "$commit/"
   (
