@@ -185,7 +185,7 @@ public sealed class Raft : IExtension
                 SnapshotStore = stores.SnapshotStore is { } snapshots ? RaftDispatcher.Run(snapshots) : null,
                 SnapshotPlace = stores.SnapshotPlace,
                 HasSnapshotFiles = stores.HasSnapshotFiles,
-                Codec = PayloadCodec.Get(_system),
+                Codec = new MachineCodec(PayloadTypes.Get(_system)),
                 Outbox = outbox,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),

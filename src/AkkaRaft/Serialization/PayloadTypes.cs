@@ -15,6 +15,7 @@ namespace AkkaRaft;
 /// in <c>akka.raft.payload-types = ["Shop.PlaceOrder, Shop", ...]</c>. This includes the declared types of their
 /// fields, elements and generic arguments. From format 5 on it includes the types that derive from an abstract class or
 /// interface in its assembly, the cases of F# unions, and the types that <c>[JsonDerivedType]</c> names.</para>
+/// <para>A later registration does not change which commands a running node accepts, or what it stores.</para>
 /// <para>Always admitted are the primitives, string, decimal, Guid, dates and times, Half, Int128, UInt128, BigInteger,
 /// Version; and arrays, nullables, tuples, key-value pairs and the usual generic and immutable collections of admitted
 /// types. docs/serializers.md lists those that format 5 adds. For any other type register an
@@ -32,7 +33,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     readonly Lazy<PayloadCodec> _codec;
     readonly Lazy<PayloadBindings> _bindings;
     readonly ExtendedActorSystem _system;
+    readonly bool _isCopy;
     volatile RegisteredTypes _registered = RegisteredTypes.None;
+    ImmutableHashSet<Type> _explicit = [];
 
     internal PayloadTypes(ExtendedActorSystem system)
     {
@@ -51,6 +54,12 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         }
     }
 
+    PayloadTypes(PayloadTypes original, RegisteredTypes registered)
+    {
+        (_system, _bindings, _registered, _isCopy) = (original._system, original._bindings, registered, true);
+        _codec = new Lazy<PayloadCodec>(() => new PayloadCodec(_system, this, _bindings.Value));
+    }
+
     /// <summary>The registry of the actor system.</summary>
     /// <exception cref="ConfigurationException"><c>akka.raft.payload-types</c> names a type that does not exist or is
     /// not plain data.</exception>
@@ -63,6 +72,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
 
     /// <inheritdoc cref="RegisteredTypes.Data"/>
     internal PayloadTypeSet Data => _registered.Data;
+
+    /// <inheritdoc cref="RegisteredTypes.Bound"/>
+    internal ImmutableList<Type> Bound => _registered.Bound;
 
     /// <inheritdoc cref="RegisteredTypes.Compatible"/>
     internal PayloadTypeSet Compatible => _registered.Compatible;
@@ -88,9 +100,31 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         ArgumentNullException.ThrowIfNull(types);
         if (types.Contains(null)) throw new ArgumentException("One of the types is null.", nameof(types));
-        lock (_registering) Take(_registered.With(types, IsBoundByUser));
+        lock (_registering)
+        {
+            Admit(types);
+            _explicit = _explicit.Union(types);
+        }
+
         return this;
     }
+
+    /// <summary>Registers types because a client or a state machine uses them.</summary>
+    internal void Admit(IEnumerable<Type> types)
+    {
+        lock (_registering) Take(_registered.With(types, IsBoundByUser));
+    }
+
+    /// <summary>An independent registry of what the application itself has registered until now.</summary>
+    internal PayloadTypes ExplicitOnly()
+    {
+        lock (_registering) return new PayloadTypes(this, _registered.Only(_explicit));
+    }
+
+    /// <inheritdoc cref="RegisteredTypes.Exactly"/>
+    internal PayloadTypes Exactly(HashSet<Type> data, ImmutableList<Type> bound) =>
+        data.SetEquals(Data.Types) && bound.SequenceEqual(Bound)
+            ? this : new PayloadTypes(this, _registered.Exactly(data, bound));
 
     /// <summary>Adds attributes about older data to a type whose source cannot be changed.</summary>
     /// <remarks>Call it before the node starts, the same on every node and client.</remarks>
@@ -112,6 +146,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         var (before, contracts) = (Data.Types, registered.Contracts);
         _registered = registered;
+        if (_isCopy) return;   // the original logs the warnings
         var warnings =
             from type in registered.Data.Types
             where !before.Contains(type) && !type.IsEnum && contracts.Converters.Find(type) is null
@@ -139,9 +174,10 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         if (Data.Admits(type)) return TooEarly(type);
         return All.Admits(type)
-            ? new($"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so "
+            ? new SerializationException(
+                $"the type \"{TypeNames.Of(type)}\" is, or holds, one that is bound to a serializer of its own, so "
                 + "it cannot be inside another object. Register an IPayloadConverter for it")
-            : NotRegistered(TypeNames.Of(type));
+            : new UnregisteredTypeException(type);
     }
 
     SerializationException IAdmittedTypes.Refusal(Type type) =>

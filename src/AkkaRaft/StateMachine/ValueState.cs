@@ -47,7 +47,8 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
         var payload = new Lazy<Payload>(() => Encode(state, codec, format, readers));
         // The next command may change a mutable state. The snapshot would then hold commands that replay applies again.
         if (!IsFrozen(codec)) _ = payload.Value;
-        return new StateContent(() => HeaderOf(payload.Value), () => new[] { payload.Value.Bytes }.ToAsyncEnumerable());
+        return new StateContent(() => HeaderOf(Restorable(payload.Value, state, codec)),
+            () => new[] { payload.Value.Bytes }.ToAsyncEnumerable());
     }
 
     public ComparableState? Compare(IPayloadCodec codec) => ComparableState.OfValue(codec, typeof(T),
@@ -57,8 +58,18 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
     {
         var bytes = await reader.Read(header.StateLength, "its state");
         await reader.RequireEnd();
-        restore((T)codec.DecodeState(new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes)));
+        var stored = new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes);
+        var read = codec.DecodeState(stored);
+        if (FlattenedValues.Includes(stored, read, typeof(T)))
+            read = FlattenedValues.Recover(stored, typeof(T), codec) ?? read;
+        restore((T)read);
     }
+
+    // A snapshot replaces the log. This runs in the background, so commands do not wait for it.
+    static Payload Restorable(Payload payload, T state, IPayloadCodec codec) =>
+        !codec.AlwaysReadsBack(state.GetType()) && codec.DecodeState(payload) is var read and not T
+            ? throw StoredValues.ComesBackAs(read, state, typeof(T))
+            : payload;
 
     bool IsFrozen(IPayloadCodec codec) => TakesCopy || codec.IsImmutable(typeof(T));
 

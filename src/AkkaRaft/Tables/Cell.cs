@@ -25,5 +25,5 @@ public sealed class Cell<T>
 
     // A copy: a handler that changed the object itself would change this node alone.
     T Initial => _initial is null or ReadOnlyMemory<byte> ? _initial
-        : (T)_store.Codec.Decode(_store.Codec.Encode(_initial, Formats.Tables));
+        : (T)_store.Values.ReadBack(_store.Values.Write(_initial, borrows: true), _initial, typeof(T));
 }

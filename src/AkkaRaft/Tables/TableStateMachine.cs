@@ -29,7 +29,8 @@ public abstract class TableStateMachine : RaftStateMachine
     /// version, its fields and their <c>Snapshot</c> registration count. The <c>Version</c> step copies them.
     /// </summary>
     /// <param name="since">The version from which the state is in tables.</param>
-    protected TableStateMachine(int since) => Definition.Add(_store = new TableStore(Scope, since), since);
+    protected TableStateMachine(int since) =>
+        Definition.Add(_store = new TableStore(Scope, Replicated, since), since);
 
     /// <summary>Declares a table. Its rows are ordered by key, alike on all nodes and in all cultures.</summary>
     /// <typeparam name="TKey">A string, an integer, an enum, bool, double, decimal, Guid, a date or time,

@@ -54,6 +54,42 @@ public sealed class EncodedRequestTests : CodecTest
         read.Body.ShouldBe(upload.Body);
     }
 
+    /// <summary>The binary form has the number of an enum member, which an inserted member changes.</summary>
+    [Theory, InlineData(Formats.Tables), InlineData(Formats.Newest)]
+    public void A_long_command_or_result_has_the_names_of_its_enum_members(int format)
+    {
+        var command = new Daily(DayOfWeek.Friday, Upload.Of(55_000).Body);
+        Payload[] sent =
+        [
+            Written(command, Formats.First).For(Formats.First), Written(command, Formats.First).For(format),
+            Written(command, format).For(format), Codec.Encode(command, format),
+        ];
+
+        foreach (var entry in sent.Select(payload => Codec.Rewrite(payload, format, MaxSize)))
+        {
+            entry.SerializerId.ShouldBe(7463);
+            entry.Size.ShouldBeLessThanOrEqualTo(MaxSize);
+            PayloadText.Of(entry, raw: true).ShouldContain("Friday");
+            Codec.Decode(entry).ShouldBeOfType<Daily>().Body.ShouldBe(command.Body);
+        }
+    }
+
+    [Fact]
+    public void A_compressed_command_at_the_limit_is_not_compressed_again()
+    {
+        var packed = Written(Upload.Of(64_000), Formats.Newest).Newest;
+
+        Codec.Rewrite(packed, Formats.Newest, packed.Size - 1).ShouldBeSameAs(packed);
+    }
+
+    [Fact]
+    public void The_first_command_of_a_client_keeps_its_comparer()
+    {
+        var entry = Codec.Rewrite(Written(Upload.Of(1), Formats.First).For(Formats.First), Formats.Newest, MaxSize);
+
+        Codec.Decode(entry).ShouldBeOfType<Upload>().Headers.ContainsKey("etag").ShouldBeTrue();
+    }
+
     [Fact]
     public void Before_format_5_such_a_command_has_the_bytes_of_release_0_2()
     {
@@ -97,6 +133,8 @@ public sealed class EncodedRequestTests : CodecTest
     }
 
     public sealed record Sum(IReadOnlyList<int> Numbers, IEnumerable<int> More);
+
+    public sealed record Daily(DayOfWeek Day, byte[] Body);
 
     public sealed record Link(Uri Target);
 

@@ -18,6 +18,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     static readonly TimeSpan Longest = TimeSpan.FromDays(365_000);
 
     readonly List<Action> _staged = [];
+    StoredValues? _values;
 
     public IPayloadCodec? Codec { get; set; }
 
@@ -33,7 +34,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
         var timer = new Proto.Timer
         {
-            Command = Encode(command),
+            Command = Encode(command, command.GetType()),
             SetAt = entry.Index.Value,
             Due = at?.UtcTicks ?? entry.GroupClock.Ticks + Math.Max(0, delay.Ticks),
             IsWall = at is not null,
@@ -56,7 +57,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var place = new ActionPlace(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
-            Message = Encode(message),
+            Message = Encode(message, machine.Actions.OutboxOf(message)!),
             Seed = state.ShortSeed,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         };
@@ -71,7 +72,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var row = ActionRows.Of(new ActionPlace(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
             // The row copies it at once.
-            Change_ = Encode(change, borrows: true),
+            Change_ = Encode(change, machine.Actions.Feeds[feed], borrows: true),
             Clock = entry.GroupClock.Ticks,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         });
@@ -95,19 +96,22 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void RequireHandlers()
     {
         Require(state.Timers.Restored.Values, "timers", "command handler",
-            command => machine.Commands.Find(command, state.Version) is not null);
+            (_, command) => machine.Commands.Find(command, state.Version) is not null);
+        // No build could deliver a flattened message. It uses up its attempts, and waits for an operator.
         Require(state.Outbox.Restored.Values, "outbox messages", "outbox",
-            message => machine.Actions.OutboxOf(message) is not null);
+            (stored, message) => machine.Actions.Outboxes.Any(
+                type => type.IsInstanceOfType(message) || FlattenedValues.Includes(stored, message, type)));
     }
 
-    void Require(IEnumerable<Proto.Payload> samples, string what, string needed, Func<object, bool> isHandled)
+    void Require(IEnumerable<Proto.Payload> samples, string what, string needed, Func<Payload, object, bool> isHandled)
     {
         foreach (var sample in samples)
         {
             var why = $"the state machine has no {needed} for it";
             try
             {
-                if (isHandled(Codec!.Decode(ActionRows.PayloadOf(sample)))) continue;
+                var stored = ActionRows.PayloadOf(sample);
+                if (isHandled(stored, Codec!.Decode(stored))) continue;
             }
             catch (PayloadUnreadableException cause)
             {
@@ -129,15 +133,15 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 
-    Proto.Payload Encode(object value, bool borrows = false)
+    Proto.Payload Encode(object value, Type declared, bool borrows = false)
     {
         ArgumentNullException.ThrowIfNull(value);
-        var payload = borrows ? Codec!.EncodeBorrowed(value, Formats.Actions) : Codec!.Encode(value, Formats.Actions);
+        _values ??= new StoredValues(Codec!, scope, state);
+        var payload = _values.Write(value, borrows);
         if (payload.Bytes.Length > MaxBytes)
             throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
                 + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");
-        // What cannot be read back fails this command, instead of stopping every node or reader later.
-        if (!Codec.PassesThrough(value)) Codec.Decode(payload);
+        if (!Codec!.PassesThrough(value)) _values.ReadBack(payload, value, declared);
         return EntryFormat.Write(payload);
     }
 }

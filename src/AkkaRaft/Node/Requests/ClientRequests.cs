@@ -409,7 +409,7 @@ internal sealed class ClientRequests
         {
             try
             {
-                value = _codec.Rewrite(value, waiting.Reads, _settings.AppendMaxBytes);
+                value = _codec.Rewrite(value, waiting.Reads, most);
             }
             catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
             {

@@ -14,7 +14,7 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
     public Abilities Abilities { get; } = new()
     {
         Commands = Abilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
-        Members = codec?.ShapesOf(machine.CommandTypes.Concat(machine.StateTypes)) ?? Abilities.None.Members,
+        Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)) ?? Abilities.None.Members,
         Version = machine.Version,
     };
 

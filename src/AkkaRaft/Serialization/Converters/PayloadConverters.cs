@@ -15,6 +15,10 @@ internal sealed class PayloadConverters
 
     public Converter? Find(Type type) => _found.GetOrAdd(type, static (type, self) => self.Search(type), this);
 
+    /// <summary>Whether the type has a converter of the application.</summary>
+    public bool IsRegistered(Type type) => _registered.ContainsKey(type)
+        || (type.IsGenericType && _registered.ContainsKey(type.GetGenericTypeDefinition()));
+
     /// <exception cref="ArgumentException">The converter cannot be used.</exception>
     public PayloadConverters With(Converter converter) => WhyNot(converter) is { } reason
         ? throw new ArgumentException($"{converter.Class} cannot be a converter: {reason}. Nothing was registered.")

@@ -18,6 +18,9 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
     const char Former = '|';
 
     readonly bool _isFlags = typeof(T).IsDefined(typeof(FlagsAttribute), inherit: false);
+
+    // Flags without a member for 0. Up to format 5 that value is an empty list of names, which readers refuse.
+    readonly bool _hasUnnamedZero;
     readonly JsonForm _number;
     readonly Type _numberType = Enum.GetUnderlyingType(typeof(T));
     readonly (string Name, T Value, ulong Bits)[] _members;
@@ -43,10 +46,17 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
         }
 
         _values = values.ToFrozenDictionary();
+        _hasUnnamedZero = NameOf(default) is "";
     }
 
     public override void Write(JsonOutput output, T value)
     {
+        if (_hasUnnamedZero && EqualityComparer<T>.Default.Equals(value, default) && !output.IsAsInFormat5)
+        {
+            output.Writer.WriteNumberValue(0);
+            return;
+        }
+
         if (output.Readers?.ShapeOf(typeof(T), output.Types.Contracts) is { } readers && NameOf(value) is { } names)
         {
             output.Writer.WriteStringValue(string.Join(Separator,
@@ -77,6 +87,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
             return value;
         }
 
+        if (_isFlags && text.Length == 0 && input.IsState) return default;
         ulong bits = 0;
         foreach (var name in _isFlags ? text.Split(Separator) : [text]) bits |= Bits(MemberNamed(name));
         value = (T)Enum.ToObject(typeof(T), bits);

@@ -24,11 +24,14 @@ internal sealed class JsonInput
     /// <summary>Only in <see cref="ExtendedJson"/>: all replicas must read a payload alike, in any release.</summary>
     public bool RunsCallbacks { get; private set; }
 
+    /// <summary>A snapshot decides no command's outcome, so it may be read where older releases fail.</summary>
+    public bool IsState { get; private set; }
+
     /// <summary>Null if the payload has no shared objects.</summary>
     public IdentityReader? Identities { get; private set; }
 
     public static DecodedPayload Read(JsonForm form, Type type, ReadOnlyMemory<byte> bytes, PayloadTypes types,
-        bool isExtended)
+        bool isExtended, bool isState)
     {
         if (bytes.IsEmpty) throw new SerializationException("there are no bytes");
         if (isExtended) bytes = PackedJson.Unpack(bytes);
@@ -38,7 +41,7 @@ internal sealed class JsonInput
         var input = _spare ?? new JsonInput();
         _spare = null;
         (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
-        input.RunsCallbacks = isExtended;
+        (input.RunsCallbacks, input.IsState) = (isExtended, isState);
         var read = input.ReadExact(ref reader, form, type);
         identities?.Finish();
         (input.Types, input.Identities) = (null!, null);

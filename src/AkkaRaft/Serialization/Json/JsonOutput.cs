@@ -34,6 +34,9 @@ internal sealed class JsonOutput
 
     public IdentityWriter? Identities => _writing.Identities;
 
+    /// <summary>Whether the bytes must be those of release 0.3: its nodes compare them, or judge a command.</summary>
+    public bool IsAsInFormat5 => IsCanonical || (_writing.Format < Formats.Containment && Identities is null);
+
     /// <summary>Whether the readers understand <see cref="ExtendedJson"/>.</summary>
     public bool CanExtend => _writing.Format >= ExtendedJson.Format;
 

@@ -63,12 +63,13 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
 
-    public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest)
+    public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest, bool isState = false)
     {
         var types = _types.Value;
         var name = ExtendedJson.Unmarked(manifest);
         var type = types.Data.Find(name) ?? throw NotHere(types, name);
-        var read = JsonInput.Read(Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest));
+        var read = JsonInput.Read(
+            Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest), isState);
         return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
     }
 

@@ -5,7 +5,8 @@ using System.Runtime.Serialization;
 namespace AkkaRaft.Serialization.Json;
 
 /// <summary>JSON in about the space of Hyperion's bytes: a zero byte, the length (4), and Brotli's bytes.</summary>
-/// <remarks>Only for what is too long as JSON and would be changed by Hyperion. Older releases refuse it.</remarks>
+/// <remarks>Only for what is too long as JSON and would fit as Hyperion's bytes, which lack the names of enum
+/// members, comparers, converters and callbacks. Releases before 0.3 refuse it.</remarks>
 internal static class PackedJson
 {
     const int HeaderLength = 1 + sizeof(int);
@@ -15,12 +16,10 @@ internal static class PackedJson
     // Corrupt bytes must not claim all memory.
     const int LongestJson = 256 * 1024 * 1024;
 
-    /// <summary>Whether Hyperion's form of a JSON payload would lack comparers, converters or callbacks.</summary>
-    public static bool IsNeededFor(Payload json) =>
-        ExtendedJson.IsMarked(json.Manifest) || Comparers.AreNeeded(json.Bytes.Span);
-
+    /// <summary>The same instance if it is packed already, or is not JSON.</summary>
     public static Payload Pack(Payload json)
     {
+        if (json.SerializerId != JsonPayloadSerializer.Id || json.Bytes.Span is [0, ..]) return json;
         var bytes = new byte[HeaderLength + BrotliEncoder.GetMaxCompressedLength(json.Bytes.Length)];
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(1), json.Bytes.Length);
         return BrotliEncoder.TryCompress(json.Bytes.Span, bytes.AsSpan(HeaderLength), out var length, Quality, Window)

@@ -69,6 +69,9 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
             return;
         }
 
+        // The name of a List<Dog> in an IEnumerable<Animal> needs Dog everywhere, even if the list is empty.
+        if (_isCollection && output.Readers is { } all && CollectionNames.Of(type, typeof(T)) is null)
+            all.ManifestOf(type, output.Types.Contracts);
         if (!_isCollection && output.Readers is { } readers)
             name = JsonEncodedText.Encode(readers.NameOf(type, output.Types.Contracts),
                 JavaScriptEncoder.UnsafeRelaxedJsonEscaping);

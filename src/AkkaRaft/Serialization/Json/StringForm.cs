@@ -27,6 +27,18 @@ internal sealed class StringForm : JsonForm<string?>
         _ => throw new UnfitValueException(ref reader, typeof(string)),
     };
 
+    /// <summary>Whether UTF-8 can hold the text.</summary>
+    public static bool IsWellFormed(ReadOnlySpan<char> text)
+    {
+        while (text.IndexOfAnyInRange(FirstSurrogate, LastSurrogate) is var at and >= 0)
+        {
+            if (at + 1 == text.Length || !char.IsSurrogatePair(text[at], text[at + 1])) return false;
+            text = text[(at + 2)..];
+        }
+
+        return true;
+    }
+
     // The writer would escape a character above U+FFFF with 12 bytes.
     static void WriteWithSurrogates(Utf8JsonWriter writer, string value)
     {

@@ -18,6 +18,9 @@ internal static class DerivedTypes
     /// </summary>
     public static IReadOnlyList<Type> Of(Type type) => type.IsSealed ? [] : Found.GetValue(type, Search);
 
+    /// <summary>Whether any class in its assembly derives from it, also one that it does not stand for.</summary>
+    public static bool HasSubclass(Type type) => TypesIn(type.Assembly).Any(other => DerivesFrom(other.BaseType, type));
+
     static Type[] Search(Type type)
     {
         var candidates = type.IsAbstract

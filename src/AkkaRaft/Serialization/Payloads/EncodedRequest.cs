@@ -37,11 +37,14 @@ internal readonly record struct EncodedRequest(Payload Newest, Payload? Older = 
         var first = InFirstFormat(codec, () => body) ?? InFirstFormat(codec, () => codec.Decode(json));
         var firstFits = first?.Size <= maxSize;
 
+        // The group may have a newer format than the client knows of, and could not bring the comparers back.
+        if (fits && firstFits && json.SerializerId == JsonPayloadSerializer.Id && Comparers.AreNeeded(json.Bytes.Span))
+            return new EncodedRequest(json);
         // A leader of release 0.2 refuses the packed form; it would fail to turn this JSON into the first format.
         if (fits) return new EncodedRequest(json, firstFits ? first : PackedJson.Pack(json));
 
         // JSON takes more space for bytes and numbers. What fits in the first format is still accepted.
-        if (!firstFits || !PackedJson.IsNeededFor(json)) return new EncodedRequest(first ?? json);
+        if (!firstFits) return new EncodedRequest(format < ExtendedJson.Format ? first ?? json : json);
         var packed = PackedJson.Pack(json);
         return packed.Size <= maxSize || format >= ExtendedJson.Format
             ? new EncodedRequest(packed, first, ExtendedJson.Format)

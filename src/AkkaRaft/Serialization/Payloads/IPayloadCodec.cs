@@ -6,6 +6,15 @@ internal interface IPayloadCodec
     /// <summary>Registers types that this process uses itself.</summary>
     void Admit(IEnumerable<Type> types);
 
+    /// <summary>The codec of the types that every replica can store under this agreement.</summary>
+    IPayloadCodec Under(Abilities? agreed) => this;
+
+    /// <summary>Whether the group has agreed on the type, or on its elements, and this codec cannot write it.</summary>
+    bool Lacks(Type type, Abilities agreed) => false;
+
+    /// <inheritdoc cref="RoundTripProof" path="/summary" />
+    bool AlwaysReadsBack(Type type) => true;
+
     /// <summary>Serializes in a format that every receiver reads (<see cref="Formats"/>).</summary>
     /// <exception cref="PayloadUnwritableException">The type is not registered, or its serializer fails.</exception>
     Payload Encode(object value, int format);
@@ -52,6 +61,10 @@ internal interface IPayloadCodec
     /// <summary>Describes these types and all types inside them (<see cref="Abilities.Members"/>).</summary>
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> types) =>
         Abilities.None.Members;
+
+    /// <summary>What a node tells its peers: <see cref="ShapesOf"/>, and all that <see cref="Under"/> needs.</summary>
+    ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesForPeers(IEnumerable<Type> types) =>
+        ShapesOf(types);
 
     /// <exception cref="PayloadUnreadableException">The payload is damaged, or its type cannot be read
     /// here.</exception>

@@ -38,8 +38,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             if (!types.IsRegistered(type)) (unknown ??= []).Add(type);
         }
 
-        if (unknown is not null) types.Register([.. unknown]);
+        if (unknown is not null) types.Admit(unknown);
     }
+
+    public bool Lacks(Type type, Abilities agreed) => PlainTypes.IsPlain(type)
+        ? PayloadTypeClosure.PartsOf(type).Any(part => Lacks(part, agreed))
+        : !types.Admits(type) && NamesOf(type).Any(agreed.Members.ContainsKey);
+
+    public bool AlwaysReadsBack(Type type) => new RoundTripProof(types).HoldsFor(type);
 
     public Payload Encode(object value, int format) => Write(value, format, readers: null);
 
@@ -60,7 +66,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
             return new Payload(id, "", borrows ? (byte[])value : ((byte[])value).AsSpan().ToArray());
         var type = Admitted(value);
-        var own = types.Admits(type) ? BoundTo(type) : null;
+        // Akka's serializer for strings replaces half a surrogate pair by U+FFFD.
+        var needsJson = value is string text && format >= Formats.Containment && !StringForm.IsWellFormed(text);
+        var own = types.Admits(type) && !needsJson ? BoundTo(type) : null;
         var serializer = own ?? (format >= Formats.Upgrades ? _json : _hyperion);
         try
         {
@@ -89,17 +97,17 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    // Before format 5 no callbacks run. A command that cannot be read without them would stop every replica.
+    // A rewritten command that cannot be read would stop every replica. Before format 5, no callbacks run.
     Payload Readable(Payload payload, Type type, int format)
     {
         try
         {
-            if (format < ExtendedJson.Format) Decode(payload);
+            Decode(payload);
             return payload;
         }
-        catch (PayloadUnreadableException)
+        catch (PayloadUnreadableException cause)
         {
-            throw Unwritable(type, _json, ExtendedJson.TooEarly(type));
+            throw Unwritable(type, _json, format < ExtendedJson.Format ? ExtendedJson.TooEarly(type) : cause);
         }
     }
 
@@ -140,12 +148,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (payload.SerializerId is not (JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id)) return payload;
         var json = InFormat(payload, format);
         if (json.Size <= maxSize || json.SerializerId != JsonPayloadSerializer.Id) return json;
-        if (payload.SerializerId == HyperionPayloadSerializer.Id) return payload;
-
         // JSON takes more space for bytes and numbers.
-        var first = EncodedRequest.InFirstFormat(this, () => Decode(json));
-        return first?.Size <= maxSize && format >= ExtendedJson.Format && PackedJson.IsNeededFor(json)
-            ? PackedJson.Pack(json) : first ?? json;
+        var first = payload.SerializerId == HyperionPayloadSerializer.Id
+            ? payload : EncodedRequest.InFirstFormat(this, () => Decode(json));
+        if (format < ExtendedJson.Format) return first ?? json;
+        return first?.Bytes.Length <= maxSize ? PackedJson.Pack(json) : json;
     }
 
     Payload InFormat(Payload payload, int format)
@@ -159,8 +166,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (isRight && !(isOlder && types.Data.Types.Count > types.Compatible.Types.Count)) return payload;
         var value = Decode(payload);
         var rewritten = Encode(value, format);
-        if (isRight) return payload;
-        return isTooNew ? Readable(rewritten, value.GetType(), format) : rewritten;
+        return isRight ? payload : Readable(rewritten, value.GetType(), format);
     }
 
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>
@@ -225,24 +231,27 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     {
         try
         {
-            return Decode(payload);
+            return Inspect(payload, isState: true).Value;
         }
         catch (PayloadUnreadableException) when (
             payload.SerializerId == JsonPayloadSerializer.Id && !ExtendedJson.IsMarked(payload.Manifest))
         {
-            return Decode(new Payload(
-                payload.SerializerId, ExtendedJson.Marked(payload.Manifest), payload.Bytes, payload.Checksum));
+            var marked = new Payload(
+                payload.SerializerId, ExtendedJson.Marked(payload.Manifest), payload.Bytes, payload.Checksum);
+            return Inspect(marked, isState: true).Value;
         }
     }
 
-    public DecodedPayload Inspect(Payload payload)
+    public DecodedPayload Inspect(Payload payload) => Inspect(payload, isState: false);
+
+    DecodedPayload Inspect(Payload payload, bool isState)
     {
         try
         {
             // First: a serializer may take four damaged bytes for a length.
             if (!payload.IsIntact)
                 throw new SerializationException("the bytes are corrupt: their checksum does not match");
-            return Read(payload);
+            return Read(payload, isState);
         }
         catch (Exception e)
         {
@@ -253,9 +262,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    DecodedPayload Read(Payload payload)
+    DecodedPayload Read(Payload payload, bool isState)
     {
-        if (payload.SerializerId == JsonPayloadSerializer.Id) return _json.Read(payload.Bytes, payload.Manifest);
+        if (payload.SerializerId == JsonPayloadSerializer.Id)
+            return _json.Read(payload.Bytes, payload.Manifest, isState);
         if (payload.SerializerId == _plainBytesId.Value) return new(payload.Bytes.ToArray());
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
             return new(_hyperion.Read(payload.Bytes, payload.Manifest));

@@ -97,7 +97,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
         }
     }
 
-    static Type[] PartsOf(Type type) => type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
+    public static Type[] PartsOf(Type type) => type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
 
     static int DepthOf(Type type) => PartsOf(type).Select(part => 1 + DepthOf(part)).DefaultIfEmpty().Max();
 

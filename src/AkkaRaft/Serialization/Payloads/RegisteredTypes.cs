@@ -18,12 +18,20 @@ internal sealed class RegisteredTypes
         TypeContracts contracts, ImmutableHashSet<Type> named, ImmutableList<Type> roots, ImmutableList<Type> bound)
     {
         (Contracts, _named, _roots, _bound) = (contracts, named, roots, bound);
-        (Data, All) = SetsOf(TypeReach.DerivedTypes);
+        (Data, All) = SetsOf(Closure(TypeReach.DerivedTypes));
 
         // A derived type that nobody named must not make the registration fail.
-        if (All.Contradiction is not null) (Data, All) = SetsOf(TypeReach.Converters);
+        if (All.Contradiction is not null) (Data, All) = SetsOf(Closure(TypeReach.Converters));
         if (All.Contradiction is { } reason) throw new ArgumentException($"{reason}. Nothing was registered.");
         Compatible = new PayloadTypeSet(Closure(TypeReach.Fields), contracts.Changes, hasStandardConverters: false);
+    }
+
+    RegisteredTypes(RegisteredTypes whole, HashSet<Type> data, ImmutableList<Type> bound)
+    {
+        (Contracts, _named, _roots, _bound) = (whole.Contracts, whole._named, whole._roots, bound);
+        (Data, All) = SetsOf(data);
+        Compatible = new PayloadTypeSet(
+            whole.Compatible.Types.Where(data.Contains), Contracts.Changes, hasStandardConverters: false);
     }
 
     public TypeContracts Contracts { get; }
@@ -33,6 +41,9 @@ internal sealed class RegisteredTypes
 
     /// <summary>The types that AkkaRaft's own serializers may write and read.</summary>
     public PayloadTypeSet Data { get; }
+
+    /// <summary>The types that have a serializer of the application.</summary>
+    public ImmutableList<Type> Bound => _bound;
 
     /// <summary>Also the types that have a serializer of the application.</summary>
     public PayloadTypeSet All { get; }
@@ -62,9 +73,16 @@ internal sealed class RegisteredTypes
     /// <exception cref="ArgumentException">The changes contradict each other.</exception>
     public RegisteredTypes With(TypeContracts contracts) => new(contracts, _named, _roots, _bound);
 
-    (PayloadTypeSet Data, PayloadTypeSet All) SetsOf(TypeReach reach)
+    /// <summary>As if only these had been registered, with all converters and changes.</summary>
+    public RegisteredTypes Only(ImmutableHashSet<Type> named) => named.SetEquals(_named)
+        ? this : new(Contracts, named, _roots.FindAll(named.Contains), _bound.FindAll(named.Contains));
+
+    /// <summary>With exactly these types, and none that follow from them.</summary>
+    public RegisteredTypes Exactly(HashSet<Type> data, ImmutableList<Type> bound) => new(this, data, bound);
+
+    (PayloadTypeSet Data, PayloadTypeSet All) SetsOf(IEnumerable<Type> types)
     {
-        var data = new PayloadTypeSet(Closure(reach), Contracts.Changes, hasStandardConverters: true);
+        var data = new PayloadTypeSet(types, Contracts.Changes, hasStandardConverters: true);
         return (data, _bound.IsEmpty
             ? data : new PayloadTypeSet(data.Types.Concat(_bound), Contracts.Changes, hasStandardConverters: true));
     }

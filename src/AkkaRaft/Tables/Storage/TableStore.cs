@@ -1,5 +1,4 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.Serialization.Json;
 using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -7,8 +6,9 @@ namespace AkkaRaft.Tables;
 
 /// <summary>The tables of a state machine. Each command is a transaction on them.</summary>
 /// <param name="scope">Says whether a command handler is running.</param>
+/// <param name="state">Says which values may be stored.</param>
 /// <param name="since">The version of the machine from which its state is in tables.</param>
-internal sealed class TableStore(ApplyScope scope, int since) : IUserState
+internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int since) : IUserState
 {
     readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
 
@@ -16,6 +16,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     readonly List<(StoredTable Table, Row Written, Row Old, TableRows? OldRows)> _undo = [];
 
     IPayloadCodec? _codec;
+    StoredValues? _values;
 
     /// <summary>Null while the tables are in memory.</summary>
     public DiskTables? Disk { get; private set; }
@@ -27,7 +28,9 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
 
     public long? Bytes => Disk?.BufferedBytes ?? _tables.Values.Sum(table => table.Rows.Bytes);
 
-    public IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
+    public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
+
+    IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
     /// <summary>Called before the first command or restore.</summary>
@@ -54,7 +57,8 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
         try
         {
-            return (TValue)Decode(table.ValueOf(row), typeof(TValue))!;
+            return TryDecode(table.ValueOf(row), typeof(TValue), out var value) ? (TValue)value!
+                : throw Flattened(table, row);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
@@ -243,7 +247,7 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     {
         try
         {
-            if (table.ValueType is { } type) Decode(table.ValueOf(row), type);
+            if (table.ValueType is { } type) TryDecode(table.ValueOf(row), type, out _);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
@@ -251,15 +255,13 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
         }
     }
 
-    // A row that cannot be read would stop every node at the next command that reads it. Callbacks, converters and
-    // sets can refuse what was written as JSON, so that is tried here, where it fails only this command.
     Payload Encode(StoredTable table, object value)
     {
-        var stored = Codec.EncodeBorrowed(value, Formats.Tables);
-        if (stored.SerializerId != JsonPayloadSerializer.Id) return stored;
+        var stored = Values.Write(value, borrows: true);
+        if (!Values.MustReadBackRow(stored, value)) return stored;
         try
         {
-            Codec.Decode(stored);
+            Values.ReadBack(stored, value, table.ValueType!);
             return stored;
         }
         catch (PayloadUnreadableException cause)
@@ -272,14 +274,23 @@ internal sealed class TableStore(ApplyScope scope, int since) : IUserState
     static object? Decode(Payload? stored, IPayloadCodec codec) => stored is null ? null
         : ValueForm.Of(stored) == ValueForm.Bytes ? stored.Bytes.ToArray() : codec.Decode(stored);
 
-    object? Decode(Payload? stored, Type type)
+    /// <returns>False for a value of which format 5 has stored only the elements.</returns>
+    bool TryDecode(Payload? stored, Type type, out object? value)
     {
-        var value = Decode(stored, Codec);
-        if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) return new ReadOnlyMemory<byte>(bytes);
-        return type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type)) ? value
+        value = Decode(stored, Codec);
+        if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
+        if (type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type))) return true;
+        value = value is not null && FlattenedValues.Includes(stored!, value, type)
+            ? FlattenedValues.Recover(stored!, type, Codec)
             : TypedResults.Widened(value, type)
             ?? throw new InvalidCastException($"it is {value?.GetType().ToString() ?? "null"}, not {type}.");
+        return value is not null;
     }
+
+    // This may be a command's outcome in any format: no replica can read the row, and release 0.3 stops at it.
+    static InvalidOperationException Flattened(StoredTable table, Row row) => new(
+        $"The value of key {KeyText.Of(row.Key)} in \"{table.Name}\" is not a {table.ValueType}: it was also a "
+        + "sequence, and format 5 stored only its elements. Overwrite or remove the row without reading it.");
 
     static IncompatibleStateException Unreadable(StoredTable table, Row row, Exception cause) => new(
         $"the value of key {KeyText.Of(row.Key)} in \"{table.Name}\" cannot be read: "

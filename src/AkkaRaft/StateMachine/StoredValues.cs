@@ -1,0 +1,65 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Serializes what a handler puts into the state: rows, cells, timers, outbox messages and changes.</summary>
+/// <remarks>A refusal fails the command, so all replicas must refuse alike, in any release. That is why the format of
+/// the entry selects the rules, and why format 6 takes its types from the group's agreement.</remarks>
+internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, ReplicatedState state)
+{
+    const int AkkaProtobufId = 2;
+
+    bool IsStrict => state.Format >= Formats.Containment;
+
+    IPayloadCodec Codec => IsStrict ? codec.Under(state.Agreed) : codec;
+
+    /// <param name="value">Not null.</param>
+    /// <param name="borrows">See <see cref="IPayloadCodec.EncodeBorrowed"/>.</param>
+    /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
+    public Payload Write(object value, bool borrows)
+    {
+        var format = Math.Max(state.Format, Formats.Tables);
+        try
+        {
+            return borrows ? Codec.EncodeBorrowed(value, format) : Codec.Encode(value, format);
+        }
+        catch (PayloadUnwritableException refused)
+            when (IsStrict && refused.InnerException is null or UnregisteredTypeException)
+        {
+            var type = (refused.InnerException as UnregisteredTypeException)?.Type ?? refused.PayloadType;
+            StopIfAgreed(type);
+            throw new PayloadUnwritableException(refused.PayloadType, $"The value was not stored: the type {type} is "
+                + $"not registered on all members. {PayloadTypes.HowToRegister("it")}, before the node starts. In "
+                + "place of a table or a grouping, store its ToDictionary() or ToList().", refused);
+        }
+    }
+
+    /// <summary>False for Akka's own serializers, which read all that they write.</summary>
+    public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
+        || (IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId);
+
+    /// <summary>What later readers will get. A failure here fails one command; later it would stop all nodes.</summary>
+    /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
+    /// <exception cref="PayloadUnwritableException">It is not of the declared type any more.</exception>
+    public object ReadBack(Payload stored, object value, Type declared)
+    {
+        var read = Codec.Decode(stored);
+        if (!IsStrict || declared.IsInstanceOfType(read)) return read;
+        StopIfAgreed(value.GetType());
+        throw ComesBackAs(read, value, declared);
+    }
+
+    public static PayloadUnwritableException ComesBackAs(object read, object value, Type declared) => new(
+        value.GetType(), $"A {value.GetType()} was not stored, because it would come back as a {read.GetType()}, which "
+        + $"is not a {declared}. Use the declared type, keep the elements of a sequence in a member, or register an "
+        + "IPayloadConverter for the type on every node.");
+
+    // The other replicas store the value, and may have acknowledged that long ago.
+    void StopIfAgreed(Type type)
+    {
+        if (state.Agreed is not { } agreed || !Codec.Lacks(type, agreed)) return;
+        throw scope.Poison(new IncompatibleStateException($"the group has agreed to store values of {type}, and this "
+            + $"node cannot. {PayloadTypes.HowToRegister("the type or its converter")}, before the node starts"));
+    }
+}
