@@ -33,6 +33,9 @@ public sealed record CopyProgress(CopyPhase Phase, int TotalIds)
     /// <summary>The events that an earlier run had written.</summary>
     public long SkippedEvents { get; init; }
 
+    /// <summary>The events that <see cref="JournalCopy.ImportSkipping"/> leaves out.</summary>
+    public long UnreadableEvents { get; init; }
+
     /// <summary>The snapshots that this run has written.</summary>
     public long CopiedSnapshots { get; init; }
 

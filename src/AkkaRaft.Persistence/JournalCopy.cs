@@ -21,20 +21,31 @@ public static class JournalCopy
     /// <param name="source">The other journal.</param>
     /// <param name="unlistedIds">Ids that the source's <c>CurrentPersistenceIds</c> may omit. Akka.Persistence.Sql
     /// omits those whose events are all deleted, and those with only snapshots. Listed ids may be among them.</param>
-    /// <param name="progress">Gets a report after each page of events and each id.</param>
+    /// <param name="progress">Gets a report after each write and each id, and every second.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
     /// <exception cref="InvalidOperationException">The source is empty.</exception>
+    /// <exception cref="UnreadableEventException">An event of the source cannot be read.</exception>
     public static Task<CopyProgress> Import(ActorSystem system, OtherJournal source, IEnumerable<string> unlistedIds,
+        IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default) =>
+        RunImport(system, source, unlistedIds, null, progress, cancellationToken);
+
+    /// <summary>Like <see cref="Import"/>, but leaves out unreadable events. Their numbers stay unused.</summary>
+    /// <remarks>It first reads the whole source. If it skips any event, it sorts a list of all in memory.</remarks>
+    /// <param name="system">Has both sets of plug-ins and the events' serializers, but no event adapters.</param>
+    /// <param name="source">The other journal.</param>
+    /// <param name="unlistedIds">As for <see cref="Import"/>.</param>
+    /// <param name="skip">Called for each unreadable event, before anything is written. False fails the import.</param>
+    /// <param name="progress">Gets a report after each write and each id, and every second.</param>
+    /// <param name="cancellationToken">Interrupts the copy.</param>
+    /// <inheritdoc cref="Import" path="/exception" />
+    public static Task<CopyProgress> ImportSkipping(ActorSystem system, OtherJournal source,
+        IEnumerable<string> unlistedIds, Func<UnreadableEventException, bool> skip,
         IProgress<CopyProgress>? progress = null, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(source);
-        ArgumentNullException.ThrowIfNull(unlistedIds);
-        var import = new ImportWriter((ExtendedActorSystem)system, RaftPersistence.Get(system).Link);
-        return new CopyRun(new JournalAccess(system, source, cancellationToken),
-            new JournalAccess(system, Own, cancellationToken), import.Append, ignoreManifests: false, progress)
-            .Run(unlistedIds);
+        ArgumentNullException.ThrowIfNull(skip);
+        return RunImport(system, source, unlistedIds, skip, progress, cancellationToken);
     }
 
     /// <summary>Copies the group's journal into another one, which gives the events new timestamps.</summary>
@@ -42,7 +53,7 @@ public static class JournalCopy
     /// <param name="target">The other journal.</param>
     /// <param name="ignoreManifests">Accepts a target that does not store the manifests of event adapters, such as
     /// Akka.Persistence.Sql.</param>
-    /// <param name="progress">Gets a report after each page of events and each id.</param>
+    /// <param name="progress">Gets a report after each write and each id, and every second.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>
     /// <exception cref="ConfigurationException">A journal has event adapters, or lacks a query.</exception>
@@ -52,8 +63,19 @@ public static class JournalCopy
     {
         ArgumentNullException.ThrowIfNull(target);
         RaftPersistence.Get(system);
-        var other = new JournalAccess(system, target, cancellationToken);
-        return new CopyRun(new JournalAccess(system, Own, cancellationToken), other, other.Append, ignoreManifests,
-            progress).Run([]);
+        var other = new JournalAccess(system, target, target, cancellationToken);
+        return new CopyRun(new JournalAccess(system, Own, target, cancellationToken), other, ignoreManifests, progress)
+            .Run([]);
+    }
+
+    static Task<CopyProgress> RunImport(ActorSystem system, OtherJournal source, IEnumerable<string> unlistedIds,
+        Func<UnreadableEventException, bool>? skip, IProgress<CopyProgress>? progress, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(source);
+        ArgumentNullException.ThrowIfNull(unlistedIds);
+        var link = RaftPersistence.Get(system).Link;
+        var (from, to) = (new JournalAccess(system, source, Own, cancel), new JournalAccess(system, Own, Own, cancel));
+        return new CopyRun(from, to, ignoreManifests: false, progress)
+            { Import = new ImportWriter(to.EventSerializer, link), Skip = skip }.Run(unlistedIds);
     }
 }

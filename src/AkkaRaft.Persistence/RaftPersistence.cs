@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Persistence.Client;
+using AkkaRaft.Persistence.Formats;
 using AkkaRaft.Persistence.Queries;
 using AkkaRaft.Persistence.Setup;
 
@@ -24,6 +25,9 @@ public sealed class RaftPersistence : IExtension
     {
         system.Settings.InjectTopLevelFallback(PluginConfig());
         var timeouts = Timeouts.Read(system.Settings.Config);
+        // So that an unknown serializer fails the start, and not the first actor.
+        _ = PluginSerializer.OfJournal(system);
+        _ = PluginSerializer.OfSnapshots(system);
         var terminated = new CancellationTokenSource();
         system.RegisterOnTermination(terminated.Cancel);
         Link = new GroupLink(GroupStart.For(system), timeouts);

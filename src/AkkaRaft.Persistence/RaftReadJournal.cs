@@ -1,5 +1,6 @@
 using Akka;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams;
@@ -18,6 +19,8 @@ namespace AkkaRaft.Persistence;
 /// <remarks>
 /// Offsets are exclusive, rise in the order of the group's log, and have gaps. A query sees every event that was
 /// acknowledged before it began. A live query continues through outages; a current one fails after the request timeout.
+/// At an event that cannot be read, a query emits all earlier ones and fails with
+/// <see cref="UnreadableEventException"/>.
 /// </remarks>
 public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery,
     ICurrentEventsByPersistenceIdQuery, IEventsByTagQuery, ICurrentEventsByTagQuery, IAllEventsQuery,
@@ -29,9 +32,14 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
     readonly ActorSystem _system;
     readonly RaftPersistence _shared;
     readonly EventAdapters _adapters;
+    readonly StallWarning _stalls;
 
-    internal RaftReadJournal(ActorSystem system, string writePlugin) => (_system, _shared, _adapters) = (system,
-        RaftPersistence.Get(system), Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(writePlugin));
+    internal RaftReadJournal(ActorSystem system, string writePlugin)
+    {
+        (_system, _shared) = (system, RaftPersistence.Get(system));
+        _adapters = Akka.Persistence.Persistence.Instance.Apply(system).AdaptersFor(writePlugin);
+        _stalls = new StallWarning(Logging.GetLogger(system, typeof(RaftReadJournal)));
+    }
 
     /// <summary>Each id that has ever had an event or a snapshot, in the order of their first writes. Live.</summary>
     public Source<string, NotUsed> PersistenceIds() => Ids(live: true);
@@ -78,7 +86,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         entry => [ByteWriter.Utf8.GetString(entry.Bytes.Span)]);
 
     Source<EventEnvelope, NotUsed> OfId(string id, long from, long to, bool live) =>
-        Run(new PageQuery(PageKind.EventsOfId, id, Math.Max(from, 1) - 1, to), 0, live, EnvelopesOf);
+        Events(new PageQuery(PageKind.EventsOfId, id, Math.Max(from, 1) - 1, to), 0, live);
 
     Source<EventEnvelope, NotUsed> ByOffset(PageKind kind, string name, Offset? offset, bool live)
     {
@@ -94,14 +102,21 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
             _ => throw new ArgumentException($"This journal has no offsets of type {offset.GetType().Name}. Use "
                 + "NoOffset, FromEnd, or the Sequence of one of its events.", nameof(offset)),
         };
-        return Run(new PageQuery(kind, name, after, long.MaxValue), fromEnd, live, EnvelopesOf);
+        return Events(new PageQuery(kind, name, after, long.MaxValue), fromEnd, live);
     }
+
+    /// <summary>A failure overtakes buffered elements, so an error is an element up to the last stage.</summary>
+    Source<EventEnvelope, NotUsed> Events(PageQuery query, int fromEnd, bool live) =>
+        Run(query, fromEnd, live, EnvelopesOrError).Via(Flow.Create<object>()
+            .Select(read => read as EventEnvelope ?? throw (UnreadableEventException)read)
+            .WithAttributes(ActorAttributes.CreateSupervisionStrategy(Deciders.StoppingDecider)));
 
     Source<T, NotUsed> Run<T>(PageQuery query, int fromEnd, bool live, Func<PageEntry, IEnumerable<T>> convert)
     {
         Names.Checked(query.Name);
         return Source.UnfoldResourceAsync(
-                () => Task.FromResult(new QueryRun(_shared.Link, live ? _shared.Wakeups : null, query, fromEnd)),
+                () => Task.FromResult(
+                    new QueryRun(_shared.Link, live ? _shared.Wakeups : null, _stalls, query, fromEnd)),
                 async run => await run.Next().NoContext() is { } entries
                     ? Option<List<T>>.Create([.. entries.SelectMany(convert)])
                     : Option<List<T>>.None,
@@ -117,12 +132,21 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
             .Buffer(1, OverflowStrategy.Backpressure);
     }
 
-    IEnumerable<EventEnvelope> EnvelopesOf(PageEntry entry)
+    IEnumerable<object> EnvelopesOrError(PageEntry entry)
     {
         var row = EventRow.Read(entry.Bytes);
         var body = EventBody.Read(row.Body);
-        var stored = body.Payload.ToObject(_system);
-        return _adapters.Get(stored.GetType()).FromJournal(stored, body.Manifest).Events.Select(adapted =>
-            new EventEnvelope(new Sequence(entry.Position), row.Id, row.Number, adapted, body.Timestamp, body.Tags));
+        var offset = new Sequence(entry.Position);
+        try
+        {
+            var stored = body.Payload.ToObject(_system);
+            return _adapters.Get(stored.GetType()).FromJournal(stored, body.Manifest).Events
+                .Select(adapted => new EventEnvelope(offset, row.Id, row.Number, adapted, body.Timestamp, body.Tags))
+                .ToList();
+        }
+        catch (Exception cause)
+        {
+            return [new UnreadableEventException(row.Id, row.Number, offset, ", or resume the query after it", cause)];
+        }
     }
 }

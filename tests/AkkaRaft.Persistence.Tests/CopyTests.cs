@@ -147,6 +147,107 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
         (await Should.ThrowAsync<InvalidOperationException>(JournalCopy.Import(_system, SqlPlugins.Paths, [])))
         .Message.ShouldContain("nothing to copy");
 
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_export_writes_interleaved_ids_in_order_in_one_transaction()
+    {
+        await using var group = new Group();
+        var node = group.Node();
+        Entity[] entities = [new(node), new(node), new(node)];
+        var events = Streams.Texts(30);
+        foreach (var (place, one) in events.Index())
+            await entities[place % 3].Write(place % 10 < 5 ? one : new Tagged(one, ["tag"]));
+
+        await ManualExamples.Export(node.Name, group.ClientConfig(), _database, new Reports(_ => { }));
+
+        (await AllEvents("sql")).Select(one => one.Event).ShouldBe(events);
+        await using var database = NpgsqlDataSource.Create(_database);
+        (await database.CreateCommand("SELECT count(DISTINCT xmin::text) FROM journal").ExecuteScalarAsync())
+            .ShouldBe(1L);
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task Progress_is_reported_while_a_step_waits()
+    {
+        await new Entity(_system).Write("a");
+        var (pause, reports) = ((IDisposable?)null, 0);
+
+        var result = await JournalCopy.Export(_system, SqlPlugins.Paths, progress: new Reports(now =>
+        {
+            if (now.Phase != CopyPhase.Events) return;
+            pause ??= Group.PauseMachine(_system);
+            if (++reports == 2) pause.Dispose();
+        }));
+
+        result.VerifiedEvents.ShouldBe(1);
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_import_refuses_a_serializer_that_loses_content_and_uses_the_named_one()
+    {
+        var right = await Client(SecretSerializer.NamedIn("sql") + SecretSerializer.NamedIn("raft"));
+        var entity = await new Entity(right, plugins: "sql").Write(new Secret("word"));
+        var wrong = await Client(SecretSerializer.Known);
+
+        (await Should.ThrowAsync<JournalMismatchException>(JournalCopy.Import(wrong, SqlPlugins.Paths, [])))
+            .Message.ShouldContain("akka.persistence.journal.raft.serializer");
+        await JournalCopy.Import(right, SqlPlugins.Paths, []);
+
+        $"{(await new Entity(right, entity.Id).State()).Events.Single()}".ShouldBe("word");
+    }
+
+    [TheoryWith(Needs.PostgreSql), InlineData("event"), InlineData("snapshot")]
+    public async Task The_verification_sees_what_the_targets_serializer_has_lost(string kind)
+    {
+        var entity = new Entity(_group!.Client(SecretSerializer.Bound));
+        await (kind == "event" ? entity.Write(new Secret("word")) : entity.Snapshot(new Secret("word")));
+        var copier = await Client(SecretSerializer.Known);
+
+        (await Should.ThrowAsync<JournalMismatchException>(JournalCopy.Export(copier, SqlPlugins.Paths)))
+            .Message.ShouldMatch($"{kind} . is not the same");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task A_field_that_changes_at_each_read_is_no_difference()
+    {
+        await new Entity(_system, plugins: "sql").Write(new Traced("a"));
+
+        (await JournalCopy.Import(_system, SqlPlugins.Paths, [])).VerifiedEvents.ShouldBe(1);
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_import_names_an_unreadable_event()
+    {
+        var client = await Client(SecretSerializer.Bound);
+        await new Entity(client, "ann", plugins: "sql").Write("a", "b", new Secret(SecretSerializer.Retired), "c");
+
+        (await Record.ExceptionAsync(() => JournalCopy.Import(client, SqlPlugins.Paths, [])))
+            .Message.ShouldStartWith("Event 3 of \"ann\" cannot be read: No such word.");
+    }
+
+    [FactWith(Needs.PostgreSql)]
+    public async Task An_import_skips_unreadable_events_by_choice_and_keeps_order_and_numbers()
+    {
+        var (client, bad) = (await Client(SecretSerializer.Bound), new Secret(SecretSerializer.Retired));
+        var ann = await new Entity(client, "ann", plugins: "sql").Write(bad, "a");
+        var bob = await new Entity(client, "bob", plugins: "sql").Write("b");
+        await ann.Write(bad, bad, new Tagged("c", ["tag"]));
+        await bob.Write("d", bad);
+        await new Entity(client, "cy", plugins: "sql").Write(bad);
+
+        (await Should.ThrowAsync<UnreadableEventException>(JournalCopy.ImportSkipping(client, SqlPlugins.Paths, [],
+            error => error.PersistenceId != "bob"))).SequenceNr.ShouldBe(3);
+        foreach (var copied in (long[])[4, 0])
+        {
+            var result = await JournalCopy.ImportSkipping(client, SqlPlugins.Paths, [], _ => true);
+            (result.CopiedEvents, result.UnreadableEvents, result.VerifiedEvents).ShouldBe((copied, 5, 4));
+        }
+
+        (await AllEvents("raft")).Select(one => $"{one.Event}{one.SequenceNr}{string.Concat(one.Tags)}")
+            .ShouldBe(["a2", "b1", "c5tag", "d2"]);
+        (await new Entity(client, "bob").TryWrite("e")).ShouldBe(4L);
+        (await new Entity(client, "cy").TryWrite("f")).ShouldBe(2L);
+    }
+
     static async Task ShouldBeInterrupted(Func<IProgress<CopyProgress>, CancellationToken, Task> copy)
     {
         using var cancel = new CancellationTokenSource();
@@ -192,9 +293,11 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
             $"{one.PersistenceId} {one.SequenceNr} {one.Event} {string.Join(',', one.Tags.Order())}";
     }
 
-    async Task<ActorSystem> Application()
+    Task<ActorSystem> Application() => Client($"{PairAdapter.Hocon("sql")}\n{PairAdapter.Hocon("raft")}");
+
+    async Task<ActorSystem> Client(string hocon)
     {
-        var client = _group!.Client($"{PairAdapter.Hocon("sql")}\n{PairAdapter.Hocon("raft")}");
+        var client = _group!.Client(hocon);
         await SqlPlugins.Open(client);
         return client;
     }
@@ -202,6 +305,11 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
     Task<List<EventEnvelope>> AllEvents(string plugins) => _system
         .ReadJournalFor<ICurrentAllEventsQuery>($"akka.persistence.query.journal.{plugins}")
         .CurrentAllEvents(Offset.NoOffset()).All(_system);
+
+    public sealed record Traced(string Text)
+    {
+        internal Guid Instance { get; } = Guid.NewGuid();
+    }
 
     sealed class Reports(Action<CopyProgress> report) : IProgress<CopyProgress>
     {

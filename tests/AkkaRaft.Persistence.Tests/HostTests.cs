@@ -135,6 +135,21 @@ public sealed class HostTests : IAsyncLifetime
                 }));
     }
 
+    [Fact]
+    public async Task A_host_keeps_the_applications_serializer_setting()
+    {
+        var host = await Start(builder => builder.Services.AddRaft().AddAkka("bank", akka => akka
+            .AddHocon(SecretSerializer.NamedIn("raft"), HoconAddMode.Prepend)
+            .WithRaftPersistence(builder.Configuration.GetSection("Raft"))));
+        var entity = await new Entity(SystemOf(host)).Write("first");
+
+        await entity.Snapshot(new Secret("state"));
+        await entity.Write(new Secret("event"));
+
+        var state = await entity.Again().State();
+        $"{state.Snapshot!.Snapshot} {state.Events.Single()}".ShouldBe("state event");
+    }
+
     static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
 
     async Task<IHost> Start(Action<HostApplicationBuilder> configure)

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Security.Cryptography;
 using Akka.Persistence.Journal;
 using AkkaRaft.Persistence.Client;
@@ -193,10 +194,31 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     }
 
     [Fact]
+    public async Task A_write_or_deletion_that_Akka_calls_outside_its_request_fails_instead_of_losing_its_fence()
+    {
+        const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+        var entity = await new Entity(_system).Write("a");
+        await new Entity(_system).Write("of another actor");
+        var plugin = (ActorRefWithCell)Akka.Persistence.Persistence.Instance.Apply(_system).JournalFor("");
+        var journal = typeof(ActorCell).GetProperty("Actor", Any)!.GetValue(plugin.Underlying);
+
+        await ShouldFail("WriteMessagesAsync", new List<AtomicWrite> { new(new Persistent("stale", 2, entity.Id)) });
+        await ShouldFail("DeleteMessagesToAsync", entity.Id, 1L);
+
+        (await entity.Again().State()).Events.ShouldBe(["a"]);
+
+        async Task ShouldFail(string method, params object[] arguments) =>
+            (await Should.ThrowAsync<NotSupportedException>(() => (Task)typeof(RaftJournal).GetMethod(method, Any)!
+                .Invoke(journal, BindingFlags.DoNotWrapExceptions, null, [.. arguments, CancellationToken.None],
+                    null)!))
+            .Message.ShouldContain("cannot be fenced");
+    }
+
+    [Fact]
     public async Task A_batch_may_take_longer_than_the_request_timeout_while_it_progresses()
     {
         var (link, writer) = (RaftPersistence.Get(_system).Link, new Writer(Entity.NewName()));
-        var batch = new AppendBatch((ExtendedActorSystem)_system, link, writer);
+        var batch = new AppendBatch(PluginSerializer.OfJournal(_system), link, writer);
         for (var number = 1; number <= 200; number++)
             batch.Add(new AtomicWrite(new Persistent(new byte[40_000], number, writer.Id)));
         var batcher = new Batcher(link, new RacingClock(link.Timeouts.Request / 2));

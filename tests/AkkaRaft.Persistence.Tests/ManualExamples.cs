@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Akka.Persistence.Journal;
+using Akka.Persistence.Sql;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using AkkaRaft.Hosting;
@@ -53,6 +54,27 @@ internal static class ManualExamples
         }
 
         return (total, offset);
+    }
+
+    public static async Task<CopyProgress> Export(string systemName, Config clientConfig, string connection,
+        IProgress<CopyProgress> progress)
+    {
+        var database = $"connection-string = \"{connection}\", provider-name = PostgreSQL.15, auto-initialize = on";
+        var plugins = ConfigurationFactory.ParseString($$"""
+            akka.persistence {
+              raft.mode = client
+              journal.sql { {{database}} }
+              snapshot-store.sql { {{database}} }
+              query.journal.sql { {{database}}, write-plugin = akka.persistence.journal.sql }
+            }
+            """);
+        using var system = ActorSystem.Create(systemName, plugins.WithFallback(clientConfig)
+            .WithFallback(RaftPersistence.DefaultConfig()).WithFallback(SqlPersistence.DefaultConfiguration));
+
+        var sql = new OtherJournal("akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql",
+            "akka.persistence.query.journal.sql");
+        var result = await JournalCopy.Export(system, sql, progress: progress);
+        return result;
     }
 
     public static async Task<CopyProgress> Import(ActorSystem system, Npgsql.NpgsqlDataSource database,

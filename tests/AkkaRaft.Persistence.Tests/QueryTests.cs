@@ -142,8 +142,20 @@ public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
         await new Entity(node).Write("a", new StoredPair("b"), "c");
 
         var client = group.Client();
-        await Should.ThrowAsync<System.Runtime.Serialization.SerializationException>(
+        await Should.ThrowAsync<UnreadableEventException>(
             client.Queries().CurrentAllEvents(Offset.NoOffset()).All(client));
+    }
+
+    [Fact]
+    public async Task A_live_query_that_keeps_retrying_is_logged()
+    {
+        await using var group = new Group();
+        var client = group.Client(Warnings.On + "akka.persistence.raft.startup-timeout = 200ms");
+        var warning = Warnings.Next(client, "Live queries");
+
+        client.Queries().AllEvents(null).Open(client);
+
+        (await warning).ShouldContain("keep retrying");
     }
 
     public sealed class OwnSerializer(ExtendedActorSystem system) : Akka.Serialization.NewtonSoftJsonSerializer(system)

@@ -32,6 +32,7 @@ public sealed class SetupTests
     [InlineData("akka.persistence.raft.request-timeout = 30s", "Set it above 90 s")]
     [InlineData("akka.persistence.raft.request-timeout = 0s", "must be above zero")]
     [InlineData("akka.persistence.raft.mode = server", "use node or client")]
+    [InlineData("akka.persistence.journal.raft.serializer = jsno", "no serializer has that name")]
     [InlineData("akka.raft.client.sessions = off", "Turn it on")]
     public async Task Settings_that_cannot_work_are_refused(string hocon, string advice)
     {

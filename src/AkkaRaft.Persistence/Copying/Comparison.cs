@@ -5,6 +5,21 @@ namespace AkkaRaft.Persistence.Copying;
 /// <summary>Compares one id in two journals, but not the writer ids, which some journals replace.</summary>
 internal sealed class Comparison(JournalAccess source, JournalAccess target, bool ignoreManifests)
 {
+    readonly PayloadComparison _events = new(source.EventSerializer, target.EventSerializer);
+    readonly PayloadComparison _snapshots = new(source.SnapshotSerializer, target.SnapshotSerializer);
+
+    /// <summary>Tries one event of each type before it is written, since a stored event cannot be corrected.</summary>
+    public void RequireLossless(IEnumerable<IPersistentRepresentation> events)
+    {
+        foreach (var one in events.DistinctBy(one => one.Payload.GetType()))
+        {
+            if (!_events.AreEqual(one.Payload, target.EventSerializer.RoundTrip(one.Payload)))
+                throw new JournalMismatchException(one.PersistenceId, $"event {one.SequenceNr} was not copied, since "
+                    + $"the target's serializer would change it (bind {one.Payload.GetType()} to the source's "
+                    + $"serializer, or name that in {target.EventSerializer.Key})");
+        }
+    }
+
     /// <summary>The target must be empty, or end with an event of the source.</summary>
     public async Task RequirePrefix(string id)
     {
@@ -40,7 +55,7 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
         while (Math.Max(NumberOf(ours), NumberOf(theirs)) is var number and >= 0)
         {
             var (one, other) = (NumberOf(ours) == number ? ours : null, NumberOf(theirs) == number ? theirs : null);
-            if (one is null || other is null || !source.AreEqual(one.Snapshot, other.Snapshot))
+            if (one is null || other is null || !_snapshots.AreEqual(one.Snapshot, other.Snapshot))
                 yield return (number, one);
             if (number == 0) break;
             if (one is not null) ours = await source.Snapshot(id, number - 1).NoContext();
@@ -70,7 +85,7 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     }
 
     bool AreEqual(IPersistentRepresentation one, IPersistentRepresentation other) =>
-        one.SequenceNr == other.SequenceNr && source.AreEqual(one.Payload, other.Payload);
+        one.SequenceNr == other.SequenceNr && _events.AreEqual(one.Payload, other.Payload);
 
     void RequireManifest(IPersistentRepresentation one, IPersistentRepresentation other)
     {

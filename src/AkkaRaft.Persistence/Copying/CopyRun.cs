@@ -1,17 +1,28 @@
 using System.Collections.Concurrent;
 using Akka.Persistence;
-using Akka.Persistence.Query;
 
 namespace AkkaRaft.Persistence.Copying;
 
 /// <summary>One run of a copy. It needs no checkpoint: the target's highest numbers say what is missing.</summary>
-internal sealed class CopyRun(JournalAccess source, JournalAccess target,
-    Func<IReadOnlyList<CopiedEvent>, Task> append, bool ignoreManifests, IProgress<CopyProgress>? progress)
+internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool ignoreManifests,
+    IProgress<CopyProgress>? progress)
 {
+    static readonly TimeSpan BetweenReports = TimeSpan.FromSeconds(1);
+
     readonly Lock _lock = new();
+
+    /// <summary>The target's highest numbers, so that it is not asked again for each page.</summary>
+    readonly ConcurrentDictionary<string, long> _copiedTo = [];
+
     readonly Comparison _comparison = new(source, target, ignoreManifests);
 
     CopyProgress _progress = new(CopyPhase.Checking, 0);
+
+    /// <summary>Null in an export.</summary>
+    public ImportWriter? Import { get; init; }
+
+    /// <summary>Chooses the unreadable events that are left out.</summary>
+    public Func<UnreadableEventException, bool>? Skip { get; init; }
 
     public async Task<CopyProgress> Run(IEnumerable<string> unlistedIds)
     {
@@ -20,10 +31,64 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
             throw new InvalidOperationException("The source has no persistence id, so there is nothing to copy. "
                 + "Check that its settings name the right database or group.");
         _progress = _progress with { TotalIds = ids.Count };
-        await Phase(CopyPhase.Checking, ids, _comparison.RequirePrefix).NoContext();
-        Report(now => now with { Phase = CopyPhase.Events, Ids = 0 });
-        await foreach (var page in source.Pages().NoContext().WithCancellation(source.Cancel))
-            await CopyEvents([.. page]).NoContext();
+        using var ended = new CancellationTokenSource();
+        var reporting = KeepReporting(ended.Token);
+        try
+        {
+            await CopyAllEvents(ids).NoContext();
+            await Finish(ids).NoContext();
+        }
+        finally
+        {
+            await ended.CancelAsync().NoContext();
+            await reporting.NoContext(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        Report(now => now with { Phase = CopyPhase.Done });
+        return _progress;
+    }
+
+    async Task KeepReporting(CancellationToken ended)
+    {
+        while (true)
+        {
+            await Task.Delay(BetweenReports, TimeProvider.System, ended).NoContext();
+            Report(now => now);
+        }
+    }
+
+    async Task CopyAllEvents(List<string> ids)
+    {
+        try
+        {
+            await Phase(CopyPhase.Checking, ids, async id =>
+            {
+                if (Skip is not null) await source.Unreadable.Find(id, Skip).NoContext();
+                await _comparison.RequirePrefix(id).NoContext();
+            }).NoContext();
+            Report(now => now with { Phase = CopyPhase.Events, Ids = 0, UnreadableEvents = source.Unreadable.Count });
+            var pages = source.Unreadable.Count == 0 ? source.Pages() : source.Pages(await ListById(ids).NoContext());
+            await foreach (var page in pages.NoContext().WithCancellation(source.Cancel))
+                await CopyEvents([.. page]).NoContext();
+        }
+        catch (Exception error) when (Import is not null && Skip is null && UnreadableEvents.MayExplain(error))
+        {
+            // This throws a better error if an event is the cause.
+            await Each(ids, id => source.Unreadable.Find(id, _ => false)).NoContext();
+            throw;
+        }
+    }
+
+    /// <summary>The query of all events cannot pass an unreadable one, and may lose those just before it.</summary>
+    async Task<IEnumerable<ListedEvent>> ListById(List<string> ids)
+    {
+        var lists = new IEnumerable<ListedEvent>[ids.Count];
+        await Each(ids.Index(), async id => lists[id.Index] = await source.List(id.Item).NoContext()).NoContext();
+        return ListedEvent.Merged(lists);
+    }
+
+    async Task Finish(List<string> ids)
+    {
         await Phase(CopyPhase.Snapshots, ids, async id =>
         {
             await CopyDeletion(id).NoContext();
@@ -35,17 +100,16 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
             var events = await _comparison.RequireEqual(id).NoContext();
             Report(now => now with { VerifiedEvents = now.VerifiedEvents + events });
         }).NoContext();
-        Report(now => now with { Phase = CopyPhase.Done });
-        return _progress;
     }
 
-    async Task CopyEvents(List<EventEnvelope> page)
+    async Task CopyEvents(List<ListedEvent> page)
     {
         var missing = new ConcurrentDictionary<(string, long), IPersistentRepresentation>();
         await Each(page.GroupBy(envelope => envelope.PersistenceId), async ofId =>
         {
-            var (from, to) =
-                (await target.Highest(ofId.Key).NoContext() + 1, ofId.Max(envelope => envelope.SequenceNr));
+            if (!_copiedTo.TryGetValue(ofId.Key, out var copied)) copied = await target.Highest(ofId.Key).NoContext();
+            var (from, to) = (copied + 1, ofId.Max(envelope => envelope.SequenceNr));
+            _copiedTo[ofId.Key] = Math.Max(copied, to);
             if (from > to) return;
             var replayed = (await source.Replay(ofId.Key, from, to, ofId.Count() + 1).NoContext()).Events;
             // An event that is written after a later one cannot be copied any more.
@@ -60,12 +124,21 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
             .. page.Where(one => missing.ContainsKey((one.PersistenceId, one.SequenceNr)))
                 .Select(one => new CopiedEvent(missing[(one.PersistenceId, one.SequenceNr)], one.Tags, one.Timestamp)),
         ];
-        await append(events).NoContext();
-        Report(now => now with
+        await Append(events, count => Report(now => now with { CopiedEvents = now.CopiedEvents + count })).NoContext();
+        Report(now => now with { SkippedEvents = now.SkippedEvents + page.Count - events.Count });
+    }
+
+    async Task Append(List<CopiedEvent> events, Action<int> written)
+    {
+        if (Import is null)
         {
-            CopiedEvents = now.CopiedEvents + events.Count,
-            SkippedEvents = now.SkippedEvents + page.Count - events.Count,
-        });
+            await target.Append(events, written).NoContext();
+            return;
+        }
+
+        _comparison.RequireLossless(events.Select(one => one.Stored));
+        await Import.Append(events).NoContext();
+        written(events.Count);
     }
 
     async Task CopyDeletion(string id)
@@ -73,7 +146,12 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target,
         var (first, highest) = await source.Replay(id, 1, long.MaxValue, 1).NoContext();
         // The protocol can raise an id's highest number only by writing an event, which is then deleted.
         if (first.Count == 0 && await target.Highest(id).NoContext() < highest)
-            await append([new CopiedEvent(new Persistent(Array.Empty<byte>(), highest, id), [], 0)]).NoContext();
+            await Append([new CopiedEvent(new Persistent(Array.Empty<byte>(), highest, id), [], 0)], _ => { })
+                .NoContext();
+        // The number of a skipped last event is not used again: a projection may have seen it.
+        if (source.Unreadable.IsSkipped(id, highest)
+            && await target.Highest(id).NoContext() is var last && last < highest)
+            await Import!.RaiseHighest(id, last, highest).NoContext();
         var deletedTo = first is [var oldest] ? oldest.SequenceNr - 1 : highest;
         if (deletedTo > 0) await target.DeleteTo(id, deletedTo).NoContext();
     }

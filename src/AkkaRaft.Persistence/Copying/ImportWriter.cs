@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaRaft.Persistence.Client;
 using AkkaRaft.Persistence.Formats;
 
@@ -7,7 +6,7 @@ namespace AkkaRaft.Persistence.Copying;
 /// <summary>
 /// Writes imported events past the journal plug-in, which would lose their timestamps, and their order across ids.
 /// </summary>
-internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
+internal sealed class ImportWriter(PluginSerializer serializer, GroupLink link)
 {
     public async Task Append(IReadOnlyList<CopiedEvent> events)
     {
@@ -15,7 +14,7 @@ internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
         foreach (var (stored, tags, timestamp) in events)
         {
             var (id, writer) = (stored.PersistenceId, stored.WriterGuid ?? "");
-            new EventBody(tags, timestamp, writer, stored.Manifest ?? "", Payload.Of(system, stored.Payload))
+            new EventBody(tags, timestamp, writer, stored.Manifest ?? "", serializer.Write(stored.Payload))
                 .Write(body.Clear());
             var append = Operation.AddEvent(Operation.Append(id, default, body.Length + 128), stored.SequenceNr,
                 body.Written.Span);
@@ -32,6 +31,14 @@ internal sealed class ImportWriter(ExtendedActorSystem system, GroupLink link)
         }
 
         await Write(batch).NoContext();
+    }
+
+    /// <summary>Uses up a number without an event. Only a snapshot can, so one command saves and deletes one.</summary>
+    public Task RaiseHighest(string id, long from, long to)
+    {
+        var (fence, snapshot) = (new Fence(new LastEvent(from, 0), 0), new SnapshotKey(to, 0));
+        return Write([(id, Operation.SaveSnapshot(id, fence, snapshot, new Payload(0, "", default))),
+            (id, Operation.DeleteSnapshots(id, fence, [snapshot]))]);
     }
 
     async Task Write(List<(string Id, ReadOnlyMemory<byte> Operation)> batch)

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka;
 using Akka.Actor;
 using Akka.Configuration;
@@ -27,8 +28,11 @@ internal sealed class JournalAccess
     readonly ICurrentPersistenceIdsQuery _ids;
     readonly ICurrentAllEventsQuery _all;
     readonly ICurrentEventsByPersistenceIdQuery _byId;
+    readonly PluginSerializer _measure;
+    readonly bool _takesMixedBatches;
 
-    public JournalAccess(ActorSystem system, OtherJournal plugins, CancellationToken cancel)
+    /// <summary>Pages are measured by the serializer of the copy's <paramref name="target"/>.</summary>
+    public JournalAccess(ActorSystem system, OtherJournal plugins, OtherJournal target, CancellationToken cancel)
     {
         (_system, Cancel) = (system, cancel);
         var persistence = Akka.Persistence.Persistence.Instance.Apply(system);
@@ -51,26 +55,62 @@ internal sealed class JournalAccess
             ? (ids, all, byId)
             : throw new ConfigurationException($"{plugins.ReadJournalPluginId} lacks CurrentPersistenceIds, "
                 + "CurrentAllEvents or CurrentEventsByPersistenceId, which a copy needs. Nothing was copied.");
+        EventSerializer = PluginSerializer.OfJournal(system, plugins.JournalPluginId);
+        SnapshotSerializer = PluginSerializer.OfSnapshots(system, plugins.SnapshotPluginId);
+        _measure = PluginSerializer.OfJournal(system, target.JournalPluginId);
+        // Akka promises a journal one id in each batch. This one inserts any batch in order, in one transaction.
+        _takesMixedBatches = config.GetString($"{plugins.JournalPluginId}.class", "")
+            .StartsWith("Akka.Persistence.Sql.Journal.SqlWriteJournal,", StringComparison.Ordinal);
+        Unreadable = new UnreadableEvents((id, from, to) => _byId.CurrentEventsByPersistenceId(id, from, to)
+            .RunWith(Sink.Ignore<EventEnvelope>(), system.Materializer()).WaitAsync(cancel), Highest);
     }
+
+    public PluginSerializer EventSerializer { get; }
+
+    public PluginSerializer SnapshotSerializer { get; }
+
+    /// <summary>The reads of an id leave out those that it has skipped.</summary>
+    public UnreadableEvents Unreadable { get; }
 
     public CancellationToken Cancel { get; }
 
     public Task<IImmutableList<string>> Ids() =>
         _ids.CurrentPersistenceIds().RunWith(Sink.Seq<string>(), _system.Materializer()).WaitAsync(Cancel);
 
-    public IAsyncEnumerable<IEnumerable<EventEnvelope>> Pages() => Paged(_all.CurrentAllEvents(Offset.NoOffset()));
+    public IAsyncEnumerable<IEnumerable<ListedEvent>> Pages() =>
+        Paged(Listed(_all.CurrentAllEvents(Offset.NoOffset())));
 
-    public async Task<long> Highest(string id) => (await Replay(id, 1, 0, 0).NoContext()).Highest;
+    public IAsyncEnumerable<IEnumerable<ListedEvent>> Pages(IEnumerable<ListedEvent> events) =>
+        Paged(Source.From(events));
 
-    public Task<JournalRequest.Answer> Replay(string id, long from, long to, long max) =>
-        Send(actor => new ReplayMessages(from, to, max, id, actor));
+    public Task<IImmutableList<ListedEvent>> List(string id) =>
+        Listed(id, long.MaxValue).RunWith(Sink.Seq<ListedEvent>(), _system.Materializer()).WaitAsync(Cancel);
+
+    public async Task<long> Highest(string id) =>
+        (await Send(actor => new ReplayMessages(1, 0, 0, id, actor)).NoContext()).Highest;
+
+    public async Task<JournalRequest.Answer> Replay(string id, long from, long to, long max)
+    {
+        var (events, highest) = (new List<IPersistentRepresentation>(), (long?)null);
+        foreach (var part in Unreadable.Around(id, from, to).TakeWhile(_ => events.Count < max))
+        {
+            var answer = await Send(actor => new ReplayMessages(part.From, part.To, max - events.Count, id, actor))
+                .NoContext();
+            events.AddRange(answer.Events);
+            // A journal may answer 0 for a range beyond its end.
+            highest = Math.Max(highest ?? 0, answer.Highest);
+        }
+
+        // The first part may be beyond the end too, if events before it were skipped.
+        if (highest is null || Unreadable.IsSkipped(id, from)) highest = await Highest(id).NoContext();
+        return new JournalRequest.Answer(events, highest.Value);
+    }
 
     /// <summary>The query leads, since only it can be paged by size. A replay has no backpressure.</summary>
     public async IAsyncEnumerable<CopiedEvent> Events(string id, long highest)
     {
         var from = 1L;
-        await foreach (var page in
-            Paged(_byId.CurrentEventsByPersistenceId(id, 1, highest)).NoContext().WithCancellation(Cancel))
+        await foreach (var page in Paged(Listed(id, highest)).NoContext().WithCancellation(Cancel))
         {
             var queried = page.ToDictionary(envelope => envelope.SequenceNr);
             var to = queried.Keys.Max();
@@ -90,18 +130,28 @@ internal sealed class JournalAccess
             new(id, $"event {stored.SequenceNr} is replayed, but no query gives it");
     }
 
-    /// <summary>One id after another, since a journal gives concurrent writes any order.</summary>
-    public async Task Append(IReadOnlyList<CopiedEvent> events)
+    /// <summary>One batch after another, since a journal gives concurrent writes any order.</summary>
+    /// <param name="events">In their order.</param>
+    /// <param name="written">Gets the size of each batch.</param>
+    public async Task Append(IReadOnlyList<CopiedEvent> events, Action<int> written)
     {
-        for (var place = 0; place < events.Count;)
+        List<AtomicWrite> writes = [];
+        for (var place = 0; place < events.Count; place += writes[^1].Size)
         {
             var id = events[place].Stored.PersistenceId;
-            var run = events.Skip(place).TakeWhile(one => one.Stored.PersistenceId == id)
+            writes.Add(new AtomicWrite(events.Skip(place).TakeWhile(one => one.Stored.PersistenceId == id)
                 .Select(one => one.Tags.Length == 0
                     ? one.Stored
-                    : one.Stored.WithPayload(new Tagged(one.Stored.Payload, one.Tags))).ToImmutableList();
-            await Send(actor => new WriteMessages([new AtomicWrite(run)], actor, 1), run.Count).NoContext();
-            place += run.Count;
+                    : one.Stored.WithPayload(new Tagged(one.Stored.Payload, one.Tags))).ToImmutableList()));
+        }
+
+        // A journal stores the writes after a rejected one, which no later run could then add. But to measure the
+        // page, each event has already been serialized as this journal will.
+        foreach (var batch in writes.Chunk(_takesMixedBatches ? PageEvents : 1))
+        {
+            var count = batch.Sum(write => write.Size);
+            await Send(actor => new WriteMessages(batch, actor, 1), count).NoContext();
+            written(count);
         }
     }
 
@@ -111,6 +161,9 @@ internal sealed class JournalAccess
     public async Task<SelectedSnapshot?> Snapshot(string id, long upTo) =>
         await Ask(new LoadSnapshot(id, new SnapshotSelectionCriteria(upTo), upTo)).NoContext() switch
         {
+            LoadSnapshotFailed { Cause: var cause } when UnreadableEvents.MayExplain(cause) =>
+                throw new SerializationException($"A snapshot of \"{id}\" cannot be read, so the copy is incomplete. "
+                    + $"Restore its type or serializer, or delete it, and copy again. {cause.Message}", cause),
             LoadSnapshotFailed failed => throw failed.Cause,
             var loaded => ((LoadSnapshotResult)loaded).Snapshot,
         };
@@ -126,14 +179,6 @@ internal sealed class JournalAccess
     {
         if (await Ask(new DeleteSnapshot(new SnapshotMetadata(id, number, DateTime.MinValue))).NoContext()
             is DeleteSnapshotFailure failure) throw failure.Cause;
-    }
-
-    /// <summary>By their serialized forms, since most events have no equality.</summary>
-    public bool AreEqual(object one, object other)
-    {
-        var system = (ExtendedActorSystem)_system;
-        var (left, right) = (Payload.Of(system, one), Payload.Of(system, other));
-        return left.Manifest == right.Manifest && left.Bytes.Span.SequenceEqual(right.Bytes.Span);
     }
 
     /// <param name="request">Makes the message, given the actor that gets the answers.</param>
@@ -155,10 +200,16 @@ internal sealed class JournalAccess
         }
     }
 
+    Source<ListedEvent, NotUsed> Listed(string id, long to) => Listed(Source.From(Unreadable.Around(id, 1, to))
+        .ConcatMany(part => _byId.CurrentEventsByPersistenceId(id, part.From, part.To)));
+
+    Source<ListedEvent, NotUsed> Listed(Source<EventEnvelope, NotUsed> events) => events.Select(one => new ListedEvent(
+        one.PersistenceId, one.SequenceNr, one.Tags, one.Timestamp, (one.Offset as Sequence)?.Value ?? 0,
+        _measure.Write(one.Event).Bytes.Length));
+
     /// <summary>Akka groups by weight only within a time, which is of no use here.</summary>
-    IAsyncEnumerable<IEnumerable<EventEnvelope>> Paged(Source<EventEnvelope, NotUsed> events) => events
-        .GroupedWeightedWithin(PageBytes, PageEvents, TimeSpan.FromHours(1),
-            envelope => Payload.Of((ExtendedActorSystem)_system, envelope.Event).Bytes.Length)
+    IAsyncEnumerable<IEnumerable<ListedEvent>> Paged(Source<ListedEvent, NotUsed> events) => events
+        .GroupedWeightedWithin(PageBytes, PageEvents, TimeSpan.FromHours(1), one => one.Bytes)
         .RunAsAsyncEnumerableBuffer(_system.Materializer(), minBuffer: 1, maxBuffer: 1);
 
     Task<object> Ask(object request) => _snapshots.Ask<object>(request, Patience, Cancel);

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using AkkaRaft.Persistence.Client;
@@ -7,7 +6,7 @@ using AkkaRaft.Persistence.Formats;
 namespace AkkaRaft.Persistence.Plugins;
 
 /// <summary>Stores a batch of one actor's atomic writes in as few operations as their size allows.</summary>
-internal sealed class AppendBatch(ExtendedActorSystem system, GroupLink link, Writer writer)
+internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, Writer writer)
 {
     /// <summary>Each operation waits for the commit of the one before, but a larger one would delay others.</summary>
     const int MergedBytes = 2 * 1024 * 1024;
@@ -65,7 +64,7 @@ internal sealed class AppendBatch(ExtendedActorSystem system, GroupLink link, Wr
     {
         var (payload, tags) =
             one.Payload is Tagged tagged ? (tagged.Payload, tagged.Tags.ToArray()) : (one.Payload, []);
-        return new EventBody(tags, _now, one.WriterGuid ?? "", one.Manifest ?? "", Payload.Of(system, payload));
+        return new EventBody(tags, _now, one.WriterGuid ?? "", one.Manifest ?? "", serializer.WriteChecked(payload));
     }
 
     CommandRejectedException TooLarge(AtomicWrite write, long bytes) =>

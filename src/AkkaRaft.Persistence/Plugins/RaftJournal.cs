@@ -15,8 +15,10 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// <summary>Flows with Akka's handling of a recovery, whose two calls have no argument that links them.</summary>
     readonly AsyncLocal<Replay?> _replay = new();
 
-    /// <summary>Whose request is being handled. Akka calls the methods below within it, but does not say.</summary>
-    IActorRef _actor = ActorRefs.Nobody;
+    readonly CurrentCaller _caller = new();
+
+    /// <summary>Akka names a plug-in's actor after its section.</summary>
+    readonly PluginSerializer _serializer = PluginSerializer.OfJournal(Context.System, Context.Self.Path.Name);
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken) =>
         GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
@@ -29,23 +31,36 @@ internal sealed class RaftJournal : AsyncWriteJournal
         _replay.Value!.ReadEvents(fromSequenceNr, toSequenceNr, max, entry =>
         {
             var body = EventBody.Read(EventRow.Read(entry.Bytes).Body);
-            recoveryCallback(new Persistent(body.Payload.ToObject(_system), entry.Position, persistenceId,
-                body.Manifest, false, ActorRefs.NoSender, body.Writer, body.Timestamp));
+            try
+            {
+                // Event adapters run in the callback.
+                recoveryCallback(new Persistent(body.Payload.ToObject(_system), entry.Position, persistenceId,
+                    body.Manifest, false, ActorRefs.NoSender, body.Writer, body.Timestamp));
+            }
+            catch (Exception cause)
+            {
+                throw new UnreadableEventException(persistenceId, entry.Position, null, "", cause);
+            }
         });
 
     protected override bool AroundReceive(Receive receive, object message)
     {
-        _actor = (message as WriteMessages)?.PersistentActor ?? (message as DeleteMessagesTo)?.PersistentActor
-            ?? ActorRefs.Nobody;
-        if (message is not ReplayMessages replay) return base.AroundReceive(receive, message);
-        _replay.Value = new Replay(_shared, replay.PersistentActor ?? ActorRefs.Nobody, replay.PersistenceId);
+        _caller.Enter(message switch
+        {
+            WriteMessages write => write.PersistentActor ?? ActorRefs.Nobody,
+            DeleteMessagesTo delete => delete.PersistentActor ?? ActorRefs.Nobody,
+            _ => null,
+        });
+        if (message is ReplayMessages replay)
+            _replay.Value = new Replay(_shared, replay.PersistentActor ?? ActorRefs.Nobody, replay.PersistenceId);
         try
         {
             return base.AroundReceive(receive, message);
         }
         finally
         {
-            _replay.Value = null;
+            _caller.Leave();
+            if (message is ReplayMessages) _replay.Value = null;
         }
     }
 
@@ -60,8 +75,8 @@ internal sealed class RaftJournal : AsyncWriteJournal
             throw new ArgumentException($"A batch has events of \"{id}\" and of another persistence id. Nothing was "
                 + "stored. Send one WriteMessages for each id.", nameof(messages));
 
-        var writer = _shared.Writers.Find(_actor, id) ?? _shared.Writers.Begin(_actor, id);
-        var appends = new AppendBatch(_system, _shared.Link, writer);
+        var writer = _shared.Writers.Find(_caller.Actor, id) ?? _shared.Writers.Begin(_caller.Actor, id);
+        var appends = new AppendBatch(_serializer, _shared.Link, writer);
         Exception?[]? rejections = null;
         for (var place = 0; place < writes.Count; place++)
         {
@@ -82,7 +97,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr,
         CancellationToken cancellationToken)
     {
-        var fence = _shared.Writers.FenceOf(_actor, persistenceId);
+        var fence = _shared.Writers.FenceOf(_caller.Actor, persistenceId);
         var (delete, since) = (Operation.DeleteEvents(persistenceId, fence, toSequenceNr), _shared.Batcher.Now);
         return _shared.EventLanes.Run(persistenceId, () => _shared.Batcher.Send(persistenceId, delete, since));
     }

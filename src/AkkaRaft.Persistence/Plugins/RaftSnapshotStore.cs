@@ -13,24 +13,41 @@ internal sealed class RaftSnapshotStore : SnapshotStore
 
     readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
+    readonly CurrentCaller _caller = new();
+
+    /// <summary>Akka names a plug-in's actor after its section.</summary>
+    readonly PluginSerializer _serializer = PluginSerializer.OfSnapshots(Context.System, Context.Self.Path.Name);
 
     SnapshotMetadata? _failedSave;
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken) =>
         GroupHealth.Check(_shared.Link, base.CheckHealthAsync(cancellationToken), cancellationToken);
 
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        _caller.Enter(message is ISnapshotRequest ? Sender : null);
+        try
+        {
+            return base.AroundReceive(receive, message);
+        }
+        finally
+        {
+            _caller.Leave();
+        }
+    }
+
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
         CancellationToken cancellationToken)
     {
-        var (actor, query) = (Sender, QueryOf(PageKind.NewestSnapshot, persistenceId, criteria));
+        var (actor, query) = (_caller.Actor, QueryOf(PageKind.NewestSnapshot, persistenceId, criteria));
         return _shared.SnapshotLanes.Run(persistenceId, () => Load(actor, query, cancellationToken));
     }
 
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         var (id, since) = (metadata.PersistenceId, _shared.Batcher.Now);
-        var save = Operation.SaveSnapshot(id, _shared.Writers.FenceOf(Sender, id),
-            new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), Payload.Of(_system, snapshot));
+        var save = Operation.SaveSnapshot(id, _shared.Writers.FenceOf(_caller.Actor, id),
+            new SnapshotKey(metadata.SequenceNr, metadata.Timestamp.Ticks), _serializer.WriteChecked(snapshot));
         if (save.Length > _shared.Link.MaxOperationBytes)
             throw _shared.Link.TooLarge($"A snapshot of \"{id}\"", save.Length);
         return _shared.SnapshotLanes.Run(id, () => _shared.Batcher.Send(id, save, since));
@@ -54,7 +71,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria,
         CancellationToken cancellationToken)
     {
-        var fence = _shared.Writers.FenceOf(Sender, persistenceId);
+        var fence = _shared.Writers.FenceOf(_caller.Actor, persistenceId);
         return _shared.SnapshotLanes.Run(persistenceId, async () =>
         {
             var query = QueryOf(PageKind.Snapshots, persistenceId, criteria);

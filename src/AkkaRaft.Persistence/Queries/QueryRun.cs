@@ -6,9 +6,11 @@ namespace AkkaRaft.Persistence.Queries;
 /// <summary>One materialization of a query. Each page continues at the cursor of the last.</summary>
 /// <param name="link">The way to the group.</param>
 /// <param name="wakeups">Null for a query that ends with what was stored at its start.</param>
+/// <param name="stalls">Gets the errors that a live query retries.</param>
 /// <param name="query">The range to read.</param>
 /// <param name="fromEnd">If above 0, it starts this many events before the end.</param>
-internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query, int fromEnd) : IDisposable
+internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, StallWarning stalls, PageQuery query, int fromEnd)
+    : IDisposable
 {
     // Never disposed, since a read may still use its token. It has no timer.
     readonly CancellationTokenSource _stopped = new();
@@ -73,6 +75,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, PageQuery query
             catch (RaftException error) when (wakeups is not null && GroupLink.IsTransient(error))
             {
                 // A live query outlasts any outage. The link has already waited.
+                stalls.Report(error);
             }
         }
     }

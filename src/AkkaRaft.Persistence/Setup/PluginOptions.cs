@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Persistence.Hosting;
 
@@ -10,6 +11,12 @@ internal sealed class RaftJournalOptions(bool isDefault) : JournalOptions(isDefa
 
     protected override Config InternalDefaultConfig =>
         RaftPersistence.PluginConfig().GetConfig(RaftPersistence.JournalPluginId);
+
+    /// <summary>Akka.Hosting always writes that setting, and so would override the application's HOCON.</summary>
+    public static StringBuilder WithoutSerializer(StringBuilder hocon) =>
+        new(Regex.Replace(hocon.ToString(), "(?m)^serializer = .*$", ""));
+
+    protected override StringBuilder Build(StringBuilder sb) => WithoutSerializer(base.Build(sb));
 }
 
 /// <inheritdoc cref="RaftJournalOptions" />
@@ -19,4 +26,6 @@ internal sealed class RaftSnapshotOptions(bool isDefault) : SnapshotOptions(isDe
 
     protected override Config InternalDefaultConfig =>
         RaftPersistence.PluginConfig().GetConfig(RaftPersistence.SnapshotPluginId);
+
+    protected override StringBuilder Build(StringBuilder sb) => RaftJournalOptions.WithoutSerializer(base.Build(sb));
 }

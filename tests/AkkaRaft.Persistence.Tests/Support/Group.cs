@@ -27,10 +27,12 @@ internal sealed class Group(int size = 1, string hocon = "") : IAsyncDisposable
 
     public ActorSystem Node(int id = 1, string more = "") => Start(ConfigOf(id, more));
 
-    public ActorSystem Client(string more = "") => Start(ConfigurationFactory.ParseString($$"""
+    public ActorSystem Client(string more = "") => Start(ClientConfig(more));
+
+    public Config ClientConfig(string more = "") => ConfigurationFactory.ParseString($$"""
         akka.persistence.raft.mode = client
         akka.remote.dot-netty.tcp.port = {{FreePort.Next()}}
-        """).WithFallback(ConfigOf(1, more)));
+        """).WithFallback(ConfigOf(1, more));
 
     /// <summary>A node's system in which nothing starts by itself.</summary>
     public ActorSystem Idle(int id = 1, string more = "") => Node(id, $"akka.extensions = []\n{more}");

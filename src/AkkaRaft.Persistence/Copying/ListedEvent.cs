@@ -1,0 +1,22 @@
+namespace AkkaRaft.Persistence.Copying;
+
+/// <summary>What a query says of an event, without its payload. The offset is 0 if it is no number.</summary>
+internal sealed record ListedEvent(string PersistenceId, long SequenceNr, string[] Tags, long Timestamp, long Offset,
+    int Bytes)
+{
+    /// <summary>The journal's order, from the queries of its ids.</summary>
+    /// <remarks>Some plug-ins give global offsets there. With the others, only the time tells.</remarks>
+    public static IEnumerable<ListedEvent> Merged(IReadOnlyCollection<IEnumerable<ListedEvent>> ids)
+    {
+        var byOffset = ids.SelectMany(events => events).Any(one => one.Offset > one.SequenceNr);
+        return ids.SelectMany(Ranked).OrderBy(one => one.Rank).Select(one => one.Event);
+
+        // A clock that went back must not reorder the events of an id.
+        IEnumerable<(long Rank, ListedEvent Event)> Ranked(IEnumerable<ListedEvent> events)
+        {
+            var rank = long.MinValue;
+            foreach (var one in events)
+                yield return (rank = Math.Max(rank, byOffset ? one.Offset : one.Timestamp), one);
+        }
+    }
+}
