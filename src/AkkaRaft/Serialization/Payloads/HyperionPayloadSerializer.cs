@@ -43,7 +43,8 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
         stream.WriteByte(FormatVersion);
         var (types, hyperion) = _inner.Value;
         _shared?.Include(types.Compatible);
-        hyperion.Serialize(obj, stream);
+        // Another thread could otherwise take a half-made serializer, and wait for ever if its making fails.
+        lock (hyperion) hyperion.Serialize(obj, stream);
         return stream.ToArray();
     }
 

@@ -27,8 +27,13 @@ internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
         }
         catch
         {
-            // A half-made serializer would block the next caller for ever.
-            typeMapping.TryRemove(type, out _);
+            // A half-made serializer would block the next caller for ever. Those of the containers around this type are
+            // half-made too, and finished ones may refer to either. So only the primitives' stay.
+            foreach (var (known, made) in typeMapping)
+            {
+                if (made is ObjectSerializer or NestedObjectSerializer) typeMapping.TryRemove(known, out _);
+            }
+
             throw;
         }
 
