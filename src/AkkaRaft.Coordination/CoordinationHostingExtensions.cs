@@ -32,7 +32,7 @@ public static class CoordinationHostingExtensions
         options = options.Checked();
         services.AddRaft().AddHostedService<GroupCheck>().AddSingleton(
             all => new Connection(all.GetRequiredService<IRaft<CoordinationMachine>>().GetClient, options)
-                { Log = all.GetService<ILogger<RaftLocks>>() });
+                { Log = options.Logger ?? all.GetService<ILogger<RaftLocks>>() });
         services.TryAddSingleton(all => new RaftLocks(all.GetRequiredService<Connection>()));
         services.TryAddSingleton(all => new KeyValueStore(all.GetRequiredService<Connection>()));
         return services.AddSingleton<IDistributedLockProvider>(all => all.GetRequiredService<RaftLocks>());

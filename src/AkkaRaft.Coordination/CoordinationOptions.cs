@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace AkkaRaft.Coordination;
 
 /// <summary>How this process holds locks and leases.</summary>
@@ -22,6 +24,9 @@ public sealed record CoordinationOptions
 
     /// <summary>The monotonic clock by which ownership ends.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
+
+    /// <summary>Gets warnings about outages, lost leases and leaked handles. Default: the host's, or none.</summary>
+    public ILogger? Logger { get; set; }
 
     /// <summary>Runs the background work, which must not depend on a caller's actor or UI thread.</summary>
     internal TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;

@@ -54,6 +54,21 @@ public sealed class HostTests
         log.All.ShouldHaveSingleItem().ShouldContain("Nobody answers.");
     }
 
+    [Fact]
+    public async Task A_wait_for_an_overloaded_group_is_logged()
+    {
+        var log = new Lines();
+        using var locks = new RaftLocks(
+            new Leases.Connection((_, _) => throw new OverloadedException("Too busy."), null) { Log = log });
+        using var cancel = new CancellationTokenSource();
+
+        var waiting = locks.Acquire("lock", cancellationToken: cancel.Token);
+
+        await Eventually.Holds("a warning", () => log.All.Any(line => line.Contains("Too busy.")));
+        await cancel.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(waiting);
+    }
+
     sealed class Boss(RaftLocks locks, IServiceProvider services) : LeaderService(locks, "boss")
     {
         public TaskCompletionSource Leads { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,7 +84,7 @@ public sealed class HostTests
         }
     }
 
-    sealed class Lines : ILogger
+    internal sealed class Lines : ILogger
     {
         public ConcurrentQueue<string> All { get; } = [];
 

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Akka.Cluster.Hosting;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Coordination;
 using Akka.Event;
@@ -86,6 +87,53 @@ public sealed class LeaseSetupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_workers_of_a_sharded_daemon_process_run_under_leases()
+    {
+        var tokens = Channel.CreateUnbounded<long>();
+        var host = NewHost(Node, akka => akka
+            .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://shop@127.0.0.1:{_port}"] })
+            .WithRaftCoordination().WithRaftLease()
+            .WithShardedDaemonProcess<Announcing>("workers", 1,
+                (_, _, _) => _ => Props.Create(() => new Announcing(tokens.Writer)), new ClusterDaemonOptions()));
+
+        await host.StartAsync();
+
+        (await tokens.Reader.ReadAsync().AsTask().WaitAsync(Patience)).ShouldBeGreaterThan(0);
+    }
+
+    [Fact]
+    public async Task A_callback_that_throws_at_a_loss_is_logged()
+    {
+        var (system, lease) = await NewLease();
+        var errors = Channel.CreateUnbounded<string>();
+        system.EventStream.Subscribe<Error>(system.ActorOf(Props.Create(() => new Listening(errors.Writer))));
+        await lease.Acquire(_ => throw new InvalidOperationException());
+
+        AkkaLeases.SystemLeases.Of(system).Configured().Locks.Dispose();
+
+        (await errors.Reader.ReadAsync().AsTask().WaitAsync(Patience)).ShouldContain("its callback threw");
+    }
+
+    [Fact]
+    public async Task A_release_that_is_not_answered_ends_at_the_operation_timeout()
+    {
+        var (system, lease) = await NewLease();
+        var other = LeaseProvider.Get(system).GetLease("other", RaftLease.ConfigPath, "me");
+        await Task.WhenAll(lease.Acquire(), other.Acquire());
+        var machine = Below(((ExtendedActorSystem)system).SystemGuardian)
+            .Single(actor => actor.Underlying.Props.Type == typeof(CoordinationMachine));
+        machine.Suspend();
+
+        await lease.Release();
+
+        other.CheckLease().ShouldBeTrue("the release has not waited for the expiry");
+        machine.Resume();
+
+        static IEnumerable<ActorRefWithCell> Below(IActorRef actor) =>
+            actor is ActorRefWithCell parent ? parent.Children.SelectMany(Below).Prepend(parent) : [];
+    }
+
+    [Fact]
     public async Task Health_follows_the_group_and_names_a_wrong_one()
     {
         var (right, wrong) = (Client("coordination"), Client("cordination"));
@@ -163,6 +211,16 @@ public sealed class LeaseSetupTests : IAsyncLifetime
 
         (await Should.ThrowAsync<LeaseTimeoutException>(() => RaftLease.Verify(system))).Message
             .ShouldStartWith("No Raft lease can be acquired");
+    }
+
+    async Task<(ActorSystem, Lease)> NewLease()
+    {
+        var system = NewSystem(
+            Node + "akka.coordination.lease.raft { heartbeat-timeout = 1m, lease-operation-timeout = 100ms }",
+            RaftLease.DefaultConfig());
+        Raft.Get(system).Start(Props.Create<CoordinationMachine>(), RaftSettings.Create(system));
+        await RaftLease.Verify(system);
+        return (system, LeaseProvider.Get(system).GetLease("lease", RaftLease.ConfigPath, "me"));
     }
 
     ActorSystem NewSystem(string hocon, Config leases)

@@ -89,8 +89,8 @@ public sealed class ManualExamples(CoordinationHost host, PostgresServer server)
         using var limit = new CancellationTokenSource(CoordinationHost.Patience);
         var stop = limit.Token;
 
-        await using var lease = await keys.GrantLease(TimeSpan.FromSeconds(30));
-        await keys.Put("workers/ann", "10.0.0.7", lease);   // deleted when this process ends
+        // The key exists while this process runs.
+        await using var registration = await keys.Register("workers/ann", "10.0.0.7", TimeSpan.FromSeconds(30));
 
         var page = await keys.Prefix("workers/");
         var workers = page.Entries.ToDictionary(entry => entry.Key, entry => entry.Text);

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
+using Akka.Event;
 using AkkaRaft.Coordination.AkkaLeases;
 
 namespace AkkaRaft.Coordination;
@@ -20,12 +21,14 @@ public sealed class RaftLease : Lease
     readonly Lock _gate = new();
     readonly SystemLeases _system;
     readonly LeaseSource _source;
+    readonly ILoggingAdapter _log;
     Attempt? _attempt;
 
     /// <summary>Akka.NET calls this, perhaps before the group has started.</summary>
     public RaftLease(LeaseSettings settings, ActorSystem system) : base(settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
+        _log = Logging.GetLogger(system, typeof(RaftLease));
         _system = SystemLeases.Of(system);
         _source = _system.SourceFor(settings.LeaseConfig, settings.TimeoutSettings);
     }
@@ -113,13 +116,18 @@ public sealed class RaftLease : Lease
         }
     }
 
-    /// <summary>Releases the lease, or ends an acquire. If the group is unreachable, the lease expires.</summary>
+    /// <summary>
+    /// Releases the lease, or ends an acquire. It waits for the group for at most <c>lease-operation-timeout</c>. If
+    /// the group stays unreachable, the lease expires.
+    /// </summary>
     public override async Task<bool> Release()
     {
         Task? released;
         lock (_gate) (released, _attempt) = (_attempt?.Abandon(), null);
         // The next owner's acquire waits for a release that is still on its way.
-        if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true }) await released.NoContext();
+        if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true })
+            await released.WaitAsync(Settings.TimeoutSettings.OperationTimeout, TimeProvider.System)
+                .NoContext(ConfigureAwaitOptions.SuppressThrowing);
         return true;
     }
 
@@ -198,14 +206,23 @@ public sealed class RaftLease : Lease
         }
 
         // Under the gate, so that the callback cannot come after a release, when it would stop the next singleton.
+        [SuppressMessage("Design", "CA1031", Justification = "The callback's error must not fail the next acquire.")]
         public void TellLoss(bool again = false)
         {
             lock (_lease._gate)
             {
                 if (Held is null || _abandoned.IsCancellationRequested || (_isTold && !again)) return;
                 _isTold = true;
-                OnLost?.Invoke(new LeaseException($"The lease \"{Settings.LeaseName}\" was not renewed in time. This "
-                    + "process was paused or could not reach a leader, or the group was restored."));
+                try
+                {
+                    OnLost?.Invoke(new LeaseException($"The lease \"{Settings.LeaseName}\" was not renewed in time. "
+                        + "This process was paused or could not reach a leader, or the group was restored."));
+                }
+                catch (Exception error)
+                {
+                    _lease._log.Error(error, "The lease \"{0}\" is lost, and its callback threw, so the work under it "
+                        + "may still be running. Make the callback stop that work.", Settings.LeaseName);
+                }
             }
         }
     }

@@ -10,11 +10,18 @@ public sealed class KeyLease : IAsyncDisposable
 {
     readonly RenewedLease _lease;
     readonly LossSignal _loss = new();
+    volatile bool _isDisposed;
 
-    internal KeyLease(RenewedLease lease)
+    internal KeyLease(Connection group, RenewedLease lease)
     {
         _lease = lease;
-        lease.Keep(_loss.Set, isUnused: () => false);
+        lease.Keep(() =>
+        {
+            _loss.Set();
+            if (!_isDisposed)
+                group.Warn($"The lease {Id} could not be renewed, so its keys are deleted. A key of Register is "
+                    + "written again automatically. For any other, grant a new lease and write it again.");
+        }, isUnused: () => false);
     }
 
     /// <summary>Its number in <see cref="KeyEntry.Lease"/>.</summary>
@@ -24,5 +31,9 @@ public sealed class KeyLease : IAsyncDisposable
     public CancellationToken Lost => _loss.Token;
 
     /// <summary>Ends the lease. If the group is unreachable, the lease expires instead; this never throws.</summary>
-    public async ValueTask DisposeAsync() => await _lease.End().NoContext();
+    public async ValueTask DisposeAsync()
+    {
+        _isDisposed = true;
+        await _lease.End().NoContext();
+    }
 }

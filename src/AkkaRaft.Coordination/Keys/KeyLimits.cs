@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using System.Text.Unicode;
 using static AkkaRaft.Coordination.KeyValueStore;
 
 namespace AkkaRaft.Coordination;
@@ -24,6 +27,17 @@ internal static class KeyLimits
         if (!mayBeEmpty) ArgumentException.ThrowIfNullOrEmpty(text, name);
         return Strict.GetByteCount(text) is var bytes && bytes <= MaxKeyBytes ? text : throw new ArgumentException(
             $"The {name} has {bytes} bytes in UTF-8, and may have {MaxKeyBytes}. Use a shorter one.", name);
+    }
+
+    /// <summary>All releases must map a name alike, or their processes would take different locks.</summary>
+    public static string ValidOrHashed(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (name.Length > 0 && Utf8.FromUtf16(name, stackalloc byte[MaxKeyBytes], out _, out _,
+            replaceInvalidSequences: false) == OperationStatus.Done) return name;
+        // An encoder would turn all unpaired surrogates into the same bytes.
+        byte[] units = [.. name.SelectMany(unit => new[] { (byte)unit, (byte)(unit >> 8) })];
+        return $"sha256:{Convert.ToHexStringLower(SHA256.HashData(units))}";
     }
 
     public static ReadOnlySpan<byte> Checked(ReadOnlySpan<byte> value) => value.Length <= MaxValueBytes ? value

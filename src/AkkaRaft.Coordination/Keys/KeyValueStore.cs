@@ -21,13 +21,15 @@ public sealed class KeyValueStore
 
     readonly Connection _group;
     readonly WatchReaders _watches;
+    readonly PageReader _pages;
 
     /// <summary>Uses a group of <see cref="CoordinationMachine"/>. In a host, inject the store instead.</summary>
     public KeyValueStore(RaftClient client, CoordinationOptions? options = null) : this(new Connection(client, options))
     {
     }
 
-    internal KeyValueStore(Connection group) => (_group, _watches) = (group, new WatchReaders(group));
+    internal KeyValueStore(Connection group) =>
+        (_group, _watches, _pages) = (group, new WatchReaders(group), new PageReader(group));
 
     /// <summary>Reads a key; null if it is missing.</summary>
     public async Task<KeyEntry?> Get(string key, ReadConsistency consistency = ReadConsistency.Linearizable,
@@ -110,14 +112,35 @@ public sealed class KeyValueStore
         };
     }
 
-    /// <summary>Grants a lease for keys that shall disappear with this process.</summary>
+    /// <summary>
+    /// Writes a key that exists while this process runs, such as its address. Unlike a key of
+    /// <see cref="GrantLease"/>, it is written again after an outage.
+    /// </summary>
+    /// <param name="key">A value that it already has is replaced.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="duration">How long the key outlives this process: 1 second to 1 day.</param>
+    /// <param name="cancellationToken">Ends the wait for the first write.</param>
+    /// <inheritdoc cref="Transact" path="/exception" />
+    public Task<KeyRegistration> Register(string key, ReadOnlyMemory<byte> value, TimeSpan duration,
+        CancellationToken cancellationToken = default) =>
+        KeyRegistration.Start(this, _group, KeyOperation.Put(key, value.Span), duration, cancellationToken);
+
+    /// <inheritdoc cref="Register(string, ReadOnlyMemory{byte}, TimeSpan, CancellationToken)" />
+    public Task<KeyRegistration> Register(string key, string value, TimeSpan duration,
+        CancellationToken cancellationToken = default) =>
+        Register(key, KeyLimits.BytesOf(value), duration, cancellationToken);
+
+    /// <summary>
+    /// Grants a lease for keys that shall disappear with this process. A long outage also ends it, for good: for a key
+    /// that must come back, use <see cref="Register(string, string, TimeSpan, CancellationToken)"/>.
+    /// </summary>
     /// <param name="duration">How long the keys outlive the last renewal: 1 second to 1 day.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<KeyLease> GrantLease(TimeSpan duration, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, TimeSpan.FromDays(1));
-        return new KeyLease(await RenewedLease.Grant(_group, duration, cancellationToken).NoContext());
+        return new KeyLease(_group, await RenewedLease.Grant(_group, duration, cancellationToken).NoContext());
     }
 
     /// <summary>
@@ -174,7 +197,7 @@ public sealed class KeyValueStore
     Task<KeyPage> Page(string prefix, string from, string? before, int limit, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
-        return _group.Query(new GetKeys(KeyLimits.Checked(prefix, mayBeEmpty: true),
+        return _pages.Read(new GetKeys(KeyLimits.Checked(prefix, mayBeEmpty: true),
             KeyLimits.Checked(from, mayBeEmpty: true),
             before is null ? null : KeyLimits.Checked(before, mayBeEmpty: true), limit), cancellationToken);
     }

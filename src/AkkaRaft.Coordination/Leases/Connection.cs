@@ -11,8 +11,11 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
 
     static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(30);
 
+    static readonly Action<ILogger, string, Exception?> Warning =
+        LoggerMessage.Define<string>(LogLevel.Warning, default, "{Warning}");
+
     static readonly Action<ILogger, string, Exception?> Waits = LoggerMessage.Define<string>(LogLevel.Warning,
-        default, "Locks or watches are waiting for the coordination group, and go on trying. {Cause}");
+        default, "Locks, registrations or watches are waiting for the coordination group, and keep retrying. {Cause}");
 
     RaftClient? _client;
     long _warnedAt;
@@ -23,7 +26,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
 
     public CoordinationOptions Options { get; } = (options ?? new CoordinationOptions()).Checked();
 
-    public ILogger? Log { get; init; }
+    public ILogger? Log { get; init; } = options?.Logger;
 
     public TimeProvider Time => Options.TimeProvider;
 
@@ -66,6 +69,27 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         await (await Client(null, cancellationToken).NoContext()).Query(query, consistency, null, cancellationToken)
             .NoContext();
 
+    /// <summary>
+    /// Asks for fewer rows, down to <paramref name="least"/>, while the answer is too large. Only the node knows that
+    /// limit: its machine and its clients do not.
+    /// </summary>
+    /// <returns>The page, and the limit with which it was read.</returns>
+    public async Task<(T Page, int Limit)> QueryPage<T>(Func<int, IRaftQuery<T>> query, int limit, int least,
+        CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return (await Query(query(limit), cancellationToken).NoContext(), limit);
+            }
+            catch (ResultUnavailableException) when (limit > least)
+            {
+                limit = Math.Clamp(limit / 4, least, 1000);
+            }
+        }
+    }
+
     /// <summary>Retries through outages until it is canceled.</summary>
     public async Task<T> QueryPatiently<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
     {
@@ -92,14 +116,24 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     /// <summary>Before a retry. A caller that waits without a limit would never see why, so it is logged.</summary>
     public Task Pause(Exception cause, CancellationToken cancellationToken)
     {
-        if (Log is not null && cause is NotLeaderException
-            && (_warnedAt == 0 || Time.GetElapsedTime(_warnedAt) > BetweenWarnings))
+        if (Log is not null && (_warnedAt == 0 || Time.GetElapsedTime(_warnedAt) > BetweenWarnings))
         {
             _warnedAt = Time.GetTimestamp();
             Waits(Log, cause.Message, null);
         }
 
         return Task.Delay(BetweenRetries, Time, cancellationToken);
+    }
+
+    /// <summary>Detached, since a logger that blocks or throws must not harm a timer or a finalizer.</summary>
+    public void Warn(string text)
+    {
+        if (Log is not { } log) return;
+        _ = Detach(() =>
+        {
+            Warning(log, text, null);
+            return Task.CompletedTask;
+        });
     }
 
     /// <summary>Runs work that outlives the call, without the caller's scheduler and async-local state.</summary>

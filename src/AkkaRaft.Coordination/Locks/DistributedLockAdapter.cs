@@ -11,11 +11,11 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
     public async ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout = default,
         CancellationToken cancellationToken = default) =>
         await locks.TryAcquire(name, timeout, null, cancellationToken).NoContext()
-            is { } held ? new Handle(held) : null;
+            is { } held ? new Handle(group, held) : null;
 
     public async ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        new Handle(await locks.Acquire(name, timeout, null, cancellationToken).NoContext());
+        new Handle(group, await locks.Acquire(name, timeout, null, cancellationToken).NoContext());
 
     // Detached, since the blocked thread may be the only one of its scheduler.
     public IDistributedSynchronizationHandle? TryAcquire(TimeSpan timeout = default,
@@ -29,19 +29,38 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
     /// <summary>As with the other providers, a release does not cancel its token.</summary>
     sealed class Handle : IDistributedSynchronizationHandle
     {
+        readonly Connection _group;
         readonly RaftLock _held;
         readonly LossSignal _loss = new();
         readonly CancellationTokenRegistration _link;
         volatile bool _isDisposed;
 
-        public Handle(RaftLock held) => (_held, _link) = (held, held.Lost.Register(_loss.Set));
+        public Handle(Connection group, RaftLock held) =>
+            (_group, _held, _link) = (group, held, held.Lost.Register(_loss.Set));
+
+        // The application may have kept only the token, which is therefore canceled before the release.
+        ~Handle()
+        {
+            _loss.Set();
+            _ = _held.DisposeAsync().AsTask();
+            _group.Warn($"A handle of the lock \"{_held.Name}\" was garbage collected without being disposed, so the "
+                + "lock is released. Keep the handle while you need the lock, and then dispose it.");
+        }
 
         public CancellationToken HandleLostToken =>
             _isDisposed ? throw new ObjectDisposedException(_held.Name) : _loss.Token;
 
-        public void Dispose() => Unlinked().Dispose();
+        public void Dispose()
+        {
+            GC.SuppressFinalize(this);
+            Unlinked().Dispose();
+        }
 
-        public ValueTask DisposeAsync() => Unlinked().DisposeAsync();
+        public ValueTask DisposeAsync()
+        {
+            GC.SuppressFinalize(this);
+            return Unlinked().DisposeAsync();
+        }
 
         RaftLock Unlinked()
         {

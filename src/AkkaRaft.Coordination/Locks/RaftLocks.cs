@@ -81,19 +81,24 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
     public async IAsyncEnumerable<LockHolder> ListHolders(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        for (var from = ""; ;)
+        // The last holder of a full page begins the next one.
+        for (var (from, limit) = ("", HoldersPerPage + 1); ;)
         {
-            var page =
-                (await _group.Query(new GetHolders(from, HoldersPerPage + 1), cancellationToken).NoContext()).Found;
-            foreach (var holder in page.Take(HoldersPerPage)) yield return holder;
-            if (page.Length <= HoldersPerPage) yield break;
-            from = page[^1].Name;
+            (var page, limit) = await _group.QueryPage(most => new GetHolders(from, most), limit, 2, cancellationToken)
+                .NoContext();
+            foreach (var holder in page.Found.Take(limit - 1)) yield return holder;
+            if (page.Found.Length < limit) yield break;
+            from = page.Found[^1].Name;
         }
     }
 
-    /// <summary>The lock as DistributedLock's interface, which has no fencing token.</summary>
+    /// <summary>
+    /// The lock as DistributedLock's interface, which has no fencing token. As with its other providers, a handle that
+    /// is garbage collected releases the lock.
+    /// </summary>
+    /// <param name="name">Any text. One that <see cref="Acquire"/> would refuse is replaced by its hash.</param>
     public IDistributedLock CreateLock(string name) =>
-        new DistributedLockAdapter(this, _group, KeyLimits.Checked(name));
+        new DistributedLockAdapter(this, _group, KeyLimits.ValidOrHashed(name));
 
     /// <summary>
     /// Stops the renewals. All locks are lost at once, and are freed when they are disposed or expire.

@@ -7,6 +7,9 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
     /// <summary>A page ends with the entry that reaches this size.</summary>
     const int PageBytes = 1024 * 1024;
 
+    /// <summary>It ends earlier if its JSON would not fit into an answer of the group's default size.</summary>
+    const int EncodedPageBytes = 4 * 1000 * 1000;
+
     // For the row of a single put, which the table and the feed copy.
     readonly byte[] _buffer = new byte[4096];
 
@@ -20,10 +23,12 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
     {
         var range = WithPrefix(get.Prefix).From(get.From);
         List<KeyEntry> entries = [];
-        var bytes = 0L;
+        var (bytes, encoded) = (0L, 0L);
         foreach (var (key, row) in get.Before is null ? range : range.Before(get.Before))
         {
-            if (entries.Count == get.Limit || bytes >= PageBytes) return new KeyPage(entries, revision, key);
+            encoded += EncodedSizeOf(key, row.Length);
+            if (entries.Count == get.Limit || bytes >= PageBytes || encoded > EncodedPageBytes)
+                return new KeyPage(entries, revision, key);
             entries.Add(new StoredKey(row).At(key));
             bytes += SizeOf(key, new StoredKey(row));
         }
@@ -93,6 +98,10 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
 
     public void DeleteLeased(long lease, long revision) => TryWrite(
         [.. leased.Prefix(lease).Keys.Select(bound => new Write(bound.Key, Find(bound.Key), null))], revision);
+
+    /// <summary>An upper bound: the member names and numbers, the key with its escapes, and base64.</summary>
+    static long EncodedSizeOf(string key, int rowBytes) =>
+        200 + key.Sum(unit => unit is >= ' ' and <= '~' ? 2 : 6) + (rowBytes * 4L / 3);
 
     static long SizeOf(string key, StoredKey? stored) =>
         stored is null ? 0 : KeyLimits.SizeOf(key, stored.Value.Value.Length);
