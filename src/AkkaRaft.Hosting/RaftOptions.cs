@@ -70,6 +70,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.StateCheck" />
     public RaftStateCheckMode? StateCheck { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.StallTimeout" />
+    public TimeSpan? StallTimeout { get; set; }
+
     /// <inheritdoc cref="RaftSettings.StateCheckInterval" />
     public TimeSpan? StateCheckInterval { get; set; }
 

@@ -158,6 +158,25 @@ public sealed class Raft : IExtension
         }
     }
 
+    StateMachine.HandlerMarker? OpenMarker(RaftSettings settings)
+    {
+        if (string.IsNullOrWhiteSpace(settings.DataDir) || _setup.DataFolder is not null) return null;
+        // Nodes with journals in a database may share a data folder, which nothing has created yet.
+        var name = settings.JournalPluginId.Length > 0 ? $"running~{settings.ClusterId}~{settings.NodeId}" : "running";
+        try
+        {
+            var folder = GroupFolder.PathOf(settings.DataDir, settings.GroupId);
+            DurableFolder.Create(folder);
+            return new StateMachine.HandlerMarker(Path.Combine(folder, name));
+        }
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
+        {
+            _log.Warning("node {0}: cannot map the file that names the running handler: {1} The node works without "
+                + "it, but cannot name a handler that has crashed its process.", settings.NodeId, unusable.Message);
+            return null;
+        }
+    }
+
     PulseBook BeginPulses()
     {
         var pulses = new PulseBook(Address, _setup.Entropy());
@@ -171,6 +190,7 @@ public sealed class Raft : IExtension
     RaftGroup Start(Props stateMachine, RaftSettings settings, Actions.IOutboxSender outbox, NodeStores stores)
     {
         TraceFile? trace = null;
+        var marker = OpenMarker(settings);
         try
         {
             trace = OpenTrace(settings);
@@ -196,6 +216,7 @@ public sealed class Raft : IExtension
                 DataPlace = stores.Place,
                 Addresses = stores.Addresses,
                 Activity = activity,
+                Marker = marker,
                 OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Claim = stores.Claim,
@@ -206,13 +227,14 @@ public sealed class Raft : IExtension
                 Reads = _setup.Reads,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
-                new NodeFiles(trace, stores));
+                new NodeFiles(trace, marker, stores));
             GroupShutdown.Register(_system, group);
             return group;
         }
         catch
         {
             trace?.Dispose();
+            marker?.Dispose();
             stores.Dispose();
             throw;
         }

@@ -12,7 +12,7 @@ public static class Hunts
     /// <summary>With auto-join, in short runs: most of what can go wrong does so while the cluster forms.</summary>
     static readonly Faults Joins = Faults.Members.Plus(FaultKinds.Disk);
 
-    static readonly Faults LongJoins = Joins.Plus(Everywhere);
+    static readonly Faults LongJoins = WithOptIns(Joins);
 
     const string OnDisk = "-on-disk";
 
@@ -25,14 +25,14 @@ public static class Hunts
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
     {
         [nameof(Faults.Calm)] = Faults.Calm,
-        [nameof(Faults.Members)] = Faults.Members.Plus(Everywhere),
-        [nameof(Faults.Network)] = Faults.Network.Plus(Everywhere),
-        [nameof(Faults.Disk)] = Faults.Disk.Plus(Everywhere),
-        [nameof(Faults.Crashes)] = Faults.Crashes.Plus(Everywhere),
-        [nameof(Faults.Transfers)] = Faults.Transfers.Plus(Everywhere),
-        [nameof(Faults.Recoveries)] = Faults.Recoveries.Plus(Everywhere),
-        [nameof(Faults.Upgrades)] = Faults.Upgrades.Plus(Everywhere),
-        [nameof(Faults.All)] = Faults.All.Plus(Everywhere),
+        [nameof(Faults.Members)] = WithOptIns(Faults.Members),
+        [nameof(Faults.Network)] = WithOptIns(Faults.Network),
+        [nameof(Faults.Disk)] = WithOptIns(Faults.Disk),
+        [nameof(Faults.Crashes)] = WithOptIns(Faults.Crashes),
+        [nameof(Faults.Transfers)] = WithOptIns(Faults.Transfers),
+        [nameof(Faults.Recoveries)] = WithOptIns(Faults.Recoveries),
+        [nameof(Faults.Upgrades)] = WithOptIns(Faults.Upgrades),
+        [nameof(Faults.All)] = WithOptIns(Faults.All),
         [nameof(Joins)] = Joins,
         [nameof(LongJoins)] = LongJoins,
     };
@@ -53,6 +53,8 @@ public static class Hunts
         machine.EndsWith(OnDisk, StringComparison.Ordinal)
             ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
             : InMemory(machine, faults);
+
+    static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere).PlusMachineFaults(MachineFaults.All);
 
     static void MoveToDisk(Scenario cluster)
     {

@@ -22,7 +22,7 @@ internal static class NodeChecks
             EndsWithHost = true,
         });
         // Neither a restart nor less traffic would help.
-        Add("state", new NodeCheck(declared, WhyDiverged), HealthStatus.Degraded);
+        Add("state", new NodeCheck(declared, WhyStateIsUnhealthy), HealthStatus.Degraded);
         Add("actions", new NodeCheck(declared, WhyOperatorIsNeeded), HealthStatus.Degraded);
 
         void Add(string kind, NodeCheck check, HealthStatus onFailure = HealthStatus.Unhealthy) =>
@@ -35,11 +35,14 @@ internal static class NodeChecks
             ? $"Group {node.Settings.GroupId}: {string.Join(' ', all.Select(found => found.Verdict))}"
             : null;
 
-    static async Task<string?> WhyDiverged(RaftGroup? node, CancellationToken cancellationToken) =>
-        node is not null
-            && (await node.GetProgress(cancellationToken).NoContext()).Status.StateCheck.Divergence is { } found
-            ? $"In group {node.Settings.GroupId} {found}. {found.Advice}"
-            : null;
+    static async Task<string?> WhyStateIsUnhealthy(RaftGroup? node, CancellationToken cancellationToken) =>
+        node is null ? null : (await node.GetProgress(cancellationToken).NoContext()).Status switch
+        {
+            { Machine: { Trouble: { } trouble, Condition: not RaftMachineCondition.Diverged } } =>
+                $"Node {node.Settings.NodeId} of group {node.Settings.GroupId}: {trouble}",
+            { StateCheck.Divergence: { } found } => $"In group {node.Settings.GroupId} {found}. {found.Advice}",
+            _ => null,
+        };
 }
 
 /// <summary>Gives the reason why a node is not well, if there is one.</summary>

@@ -36,6 +36,12 @@ public sealed record RunCounters
     /// <summary>Times that a state machine was blocked.</summary>
     public long StateMachineStalls { get; set; }
 
+    /// <summary>State machines that hung until their process ended.</summary>
+    public long StateMachineHangs { get; set; }
+
+    /// <summary>Times that a handler was made to throw on one replica.</summary>
+    public long InjectedHandlerFailures { get; set; }
+
     /// <summary>Crashes of nodes.</summary>
     public long Crashes { get; set; }
 
@@ -175,6 +181,8 @@ public sealed record RunCounters
         OperationsUnknown += run.OperationsUnknown;
         LocalOperations += run.LocalOperations;
         StateMachineStalls += run.StateMachineStalls;
+        StateMachineHangs += run.StateMachineHangs;
+        InjectedHandlerFailures += run.InjectedHandlerFailures;
         Crashes += run.Crashes;
         Pauses += run.Pauses;
         ClientRestarts += run.ClientRestarts;
@@ -249,7 +257,8 @@ public sealed record RunCounters
         $"{Runs} runs, {VirtualTime.TotalSeconds:0} virtual s, {Messages} messages handled, {Elections} elections, "
         + $"{Rests} times quiescent, {Commits} commits, operations {OperationsDone} done {OperationsNotDone} not done "
         + $"{OperationsUnknown} unknown, {LocalOperations} in a node's process, {StateMachineStalls} state machine "
-        + $"stalls, {Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, {TransfersAsked} transfers "
+        + $"stalls, {StateMachineHangs} hangs, {InjectedHandlerFailures} injected handler failures, "
+        + $"{Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, {TransfersAsked} transfers "
         + $"asked {TransfersDone} done, {Reconfigurations} reconfigurations, {DisksWiped} disks wiped {WipedRefused} "
         + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "

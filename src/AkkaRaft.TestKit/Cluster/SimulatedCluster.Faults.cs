@@ -279,6 +279,50 @@ public sealed partial class SimulatedCluster
         if (Leader is { } leader) StallStateMachine(leader, duration);
     }
 
+    /// <summary>
+    /// Blocks a node's state machine until its process ends. After <see cref="EndFaults"/> an operator restarts the
+    /// process, but not while it leads other voters: it must hand over by itself.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void HangStateMachine(int node)
+    {
+        if (NodeAt(node) is not { Host.MachineStall: { Hung: null } stall, MachineActor: { } machine }) return;
+        _trace.Note(Now, $"n{node}", "state machine hangs");
+        _counters.StateMachineHangs++;
+        stall.Hung = ActorNames.Stable(machine);
+    }
+
+    /// <summary>
+    /// The next command handler on this node throws after it has made its writes, as a logger with a full disk would
+    /// make it. Does nothing to a machine without tables.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void FailNextHandler(int node) => NodeAt(node).Failure.IsArmed = true;
+
+    /// <returns>False if this command has failed so before: that would not be once, on one replica.</returns>
+    internal bool TryInjectFailure(SimulatedNode node, EntryId entry)
+    {
+        if (!_injectedFailures.Add(entry)) return false;
+        _trace.Note(Now, $"n{node.Number}", $"the handler of entry {entry} throws");
+        _counters.InjectedHandlerFailures++;
+        return true;
+    }
+
+    internal bool HasInjectedFailureAt(EntryId entry) => _injectedFailures.Contains(entry);
+
+    void RestartIfHung(SimulatedNode node)
+    {
+        if (node.Host?.MachineStall.Hung is null) return;
+        if (node.View.State is { Role: RaftRole.Leader, IsOnlyVoter: false })
+        {
+            Kernel.After(1.Seconds(), 0, null, () => RestartIfHung(node));
+            return;
+        }
+
+        Crash(node.Number);
+        Restart(node.Number);
+    }
+
     /// <summary>A client requests a leadership transfer (thesis 3.10). Does not wait for it.</summary>
     /// <param name="to">Null for the most up-to-date node.</param>
     /// <param name="client">Its number, from 1.</param>
@@ -401,8 +445,10 @@ public sealed partial class SimulatedCluster
             node.MessagesToCrashInInstall = null;
             node.FailsInstall = false;
             if (HasDataFolders) node.Disk.Data.Snapshots(GroupId).BeforeFailingReplace = null;
+            node.Failure.IsArmed = false;
             Resume(node.Number);
             Restart(node.Number);
+            RestartIfHung(node);
         }
     }
 

@@ -126,12 +126,13 @@ public sealed partial class SimulatedCluster
         foreach (var node in _nodes.Where(node => node.View.State is { IsMachineTaken: false })) Look(node);
     }
 
-    void Look(SimulatedNode node)
+    internal void Look(SimulatedNode node)
     {
         if (node.Host is null || !_snapshotPlaces.Contains(node.AppliedUpTo)
             || Fingerprints.Of(node, _options) is not { } state) return;
+        var index = node.AppliedUpTo;
         foreach (var invariant in node.History.Invariants)
-            invariant.OnState(node.View, node.AppliedUpTo, state, node.History.View);
+            node.Failure.Check(() => invariant.OnState(node.View, index, state, node.History.View));
     }
 
     void OnDeleted(SimulatedNode node, string persistenceId, long upTo)

@@ -59,7 +59,6 @@ public sealed partial class SimulatedCluster
         _history.View.Now = Now;
         foreach (var invariant in node.History.Invariants)
             invariant.OnApplied(node.View, entry, result, node.History.View);
-        Look(node);
     }
 
     internal void OnHandlerRuns(SimulatedNode node, CommandEntry entry)

@@ -27,6 +27,7 @@ public sealed partial class SimulatedCluster : IDisposable
     readonly SimulatedClient[] _clients;
     readonly TraceLog _trace = new(4096);
     readonly List<SimulatedHost> _clientHosts = [];
+    readonly HashSet<EntryId> _injectedFailures = [];
 
     SimulationFailedException? _failure;
     bool _isDisposed;
@@ -328,8 +329,9 @@ public sealed partial class SimulatedCluster : IDisposable
         {
             var own = Fingerprints.Of(node, _options);
             var differs = own?.DiffersFrom(leaders) == true;
-            isForGood = node.AppliedUpTo == leader.AppliedUpTo && (node.AppliedHash != leader.AppliedHash || differs);
-            if (node.AppliedUpTo != leader.AppliedUpTo || node.AppliedHash != leader.AppliedHash)
+            var resultsDiffer = node.AppliedHash != leader.AppliedHash && _injectedFailures.Count == 0;
+            isForGood = node.AppliedUpTo == leader.AppliedUpTo && (resultsDiffer || differs);
+            if (node.AppliedUpTo != leader.AppliedUpTo || resultsDiffer)
                 return $"The results of node {node.Number} are not those of node {leading}: its state machine is not "
                     + "deterministic.";
             if (differs)
@@ -389,7 +391,8 @@ public sealed partial class SimulatedCluster : IDisposable
     }
 
     IEnumerable<object> SessionsOf(SimulatedNode node) =>
-        node.Machine is { } machine ? Fingerprints.OfSections(machine, withResults: !node.MayFixHandlers) : [];
+        node.Machine is not { } machine ? []
+        : Fingerprints.OfSections(machine, withResults: !node.MayFixHandlers && _injectedFailures.Count == 0);
 
     SimulatedNode NodeAt(int number) => number >= 1 && number <= _nodes.Length
         ? _nodes[number - 1]

@@ -20,6 +20,9 @@ internal sealed class SimulatedNode : INodeObserver
     ProtocolTrace? _trace;
     bool _rests;
 
+    // While the invariants check an entry: the timers, outbox and feeds right after it.
+    AkkaRaft.Actions.ActionView? _checkedView;
+
     public SimulatedNode(SimulatedCluster cluster, int number, HostClock clock, SimulatedDisk disk)
     {
         _cluster = cluster;
@@ -31,7 +34,7 @@ internal sealed class SimulatedNode : INodeObserver
         View = new NodeView
         {
             Id = Id, Monotonic = () => clock.Monotonic,
-            LatestWall = () => clock.LatestUtc, Actions = () => Machine?.Replicated.View,
+            LatestWall = () => clock.LatestUtc, Actions = () => _checkedView ?? Machine?.Replicated.View,
         };
         _entropy = cluster.Random.For($"entropy of node {number}");
     }
@@ -91,6 +94,8 @@ internal sealed class SimulatedNode : INodeObserver
     /// Whether a command at which one release throws may be refused by the other, with the same state.
     /// </summary>
     public bool MayFixHandlers => _cluster.HasNextRelease && Machine!.Replica.HasTables;
+
+    public InjectedFailure Failure { get; } = new();
 
     /// <summary>Until a planned crash.</summary>
     public int? MessagesToCrash { get; set; }
@@ -232,6 +237,7 @@ internal sealed class SimulatedNode : INodeObserver
     public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects)
     {
         _cluster.OnInput(input);
+        if (input is Applied applied) Failure.OnApplied(applied.Index);
         if (core.State.Rest.IsResting && !_rests) _cluster.OnRests();
         _rests = core.State.Rest.IsResting;
         foreach (var effect in effects)
@@ -261,7 +267,9 @@ internal sealed class SimulatedNode : INodeObserver
             bytes = result switch
             {
                 null => default,
-                CommandFailure => MayFixHandlers ? StateMachineSafety.AnyResult : "the command failed"u8.ToArray(),
+                CommandFailure when MayFixHandlers || _cluster.HasInjectedFailureAt(entry.Id) =>
+                    StateMachineSafety.AnyResult,
+                CommandFailure => "the command failed"u8.ToArray(),
                 _ => _codec!.Encode(result, Formats.Newest).Bytes,
             };
         }
@@ -276,19 +284,35 @@ internal sealed class SimulatedNode : INodeObserver
         AppliedHash = StableHash.Mix(AppliedHash, (ulong)entry.Index.Value);
         foreach (var octet in MayFixHandlers ? [] : bytes.Span) AppliedHash = StableHash.Mix(AppliedHash, octet);
         History.Chains.Add(entry.Index, AppliedHash);
-        _cluster.OnApplied(this, entry, bytes);
+        var view = Machine!.Replicated.View;
+        Failure.Check(() =>
+        {
+            _checkedView = view;
+            _cluster.OnApplied(this, entry, bytes);
+            _checkedView = null;
+        });
+        _cluster.Look(this);
     }
 
     // From here its results must equal those of nodes that applied all entries.
     public void Restored(EntryId last)
     {
         if (IsFromReplacedMachine) return;
+        Failure.Discard();
         AppliedUpTo = last.Index;
         AppliedHash = History.Chains.At(last.Index);
         _cluster.OnRestored(this, last);
     }
 
-    public void HandlerRuns(CommandEntry entry) => _cluster.OnHandlerRuns(this, entry);
+    public void HandlerRuns(CommandEntry entry) => Failure.Check(() => _cluster.OnHandlerRuns(this, entry));
+
+    public void HandlerReturns(CommandEntry entry)
+    {
+        // An only voter decides alone that a command has failed, and its learners may have run it by then.
+        if (Failure is { IsArmed: true, Pending: null } && !IsFromReplacedMachine && Machine!.Replica.HasTables
+            && View.State is { IsOnlyVoter: false } or { Configuration.Members.Length: 1 }
+            && _cluster.TryInjectFailure(this, entry.Id)) throw Failure.At(entry.Index);
+    }
 
     static IActorRef RunningActor => InternalCurrentActorCellKeeper.Current!.Self;
 
@@ -300,6 +324,7 @@ internal sealed class SimulatedNode : INodeObserver
         Machine = machine;
         MachineActor = RunningActor;
         View.Machines++;
+        Failure.Discard();
         AppliedHash = 0;
         AppliedUpTo = LogIndex.Zero;
         return machine;

@@ -57,6 +57,13 @@ public sealed record Faults
     /// <summary>A copy with further kinds.</summary>
     /// <param name="kinds">The additional faults.</param>
     public Faults Plus(FaultKinds kinds) => With(Kinds | kinds);
+
+    /// <summary>The faults of state machines that a run may have.</summary>
+    public MachineFaults Machines { get; private init; }
+
+    /// <summary>A copy with further faults of state machines.</summary>
+    /// <param name="faults">The additional faults.</param>
+    public Faults PlusMachineFaults(MachineFaults faults) => this with { Machines = Machines | faults };
 }
 
 /// <summary>Kinds of faults.</summary>

@@ -16,7 +16,10 @@ internal sealed class MachineStall(SimulatedHost host)
     string? _machine;
     TimeSpan? _until;
 
-    public bool Blocks(string actor) => _until is not null && actor == _machine;
+    /// <summary>The machine that never runs again in this process; null if none.</summary>
+    public string? Hung { get; set; }
+
+    public bool Blocks(string actor) => actor == Hung || (_until is not null && actor == _machine);
 
     /// <summary>A machine that replaces this one is another actor, and runs.</summary>
     public void Begin(string machine, TimeSpan duration)
@@ -32,7 +35,10 @@ internal sealed class MachineStall(SimulatedHost host)
         });
     }
 
-    public void Hold(Job job) => _held.Add(job);
+    public void Hold(string actor, Job job)
+    {
+        if (actor != Hung) _held.Add(job);
+    }
 
     public void OnCommands()
     {

@@ -22,7 +22,7 @@ internal sealed class SimulationExecutor(string id, SimulatedHost host) : Execut
         var queue = (run as Mailbox)?.MessageQueue as SimulationQueue;
         var key = queue?.Key ?? host.NextTaskKey();
         if (queue is not null && host.MachineStall.Blocks(queue.Actor))
-            host.MachineStall.Hold(new Job(host, key, run.Run));
+            host.MachineStall.Hold(queue.Actor, new Job(host, key, run.Run));
         else host.Kernel.Ready(host, key, run.Run);
     }
 

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>What the application in a node's process does: it calls the group, and its handlers are slow.</summary>
+/// <summary>What the application in a node's process does: it calls the group, and its handlers fail.</summary>
 internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int clients, TimeSpan duration)
 {
     /// <summary>Each list is an episode. The swarm draws each kind for half of the seeds.</summary>
@@ -15,6 +15,37 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
         {
             foreach (var at in Times(1.Seconds(), 8.Seconds())) yield return [Stall(at)];
         }
+    }
+
+    /// <inheritdoc cref="Plan(FaultKinds)" />
+    public IEnumerable<IReadOnlyList<PlannedAction>> Plan(MachineFaults faults)
+    {
+        if (random.Chance(0.5) && faults.HasFlag(MachineFaults.HandlerThrowsOnce))
+        {
+            foreach (var at in Times(300.Milliseconds(), 4.Seconds()))
+                yield return [AtAnyNode(at, nameof(SimulatedCluster.FailNextHandler), of => of.FailNextHandler)];
+        }
+
+        if (random.Chance(0.5) && faults.HasFlag(MachineFaults.Hang))
+        {
+            foreach (var at in Times(1.Seconds(), 15.Seconds()))
+                yield return [AtAnyNode(at, nameof(SimulatedCluster.HangStateMachine), of => of.HangStateMachine)];
+        }
+    }
+
+    /// <summary>With the default timeout, few hangs would be noticed while other faults are still on.</summary>
+    public static IEnumerable<PlannedSetting> Settings(ulong seed, MachineFaults faults) =>
+        faults.HasFlag(MachineFaults.Hang) && new SimulationRandom(seed, "stall settings").Chance(0.7)
+            ? [new("WithStallTimeout(500.Milliseconds())", s => s.WithStallTimeout(500.Milliseconds()))]
+            : [];
+
+    PlannedAction AtAnyNode(TimeSpan at, string method, Func<SimulatedCluster, Action<int>> fault)
+    {
+        var node = random.Between(1, nodes);
+        return random.Chance(0.4)
+            ? new PlannedAction(at, $"cluster.{method}(cluster.Leader ?? 1);",
+                cluster => fault(cluster)(cluster.Leader ?? 1))
+            : new PlannedAction(at, $"cluster.{method}({node});", cluster => fault(cluster)(node)) { Nodes = [node] };
     }
 
     // Mostly to the leader: only there do commands stay within the process.

@@ -11,6 +11,7 @@ internal sealed class FaultPlanner
     readonly ApplicationPlanner _application;
     readonly CorruptionPlanner _corruption;
     readonly FaultKinds _kinds;
+    readonly MachineFaults _machines;
     readonly int _nodes;
     readonly int _clients;
     readonly TimeSpan _duration;
@@ -34,6 +35,7 @@ internal sealed class FaultPlanner
         _application = new ApplicationPlanner(new SimulationRandom(seed, "application"), nodes, clients, duration);
         _corruption = new CorruptionPlanner(new SimulationRandom(seed, "corruption"), nodes, duration);
         _kinds = Swarm(faults.Kinds);
+        _machines = faults.Machines;
         _good = [.. Enumerable.Range(0, nodes + 1).Select(_ => DrawGoodDisk())];
     }
 
@@ -52,6 +54,7 @@ internal sealed class FaultPlanner
         PlanUpgrades();
         AddEpisodes(_application.Plan(_kinds));
         AddEpisodes(_corruption.Plan(_kinds));
+        AddEpisodes(_application.Plan(_machines));
         return _actions;
     }
 

@@ -100,6 +100,11 @@ public static class StatusJson
                 ["outbox_full"] = status.Actions.IsOutboxFull,
                 ["changes"] = status.Actions.Changes,
             },
+            ["machine"] = new JsonObject
+            {
+                ["condition"] = Name(status.Machine.Condition),
+                ["trouble"] = status.Machine.Trouble,
+            },
             ["state_check"] = new JsonObject
             {
                 ["checked_at"] = status.StateCheck.CheckedAt.Value,

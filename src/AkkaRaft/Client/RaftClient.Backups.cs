@@ -91,8 +91,8 @@ public sealed partial class RaftClient
             var (node, address) = places.Dequeue();
             try
             {
-                var ready = await AskForBackup(node, address, mayWait: places.Count == 0, progress, until,
-                    cancellation).NoContext();
+                var ready = await AskForBackup(node, address, mayWait: places.Count == 0,
+                    isForAnyNode: options.From is null, progress, until, cancellation).NoContext();
                 if (ready.Outcome == BackupOutcome.NoSnapshots) throw BackupErrors.NoSnapshots(node);
                 if (ready.Outcome != BackupOutcome.Ready)
                 {
@@ -144,15 +144,15 @@ public sealed partial class RaftClient
     /// Asks until the node has a snapshot, or cannot have one. A node at work says so every second or so.
     /// </summary>
     async Task<BackupReply> AskForBackup(
-        NodeId node, NodeAddress address, bool mayWait, IProgress<RaftBackupProgress>? progress, TimeSpan until,
-        CancellationToken cancellation)
+        NodeId node, NodeAddress address, bool mayWait, bool isForAnyNode, IProgress<RaftBackupProgress>? progress,
+        TimeSpan until, CancellationToken cancellation)
     {
         var request = Interlocked.Increment(ref _lastBackupRequest);
         while (true)
         {
             progress?.Report(new RaftBackupProgress(node, 0, 0));
             var reply = await Begin((limit, deadline) => new BackupOperation(node, address, request, mayWait, limit,
-                deadline), Left(UntilOfStep(until)), cancellation).NoContext();
+                deadline) { IsForAnyNode = isForAnyNode }, Left(UntilOfStep(until)), cancellation).NoContext();
             if (reply.Outcome != BackupOutcome.Working || _intake.Now >= until) return reply;
         }
     }

@@ -45,6 +45,9 @@ internal sealed record CoreOptions
 
     public long MaxPendingProposalBytes { get; init; } = 32 * 1024 * 1024;
 
+    /// <summary>A follower that keeps up has about as much unapplied as its leader has pending.</summary>
+    public double MaxUnappliedBytes => 2.0 * MaxPendingProposalBytes;
+
     public int MaxPendingReads { get; init; } = 20_000;
 
     /// <summary>The most entries that are with the state machine at one time.</summary>

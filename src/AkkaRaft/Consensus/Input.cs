@@ -60,6 +60,8 @@ internal sealed record Applied(LogIndex Index) : Input
     public long StateBytes { get; init; }
 }
 
+internal sealed record MachineChanged(RaftMachineCondition Condition) : Input;
+
 /// <summary>Answers <see cref="TakeSnapshot"/>: the snapshot is durable.</summary>
 internal sealed record SnapshotStored(StoredSnapshot Snapshot) : Input;
 
@@ -97,7 +99,7 @@ internal sealed record MachineRestored(LogIndex Index) : Input;
 /// <summary>Thesis 3.10. Without a target the leader chooses. Ends with <see cref="TransferEnded"/>.</summary>
 internal sealed record TransferLeadership(long RequestId, NodeId? To) : Input
 {
-    /// <summary>The id when nobody asked: the leader has no vote any more.</summary>
+    /// <summary>The id when nobody asked: the leader has no vote any more, or no healthy machine.</summary>
     public const long ByItself = 0;
 }
 

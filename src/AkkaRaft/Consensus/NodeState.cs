@@ -26,6 +26,7 @@ internal sealed class NodeState
         Configurations.OnAppended(new AppendToLog(0, mark.Last,
             [.. Log.Landmarks().Where(entry => entry.Index > mark.Last.Index)]));
         SnapshotShare = Random.Fraction();
+        Backlog = new ApplyBacklog(Log, Applied);
         Now = now;
         LastTick = ElectionTimerStarted = now.Monotonic;
         CampaignRound = (long)(Random.Next() >> 2);
@@ -148,6 +149,14 @@ internal sealed class NodeState
     public LogIndex Applying { get; set; }
 
     public LogIndex Applied { get; set; }
+
+    public ApplyBacklog Backlog { get; }
+
+    /// <summary>No rule of Raft's safety reads it.</summary>
+    public RaftMachineCondition Machine { get; set; }
+
+    /// <summary>Whether the state may lack acknowledged writes.</summary>
+    public bool IsStateSuspect => Machine is RaftMachineCondition.InDoubt or RaftMachineCondition.Diverged;
 
     // ----- Reads (thesis 6.4) -----
 

@@ -43,6 +43,9 @@ internal sealed class RaftCore
             case Applied applied:
                 MachineFeed.OnApplied(_node, applied, effects);
                 break;
+            case MachineChanged machine:
+                _node.Machine = machine.Condition;
+                break;
             case SnapshotStored taken:
                 SnapshotTaking.OnTaken(_node, taken.Snapshot, effects);
                 break;

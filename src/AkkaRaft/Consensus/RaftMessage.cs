@@ -112,6 +112,11 @@ internal sealed record AppendEntriesReply(
     /// <summary>The id of the follower's repair (<see cref="Repairing"/>); 0 for none.</summary>
     public ulong Repair { get; init; }
 
+    public RaftMachineCondition Machine { get; init; }
+
+    /// <inheritdoc cref="ApplyBacklog.IsFull" />
+    public bool IsFull { get; init; }
+
     public static AppendEntriesReply Accepted(NodeId from, Term term, long round, LogIndex match, LogIndex verified) =>
         new(from, term, AppendOutcome.Accepted, round, match, verified, EntryId.Zero, EntryId.Zero);
 

@@ -61,6 +61,10 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public IEnumerable<Measurement<int>> Diverged => [new(HasDiverged() ? 1 : 0, _node)];
 
+    public Func<bool> IsMachineUnhealthy { get; init; } = () => false;
+
+    public IEnumerable<Measurement<int>> MachineUnhealthy => [new(IsMachineUnhealthy() ? 1 : 0, _node)];
+
     public StorageStall Stall { get; } = new();
 
     /// <summary>The node's monotonic clock; listeners' threads read it.</summary>

@@ -49,6 +49,10 @@ internal static class RaftMeter
         () => OfAll(node => node.Diverged), "{node}",
         "1 while a node knows that replicas of its group differ, else 0.");
 
+    public static readonly ObservableGauge<int> MachineUnhealthy = Meter.CreateObservableGauge<int>(
+        "akkaraft.machine.unhealthy", () => OfAll(node => node.MachineUnhealthy), "{node}",
+        "1 while a node reports a problem with its state machine, else 0.");
+
     public static readonly ObservableGauge<long> Timers = Meter.CreateObservableGauge("akkaraft.timers",
         () => OfAll(node => node.Timers), "{timer}", "The timers of a node's state machine, by state.");
 

@@ -19,6 +19,7 @@ internal sealed class ActiveNode
     readonly Effects _effects = new();
     readonly LogLookahead _lookahead;
     readonly LargeRequests _large;
+    readonly MachineHealth _health;
 
     // When the current step began. Reads that it refuses then wait here.
     bool _wasTransferring;
@@ -65,6 +66,7 @@ internal sealed class ActiveNode
         {
             WhyNotYet = Upgrades.WhyNotYet,
             OnLarge = _large.Begin,
+            IsStateSuspect = () => State.IsStateSuspect,
             IsOutboxFull = () => context.Machine.Actions.Outbox.IsFullUnder(settings),
             Lent = new LentAnswers(settings.MaxInflightAnswerBytes, (long)(State.Seed >> 66), () => Now),
             Metrics = context.Metrics,
@@ -72,6 +74,11 @@ internal sealed class ActiveNode
         };
         Fragments = new FragmentFeed(context, this);
         Failures = new CommandFailures(context, this);
+        Confirmations = new FailureConfirmations(context, this);
+        Witness = new FailureWitness(context, this);
+        Doubt = new StateDoubt(context, this);
+        Gate = new OutputGate(context, this);
+        _health = new MachineHealth(context, this);
         ExtraSnapshots = new ExtraSnapshots(context, this);
         Checks = new StateChecks(context, this, ready.Admitted.Machine);
         Digests = new ReplicaDigests(context, this);
@@ -127,6 +134,14 @@ internal sealed class ActiveNode
     public FragmentFeed Fragments { get; }
 
     public CommandFailures Failures { get; }
+
+    public FailureConfirmations Confirmations { get; }
+
+    public FailureWitness Witness { get; }
+
+    public StateDoubt Doubt { get; }
+
+    public OutputGate Gate { get; }
 
     public ExtraSnapshots ExtraSnapshots { get; }
 
@@ -202,6 +217,8 @@ internal sealed class ActiveNode
         _large.OnTick();
         Requests.Lent.OnTick();
         Failures.OnTick();
+        Confirmations.OnTick();
+        _health.OnTick();
         ExtraSnapshots.OnTick();
         Checks.OnTick();
         Resync.OnTick();
@@ -232,11 +249,8 @@ internal sealed class ActiveNode
             case Discovered found:
                 AutoJoin.OnDiscovered(found.Addresses);
                 break;
-            case EntriesApplied applied when sender.Equals(Children.Machine):
-                OnApplied(applied);
-                break;
-            case QueriesAnswered answered when sender.Equals(Children.Machine):
-                Clients.OnAnswered(answered);
+            case EntriesApplied or QueriesAnswered or WriteSnapshot when sender.Equals(Children.Machine):
+                Gate.Add(message);
                 break;
             case IClientBatch batch:
                 Clients.OnRequests(batch, sender);
@@ -275,6 +289,12 @@ internal sealed class ActiveNode
                 break;
             case VerifyRequest request:
                 Checks.OnRequest(request, sender);
+                break;
+            case OutcomeRequest request:
+                Witness.OnRequest(request);
+                break;
+            case OutcomeReply reply:
+                Confirmations.OnReply(reply);
                 break;
             case DigestRequest request:
                 Digests.OnRequest(request.Range, sender);
@@ -315,6 +335,10 @@ internal sealed class ActiveNode
     /// <summary>Runs after each message: the work that must not run within a step of the core.</summary>
     public void Settle()
     {
+        Confirmations.Settle();
+        _health.Settle();
+        Gate.Settle();
+        Witness.Settle();
         Backups.Settle();
         Transfers.Settle();
         Failures.Settle();
@@ -356,7 +380,7 @@ internal sealed class ActiveNode
         if (_context.Options.Claim.IsCurrent) Peers.Send(to, message, Now, _context.Self, Upgrades.SharedFormat);
     }
 
-    void OnApplied(EntriesApplied applied)
+    public void OnApplied(EntriesApplied applied)
     {
         Agreement.Agreed = applied.Agreed;
         Requests.OnApplied(Failures.OnApplied(applied), Now);
@@ -366,6 +390,8 @@ internal sealed class ActiveNode
         ExtraSnapshots.OnApplied(applied);
         Checks.OnApplied(applied);
         Digests.OnApplied(applied);
+        Doubt.OnEqualAt(applied.Check.EqualAt);
+        _health.Settle();
     }
 
     void OnWritten(Written written)

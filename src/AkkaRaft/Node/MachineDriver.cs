@@ -18,6 +18,15 @@ internal sealed class MachineDriver(NodeContext context)
     const int MaxEntriesAtOnce = 2048;
 
     readonly List<RunQuery> _queries = [];
+    int _sent;
+
+    /// <summary>Of the present machine.</summary>
+    public MachineActivity Activity { get; private set; } = new();
+
+    public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
+
+    /// <summary>It stays while the node starts over. Metrics read it on other threads.</summary>
+    public RaftMachineStatus Status { get; set; } = RaftMachineStatus.Healthy;
 
     /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
     public int Version { get; set; }
@@ -38,10 +47,12 @@ internal sealed class MachineDriver(NodeContext context)
     {
         // A replay may come to another state, so readers must not get the old one.
         Actions = ActionView.Empty;
+        (Activity, _sent) = (new MachineActivity(context.Options.Marker), 0);
         context.Children.OpenMachine().Tell(new StartMachine(context.Options.Codec)
         {
             Observer = context.Options.Observer,
             Time = context.Options.Time,
+            Activity = Activity,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
             TablesOnDisk = context.Settings.TableStore == RaftTableStore.Disk,
         }, context.Self);
@@ -87,8 +98,8 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Apply(CommittedEntry[] entries)
     {
-        if (entries.Length <= MaxEntriesAtOnce) Machine.Tell(new ApplyEntries(entries));
-        else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Machine.Tell(new ApplyEntries(some));
+        if (entries.Length <= MaxEntriesAtOnce) Send(new ApplyEntries(entries));
+        else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Send(new ApplyEntries(some));
     }
 
     /// <summary>The query waits for <see cref="RunQueries"/>.</summary>
@@ -97,11 +108,11 @@ internal sealed class MachineDriver(NodeContext context)
     public void RunQueries()
     {
         if (_queries.Count == 0) return;
-        foreach (var some in _queries.Chunk(MaxQueriesAtOnce)) Machine.Tell(new RunQueries(some));
+        foreach (var some in _queries.Chunk(MaxQueriesAtOnce)) Send(new RunQueries(some));
         _queries.Clear();
     }
 
-    public void Capture(SnapshotMark at) => Machine.Tell(new CaptureSnapshot(at));
+    public void Capture(SnapshotMark at) => Send(new CaptureSnapshot(at));
 
     /// <param name="snapshot">What to restore.</param>
     /// <param name="coming">The transfer, if the snapshot is still being received.</param>
@@ -117,5 +128,11 @@ internal sealed class MachineDriver(NodeContext context)
         Store.Tell(new EndReading(Machine, null));
         context.Children.GiveUpMachine();
         Start();
+    }
+
+    void Send(object work)
+    {
+        _sent++;
+        Machine.Tell(work);
     }
 }

@@ -26,6 +26,7 @@ internal sealed class NodeContext
             Clock = () => options.Time.GetElapsedTime(0),
             CorruptionsFound = () => Repairs.Faults,
             Actions = () => Machine.ActionStatus,
+            IsMachineUnhealthy = () => Machine.Status.Trouble is not null,
             HasDiverged = () => Machine.Check.Divergence is not null,
         };
         Traced = new TracedCommands(Settings, () => Now);
@@ -84,6 +85,8 @@ internal sealed class NodeContext
 
     /// <summary>What was known to be committed when the node last started over to replay its log.</summary>
     public EntryId KnownCommitted { get; set; } = EntryId.Zero;
+
+    public ReplayHistory Replays { get; } = new();
 
     /// <summary>How the last resync ended. One that succeeds makes the node start over.</summary>
     public Protocol.ResyncReply? LastResync { get; set; }

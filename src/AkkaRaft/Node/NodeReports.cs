@@ -19,6 +19,7 @@ internal sealed class NodeReports(NodeContext context, JournalTrouble trouble)
             Uptime = now.Monotonic - context.StartedAt.Monotonic,
             Release = new RaftReleaseStatus(RaftReleaseStatus.Current, Formats.Newest, context.Machine.Version),
             StateCheck = context.Machine.Check,
+            Machine = context.Machine.Status,
             Actions = context.Machine.ActionStatus,
             Snapshot = status.Snapshot with { Trouble = context.SnapshotTrouble },
             Journal = trouble.AddTo((node?.Latency ?? new JournalLatency()).StatusAt(now.Monotonic), now.Monotonic),

@@ -56,7 +56,13 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     {
         base.PreStart();
         RaftMeter.Add(_context.Metrics);
-        OpenChildren();
+        if (_options.Marker is { LastCrash: { } crash } marker)
+            _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
+                _settings.NodeId, crash);
+        // Loggers are asynchronous, and the replay is about to end this process too.
+        if (_options.Marker is { IsRepeated: true })
+            SetTimer(ReopenTimer, ReopenJournals.Instance, TimeSpan.FromSeconds(1), repeat: false);
+        else OpenChildren();
     }
 
     // A node that throws skips LeaveProtocol.
@@ -124,6 +130,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
             return OnJournalFailed(new NodeFault(JournalKind.Snapshots, FaultType.Transient,
                 "it cannot flush its tables"));
         node.Settle();
+        if (node.Doubt.WhyReplay() is { } doubt) return Replay(node, doubt);
         var shown = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;

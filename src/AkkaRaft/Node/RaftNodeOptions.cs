@@ -48,6 +48,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Whoever answers for the node when it has stopped has it, too.</summary>
     public NodeActivity Activity { get; init; } = new();
 
+    /// <summary>Null without a data folder.</summary>
+    public StateMachine.HandlerMarker? Marker { get; init; }
+
     /// <summary>Moves of members while there was no leader.</summary>
     public AddressFile? Addresses { get; init; }
 

@@ -9,7 +9,15 @@ namespace AkkaRaft.Node;
 /// <summary>Snapshots (Raft 7): the core decides, the machine makes and restores them, the store keeps them.</summary>
 internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
 {
+    static readonly TimeSpan Overdue = TimeSpan.FromMinutes(10);
+
     TimeSpan _takingSince;
+
+    /// <summary>The application's code also runs while a snapshot is written, and may hang there.</summary>
+    public string? Trouble => node.State.Taking is { } at && context.Now.Monotonic - _takingSince >= Overdue
+        ? $"the snapshot at index {at.Last.Index} has not finished for {Diagnosis.In(Overdue)}, and the log grows "
+        + "meanwhile. Check the disk, and that the state machine's snapshot stream and serializers do not hang."
+        : null;
 
     public void Execute(Effect effect)
     {
@@ -23,8 +31,8 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
                 context.Children.LogJournal.Tell(new Write(compact));
                 break;
             case TakeSnapshot take:
-                if (node.Resync.HoldsBack(take.At)) break;
                 _takingSince = context.Now.Monotonic;
+                if (node.Resync.HoldsBack(take.At)) break;
                 context.Machine.Capture(take.At);
                 break;
             case RestoreMachine restore:
@@ -50,9 +58,6 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
     {
         switch (message)
         {
-            case WriteSnapshot captured when sender.Equals(context.Children.Machine):
-                context.Children.SnapshotStore.Tell(captured);
-                return true;
             case SnapshotNotCaptured failed when sender.Equals(context.Children.Machine):
                 context.Log.Error(failed.Cause,
                     "node {0}: its state machine could not take a snapshot at {1} ({2}); the node "
@@ -64,6 +69,8 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node)
                 node.Step(new SnapshotNotStored(failed.At));
                 return true;
             case SnapshotRestored restored when sender.Equals(context.Children.Machine):
+                node.Doubt.OnRestored();
+                node.Witness.OnApplied(restored.Last.Index, null);
                 node.Agreement.Agreed = restored.Agreed;
                 node.Checks.Learn(restored.Check);
                 node.Actions.OnApplied(restored.Actions);

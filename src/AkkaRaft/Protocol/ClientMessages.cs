@@ -70,6 +70,9 @@ internal sealed record QueryTerms(ReadConsistency Consistency)
     /// <summary>The node may answer though it does not lead.</summary>
     public bool AnyNode { get; init; }
 
+    public bool AcceptsAnyState =>
+        Consistency == ReadConsistency.Local && MinIndex == LogIndex.Zero && MaxStaleness is null;
+
     /// <summary>Local: the state machine must have applied this.</summary>
     public LogIndex MinIndex { get; init; }
 

@@ -72,6 +72,7 @@ public sealed partial class RaftSettings
         OnHandlerError = reader.Parsed(SettingKeys.OnHandlerError, ParseWord<RaftHandlerError>, default);
         TableStore = reader.Parsed(SettingKeys.TableStore, ParseWord<RaftTableStore>, default);
         StateCheck = reader.Parsed(SettingKeys.StateCheck, ParseWord<RaftStateCheckMode>, default);
+        StallTimeout = reader.Time(SettingKeys.StallTimeout);
         StateCheckInterval = reader.Time(SettingKeys.StateCheckInterval);
         OutboxMaxMessages = reader.Count(SettingKeys.OutboxMaxMessages);
         OutboxMaxBytes = reader.LongBytes(SettingKeys.OutboxMaxBytes);

@@ -71,6 +71,10 @@ public sealed partial class RaftSettings
     public RaftSettings WithStateCheck(RaftStateCheckMode value) =>
         With(SettingKeys.StateCheck, copy => copy.StateCheck = value);
 
+    /// <inheritdoc cref="StallTimeout" />
+    public RaftSettings WithStallTimeout(TimeSpan value) =>
+        With(SettingKeys.StallTimeout, copy => copy.StallTimeout = value);
+
     /// <inheritdoc cref="StateCheckInterval" />
     public RaftSettings WithStateCheckInterval(TimeSpan value) =>
         With(SettingKeys.StateCheckInterval, copy => copy.StateCheckInterval = value);

@@ -92,6 +92,12 @@ public sealed partial class RaftSettings
     /// <summary>Where this node keeps the state machine's tables. Default: in memory.</summary>
     public RaftTableStore TableStore { get; private set; }
 
+    /// <summary>
+    /// A state machine whose handler has not returned for so long is reported as stalled. A leader hands over after
+    /// twice this time. Default 5 s.
+    /// </summary>
+    public TimeSpan StallTimeout { get; private set; }
+
     /// <summary>Whether the replicas compare their states in the background. Default: for tables.</summary>
     public RaftStateCheckMode StateCheck { get; private set; }
 

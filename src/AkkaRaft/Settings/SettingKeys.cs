@@ -21,6 +21,7 @@ internal static class SettingKeys
     public const string OnHandlerError = "on-handler-error";
     public const string TableStore = "table-store";
     public const string StateCheck = "state-check";
+    public const string StallTimeout = "stall-timeout";
     public const string StateCheckInterval = "state-check-interval";
     public const string OutboxMaxMessages = "outbox.max-messages";
     public const string OutboxMaxBytes = "outbox.max-bytes";

@@ -146,6 +146,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckTime(SettingKeys.ReplaceAfter, settings.ReplaceAfter);
         CheckTime(SettingKeys.RestAfter, settings.RestAfter);
         CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
+        CheckTime(SettingKeys.StallTimeout, settings.StallTimeout);
         CheckTime(SettingKeys.StateCheckInterval, settings.StateCheckInterval);
         CheckTime(SettingKeys.OutboxTimeout, settings.OutboxTimeout);
         CheckTime(SettingKeys.OutboxBackoffMin, settings.OutboxBackoffMin);

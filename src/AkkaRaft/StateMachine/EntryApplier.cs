@@ -31,6 +31,8 @@ internal sealed class EntryApplier(
 
     public Tables.DiskTables? Disk { get; init; }
 
+    public required MachineActivity Activity { get; init; }
+
     public RecentWrites Writes { get; } = new();
 
     /// <summary>After a fault the state is of no use any more.</summary>
@@ -59,6 +61,7 @@ internal sealed class EntryApplier(
             Invariant.Broken($"the state machine has applied up to {state.Applied} and is given entry {entry.Id}; "
                 + "indexes must be consecutive");
 
+        Activity.Begin(MachineWork.Entry, entry.Index.Value);
         state.Advance(entry);
         object? result = null;
         var ended = entry switch
@@ -175,10 +178,12 @@ internal sealed class EntryApplier(
         Exception? thrown = null;
         _output.LastRun = entry.Index;
         scope.Begin(entry, state);
+        Activity.Begin(MachineWork.Command, entry.Index.Value, command.GetType());
         Observer?.HandlerRuns(entry);
         try
         {
             result = handler(command);
+            Observer?.HandlerReturns(entry);
         }
         catch (Exception cause)
         {
@@ -195,7 +200,7 @@ internal sealed class EntryApplier(
         if (form is { Form: Proto.SnapshotForm.Tables } && TypedResults.WhyAsync(result) is { } why)
             thrown = new InvalidOperationException($"The command failed: {why}.");
         if ((scope.Fault ?? thrown) is { } failure) return Fail(entry, command.GetType(), form, failure);
-        if (form?.Commit() == true) Writes.Note(entry.Index, hasWritten: true);
+        if (form?.Commit() != false) Writes.Note(entry.Index, hasWritten: true);
         if (actions.Commit()) Writes.Note(entry.Index, hasWritten: true);
         return result;
     }

@@ -25,8 +25,8 @@ internal interface IUserState
     ComparableState? Compare(IPayloadCodec codec) => null;
 
     /// <summary>Keeps what the handler that just ran has changed.</summary>
-    /// <returns>Whether it is known to have changed something.</returns>
-    bool Commit() => false;
+    /// <returns>Whether it may have changed something.</returns>
+    bool Commit() => true;
 
     /// <summary>Undoes what the handler that just threw has changed, if this form can.</summary>
     bool TryRollBack() => false;

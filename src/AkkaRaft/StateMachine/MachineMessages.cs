@@ -21,6 +21,8 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
     public bool FailsCommands { get; init; }
 
     public bool TablesOnDisk { get; init; }
+
+    public MachineActivity Activity { get; init; } = new();
 }
 
 /// <summary>Machine to node. The node refuses other commands before they enter the log.</summary>
@@ -90,6 +92,8 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public bool HasShrunk { get; init; }
 
     public ApplyOutput? Output { get; init; }
+
+    public RecentWrites? Writes { get; init; }
 
     public ActionView Actions { get; init; } = ActionView.Empty;
 }

@@ -32,6 +32,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     readonly CancellationTokenSource _stopped = new();
     readonly HandlerWait _wait = new();
     Replica? _replica;
+    MachineActivity _activity = new();
     TimeProvider _time = TimeProvider.System;
     bool _hasWarnedOfPause;
 
@@ -222,25 +223,28 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
         finally
         {
+            // A restore continues as a task.
+            if (message is not RestoreSnapshot) _activity.End();
             _wait.End();
         }
     }
 
     void Handle(object message)
     {
+        if (message is ApplyEntries or RunQueries or CaptureSnapshot) _activity.OnTaken();
         switch (message)
         {
             case ApplyEntries apply:
                 Apply(apply);
                 break;
             case RunQueries { Queries: var queries }:
-                var answered = new QueriesAnswered([.. queries.Select(Replica.Queries.Answer)]);
+                var answered = new QueriesAnswered([.. queries.Select(Answer)]);
                 Replica.Settle();
                 Sender.Tell(answered);
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
-                _time = start.Time;
+                (_time, _activity) = (start.Time, start.Activity);
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
@@ -257,8 +261,15 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
     }
 
+    QueryAnswered Answer(RunQuery query)
+    {
+        _activity.Begin(MachineWork.Query, query.ReadId, query.Query.GetType());
+        return Replica.Queries.Answer(query);
+    }
+
     void Take(object message)
     {
+        _activity.Begin(MachineWork.Message, 0, message.GetType());
         try
         {
             OnMessage(message);
@@ -307,6 +318,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             StateBytes = Replica.Form?.Bytes,
             HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,
+            Writes = Replica.Entries.Writes,
         });
     }
 
@@ -315,6 +327,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     object Capture(SnapshotMark at)
     {
         Invariant.Holds(at.Last.Index == Replicated.Applied);
+        _activity.Begin(MachineWork.Snapshot, at.Last.Index.Value);
         try
         {
             var began = _time.GetTimestamp();
@@ -341,9 +354,15 @@ public abstract partial class RaftStateMachine : UntypedActor
         var last = restore.Snapshot.Last;
         var self = Self;
         PiecesRead? read = null;
-        var reader = new SnapshotReader(restore.Snapshot, async offset => (read = await restore.Store.Ask<PiecesRead>(
-            new ReadPiece(self, last, offset), Timeout.InfiniteTimeSpan, _stopped.Token)).Pieces)
-            { OnDisk = () => read?.Tables };
+        var reader = new SnapshotReader(restore.Snapshot, async offset =>
+        {
+            // The wait for the disk or the leader is not the application's.
+            _activity.End();
+            read = await restore.Store.Ask<PiecesRead>(
+                new ReadPiece(self, last, offset), Timeout.InfiniteTimeSpan, _stopped.Token);
+            _activity.Begin(MachineWork.Restore, last.Index.Value);
+            return read.Pieces;
+        }) { OnDisk = () => read?.Tables };
         try
         {
             await Replica.Restore(reader, last);
@@ -365,6 +384,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 + $"{cause.Message} {SnapshotErrors.WaysOutOf(cause)}", cause);
         }
 
+        _activity.End();
         Replica.Settle();
         restore.Store.Tell(new EndReading(self, last), self);
         node.Tell(new SnapshotRestored(last)

@@ -3,9 +3,13 @@ using System.Collections;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Which of the last commands changed this replica's tables. A failure record follows its commands by about as many
+/// Which of the last commands changed this replica's state. A failure record follows its commands by about as many
 /// entries as a leader lets wait, so a short memory answers nearly all.
 /// </summary>
+/// <remarks>
+/// The node also reads it, on its own thread, for commands that the machine has reported as applied. Their bits do not
+/// change until the ring wraps around, so the node passes the last index that it has given to the machine as "now".
+/// </remarks>
 internal sealed class RecentWrites
 {
     const int Entries = 1 << 16;

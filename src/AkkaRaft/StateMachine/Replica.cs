@@ -22,7 +22,10 @@ internal sealed class Replica
         if (start.TablesOnDisk) machine.Tables?.UseDisk();
         Disk = machine.Tables?.Disk;
         Entries = new EntryApplier(machine, scope, state, start.Codec, actions)
-            { Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk };
+        {
+            Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk,
+            Activity = start.Activity,
+        };
         Queries = new QueryRunner(machine, state, start.Codec);
     }
 

@@ -170,4 +170,7 @@ public enum RaftCause
 
     /// <summary>The outbox is full, so commands are refused.</summary>
     OutboxFull,
+
+    /// <summary>A node's state machine is stalled, in doubt, or has another problem.</summary>
+    MachineUnhealthy,
 }

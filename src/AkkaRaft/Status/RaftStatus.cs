@@ -55,6 +55,9 @@ public sealed record RaftStatus(
     /// <summary>Corrupt data that it has found, and the repair in progress.</summary>
     public RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;
 
+    /// <summary>Whether its state machine can serve.</summary>
+    public RaftMachineStatus Machine { get; init; } = RaftMachineStatus.Healthy;
+
     /// <summary>Whether the replicas were found equal.</summary>
     public RaftStateCheckStatus StateCheck { get; init; } = RaftStateCheckStatus.None;
 

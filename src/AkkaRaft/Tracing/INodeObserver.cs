@@ -25,4 +25,9 @@ internal interface INodeObserver
     void HandlerRuns(CommandEntry entry)
     {
     }
+
+    /// <summary>An exception from here counts as the handler's: the simulation injects failures so.</summary>
+    void HandlerReturns(CommandEntry entry)
+    {
+    }
 }

@@ -48,4 +48,9 @@ internal sealed class NodeObservers : INodeObserver
     {
         foreach (var each in _all) each.HandlerRuns(entry);
     }
+
+    public void HandlerReturns(CommandEntry entry)
+    {
+        foreach (var each in _all) each.HandlerReturns(entry);
+    }
 }

@@ -21,6 +21,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_feed_changes gauge",
         "akkaraft_journal_write_duration_seconds histogram",
         "akkaraft_leader_changes_total counter",
+        "akkaraft_machine_unhealthy gauge",
         "akkaraft_node_repairing gauge",
         "akkaraft_node_role gauge",
         "akkaraft_outbox_failures_total counter",

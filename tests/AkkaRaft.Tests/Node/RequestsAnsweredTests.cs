@@ -100,6 +100,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         // Only a leader sends these, and gives up by itself.
         types.Remove(typeof(DigestRequest));
         types.Remove(typeof(ClockRequest));
+        // Only a member sends it, and retries.
+        types.Remove(typeof(OutcomeRequest));
         // A notice.
         types.Remove(typeof(ReadersWaiting));
         types.Count.ShouldBeGreaterThanOrEqualTo(9);

@@ -62,7 +62,8 @@ public sealed class FormatTests : IDisposable
             "OQ actions-request", "OR actions-reply", "PB propose-batch", "PU pulse",
             "QB query-batch", "RQ read-index-request", "RY read-index-reply", "SQ status-request", "SR status-reply", "TN timeout-now",
             "TQ transfer-request", "TR transfer-reply", "UQ clock-request", "UR clock-reply",
-            "VQ vote-request", "VR vote-reply", "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
+            "VQ vote-request", "VR vote-reply", "WQ outcome-request", "WR outcome-reply",
+            "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
             "YQ resync-request", "YR resync-reply",
         ]);
         Manifests(Messages.Journal, _journal).ShouldBe(

@@ -288,6 +288,10 @@ internal static class Messages
         ["readers-waiting"] = new ReadersWaiting(Header.Cluster, Header.Group),
         ["clock-request"] = new ClockRequest(Header.Cluster, Header.Group),
         ["clock-reply"] = new ClockReply(Header.From, 638_000_000_000_000_000),
+        ["outcome-request"] = new OutcomeRequest(Header.Cluster, Header.Group, Header.From, new Term(6),
+            [new LogIndex(9), new LogIndex(300)]),
+        ["outcome-reply"] = new OutcomeReply(Header.From, new Term(6),
+            [(new LogIndex(9), ReplicaOutcome.Unchanged), (new LogIndex(300), ReplicaOutcome.Changed)]),
         ["digest-request"] = new DigestRequest(Header.Cluster, Header.Group, new DigestRange(Id(9, 6), 512, 4, 2)),
         ["digest-reply"] = new DigestReply(Header.From, new DigestRange(Id(9, 6), 512, 4, 2))
             { Contracts = 0x0123456789abcdef, Rows = 520, Hashes = [1, ulong.MaxValue], Table = "seats",
@@ -367,6 +371,14 @@ internal static class Messages
                 a.Previous.ShouldBe(b.Previous);
                 a.Entries.ShouldBe(b.Entries);
                 ChecksumsOf(a.Entries).ShouldBe(ChecksumsOf(b.Entries));
+                break;
+            case (OutcomeRequest a, OutcomeRequest b):
+                (a with { Commands = b.Commands }).ShouldBe(b);
+                a.Commands.ShouldBe(b.Commands);
+                break;
+            case (OutcomeReply a, OutcomeReply b):
+                (a with { Outcomes = b.Outcomes }).ShouldBe(b);
+                a.Outcomes.ShouldBe(b.Outcomes);
                 break;
             case (DigestReply a, DigestReply b):
                 (a with { Hashes = b.Hashes, Key = b.Key }).ShouldBe(b);

@@ -9,8 +9,11 @@ internal sealed class BackupOperation(
 {
     string? _lastRefusal;
 
+    /// <inheritdoc cref="BackupRequest.IsForAnyNode" />
+    public bool IsForAnyNode { get; init; }
+
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) =>
-        new BackupRequest(cluster, group, requestId);
+        new BackupRequest(cluster, group, requestId) { IsForAnyNode = IsForAnyNode };
 
     public override Exception Late(NodeAddress? at) => BackupErrors.NoWord(Node!.Value, at!, Timeout, _lastRefusal);
 

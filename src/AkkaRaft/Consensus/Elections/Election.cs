@@ -16,6 +16,12 @@ internal static class Election
             return;
         }
 
+        if (YieldsToHealthyNodes(node))
+        {
+            node.RestartElectionTimer();
+            return;
+        }
+
         // A candidate's log must be durable (B12, B26). The next tick tries again.
         if (node.Log.IsWriting || !node.TermAndVote.IsVoteDurable) return;
 
@@ -116,6 +122,13 @@ internal static class Election
         && node.Self.CompareTo(request.From) < 0
         && node.Log.Last.IsAtLeastAsUpToDateAs(request.LastEntry)
         && node.Now.Monotonic - node.ElectionTimerStarted < node.Options.ElectionTimeoutMin / 4;
+
+    /// <summary>
+    /// A node whose state machine cannot serve leaves the others time for several elections. Then it campaigns too: its
+    /// log may be the only one that can win, and it hands over once a healthy voter has that log.
+    /// </summary>
+    static bool YieldsToHealthyNodes(NodeState node) => node.Machine != RaftMachineCondition.Healthy
+        && !node.IsOnlyVoter && node.Now.Monotonic - node.LeaderContact < 3 * node.Options.ElectionTimeoutMax;
 
     static void Grant(NodeState node, VoteRequest request, Effects effects)
     {

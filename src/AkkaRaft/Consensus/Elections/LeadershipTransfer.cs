@@ -40,6 +40,11 @@ internal static class LeadershipTransfer
             effects.Add(new TransferEnded(request.RequestId, TransferOutcome.NoTarget, installing,
                 $"node {installing} is being sent a snapshot"));
         }
+        else if (request.To is { } unhealthy && leader.Peers[unhealthy].Machine != RaftMachineCondition.Healthy)
+        {
+            effects.Add(new TransferEnded(request.RequestId, TransferOutcome.NoTarget, unhealthy,
+                $"the state machine of node {unhealthy} is unhealthy; akkaraft explain says why"));
+        }
         else if (request.To is { } silent && Silence(node, leader, silent) is var silence
             && silence > node.Options.ElectionTimeoutMax)
         {
@@ -56,7 +61,7 @@ internal static class LeadershipTransfer
         {
             effects.Add(new TransferEnded(request.RequestId, TransferOutcome.NoTarget, null,
                 $"no other voter has answered within {node.Options.ElectionTimeoutMin.TotalMilliseconds:0} ms, or each "
-                + "that has is receiving a snapshot"));
+                + "that has is receiving a snapshot or has an unhealthy state machine"));
         }
     }
 
@@ -67,6 +72,10 @@ internal static class LeadershipTransfer
             { Requests = { TransferLeadership.ByItself } };
         Advance(node, effects);
     }
+
+    /// <summary>Whether this node leads, and could begin to hand over to a voter that has said it is healthy.</summary>
+    public static bool HasSuccessor(NodeState node) => node.Leadership is { Transfer: null } leader
+        && MostUpToDate(node, leader) is { } target && leader.Peers[target].HasAnswered;
 
     public static void Advance(NodeState node, Effects effects)
     {
@@ -121,7 +130,7 @@ internal static class LeadershipTransfer
     public static void OnTimeoutNow(NodeState node, TimeoutNow call, Effects effects)
     {
         if (call.Term != node.Term || node.Role != RaftRole.Follower || node.Leader != call.From) return;
-        if (!node.MayCampaign || node.IsInstalling) return;
+        if (!node.MayCampaign || node.IsInstalling || node.Machine != RaftMachineCondition.Healthy) return;
 
         // The call waited while this process stood still; the leader has given up long since (B91).
         if (node.Now.Monotonic - node.LastTick > node.Options.PauseThreshold) return;
@@ -138,6 +147,7 @@ internal static class LeadershipTransfer
         var now = node.Now.Monotonic;
         return leader.Peers.Values
             .Where(peer => node.Configuration.VotesAfter(peer.Node) && peer.State != ProgressState.Snapshot
+                && peer.Machine == RaftMachineCondition.Healthy
                 && now - peer.LastContact <= node.Options.ElectionTimeoutMin)
             .OrderByDescending(peer => peer.HasAnswered)
             .ThenByDescending(peer => peer.Match >= node.CommitIndex)

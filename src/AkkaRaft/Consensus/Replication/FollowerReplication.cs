@@ -17,8 +17,8 @@ internal static class FollowerReplication
         node.LastRound = Math.Max(node.LastRound, request.Round);
         Repairing.OnAnswer(node, request.Repair, effects);
         LocalReads.OnHeard(node, request.CommitIndex, effects);
-        // As if the network had lost it: the leader sends it again.
-        if (node.Buffers.Refuses(request.Entries, backlog: node.CommitIndex - node.Applying)) return;
+        // As if the network had lost it. The reply to the next heartbeat makes the leader pause.
+        if (request.Entries.Count > 0 && ApplyBacklog.IsFull(node)) return;
 
         if (!node.Log.Matches(request.Previous))
         {
@@ -44,6 +44,7 @@ internal static class FollowerReplication
         }
         else
         {
+            node.Backlog.Add(appended.Entries);
             node.Configurations.OnAppended(appended);
             effects.Add(appended with { LeaderTerm = request.Term });   // its confirmation acknowledges
             AdvanceCommit(node, effects);
@@ -101,6 +102,9 @@ internal static class FollowerReplication
             node.Self, node.Term, node.LastRound, LogIndex.Min(node.Verified, node.Log.Durable),
             node.Verified)));
 
-    static AppendEntriesReply Signed(NodeState node, AppendEntriesReply reply) =>
-        reply with { Priority = node.Options.ElectionPriority, Repair = node.Repair?.Id ?? 0 };
+    static AppendEntriesReply Signed(NodeState node, AppendEntriesReply reply) => reply with
+    {
+        Priority = node.Options.ElectionPriority, Repair = node.Repair?.Id ?? 0,
+        Machine = node.Machine, IsFull = ApplyBacklog.IsFull(node),
+    };
 }

@@ -101,7 +101,7 @@ internal static class LeaderReplication
             Invariant.Broken($"node {reply.From} answers round {reply.Round}, and the newest is {leader.Round}");
         peer.Answered(node.Now.Monotonic, reply.Round);
         peer.Followed(node.Arrival.Earliest);
-        peer.Priority = reply.Priority;
+        (peer.Priority, peer.Machine, peer.IsFull) = (reply.Priority, reply.Machine, reply.IsFull);
         MemberStorages.OnAnswer(leader, reply);
         Repairing.OnReport(node, peer, reply.Repair, effects);
         if (reply.Outcome == AppendOutcome.Accepted)

@@ -24,6 +24,8 @@ internal static class MachineFeed
         Invariant.Holds(applied.Index >= node.Applied && applied.Index <= node.Applying);
         node.Applied = applied.Index;
         node.Leadership?.Settle(node);
+        // A replica in doubt takes no snapshots, since it has to apply these entries again.
+        if (node.Machine != RaftMachineCondition.InDoubt) node.Backlog.Release(applied.Index);
         node.Buffers.OnApplied(applied, node.LastSnapshotTry);
         if (node.Options.TablesOnDisk) SnapshotTaking.TakeIfDue(node, effects);
         Feed(node, effects);

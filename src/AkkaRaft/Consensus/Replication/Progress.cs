@@ -61,6 +61,12 @@ internal sealed class Progress
     /// <summary>By its last reply.</summary>
     public bool IsRepairing { get; set; }
 
+    /// <summary>By its last reply.</summary>
+    public RaftMachineCondition Machine { get; set; }
+
+    /// <summary>By its last reply it takes no entries (<see cref="ApplyBacklog"/>).</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>The answer to the last repair that the peer reported.</summary>
     public RepairAnswer? Repair { get; private set; }
 
@@ -81,7 +87,7 @@ internal sealed class Progress
 
     public int InflightBytes => _inflights.Bytes;
 
-    public bool MaySend => State switch
+    public bool MaySend => !IsFull && State switch
     {
         ProgressState.Probe => !ProbeSent,
         ProgressState.Replicate => !_inflights.IsFull,

@@ -94,6 +94,7 @@ internal static class Resting
         && node.TermAndVote.IsVoteDurable && node.Deferred.Count == 0 && node.PendingReads == 0
         && !node.IsInstalling && node.Taking is null && node.SnapshotRequests.Count == 0
         && node.Repair is null && node.ReplaceSnapshotAt is null && node.Buffers.RetryAt is null
+        && node.Machine == RaftMachineCondition.Healthy
         && node.Leadership is null or { Transfer: null, Change: null, Retires: null };
 
     /// <summary>
@@ -107,7 +108,7 @@ internal static class Resting
 
     static bool HasAll(NodeState node, Progress peer) =>
         peer.State == ProgressState.Replicate && peer.Match == node.Log.Last.Index
-        && peer.AckedRound >= node.Rest.QuietFrom
+        && peer.AckedRound >= node.Rest.QuietFrom && peer.Machine == RaftMachineCondition.Healthy
         && !peer.IsRepairing && ReadsPulses(node, peer.Node);
 
     static bool ReadsPulses(NodeState node, NodeId peer) =>

@@ -183,6 +183,7 @@ internal static class SnapshotReceiving
         node.LastSnapshotTry = snapshot.Last.Index;
         node.BytesSinceSnapshot = 0;
         node.Buffers.OnRestoring();
+        node.Backlog.Release(snapshot.Last.Index);
         if (restart is null)
         {
             Commitment.RaiseTo(node, snapshot.Last.Index, effects);

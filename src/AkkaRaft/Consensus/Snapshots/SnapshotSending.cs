@@ -12,7 +12,9 @@ internal static class SnapshotSending
         var leader = node.Leadership!;
         // the log never begins after the snapshot
         Invariant.Holds(node.Snapshot is not null && node.Snapshot.Last.Index >= node.Log.Base.Index);
-        if (node.ReplaceSnapshotAt is not null)
+        // A wrong state must not spread, and a machine that hangs would restore none of the snapshots that it gets.
+        if (node.ReplaceSnapshotAt is not null || node.Machine == RaftMachineCondition.Diverged
+            || peer is { Machine: RaftMachineCondition.Stalled, IsFull: true })
         {
             peer.NeedsSnapshot(node.Log.Base.Index, null);
             return;

@@ -71,6 +71,7 @@ internal static class SnapshotTaking
         Invariant.Holds(taken.Mark == node.Taking);
         node.Taking = null;
         node.Buffers.OnFlushed();
+        node.Backlog.Release(taken.Last.Index);
         Adopt(node, taken, effects);
         if (node.Options.TablesOnDisk) MachineFeed.Feed(node, effects);
     }

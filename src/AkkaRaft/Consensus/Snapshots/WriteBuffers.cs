@@ -19,13 +19,6 @@ internal sealed class WriteBuffers(CoreOptions options)
     /// <summary>The machine waits for a flush, and the last one has failed.</summary>
     public bool AreStuck => AreFull && RetryAt is not null;
 
-    /// <summary>
-    /// Whether a follower takes no more entries. It has its log in memory, and cannot compact what its machine has not
-    /// applied. The size of that backlog is estimated from these entries.
-    /// </summary>
-    public bool Refuses(IReadOnlyList<LogEntry> entries, long backlog) =>
-        AreFull && entries.Count > 0 && backlog * entries.Average(entry => entry.Size) > options.SnapshotBytes;
-
     public bool IsFlushDue(double share, TimeSpan now) => _active >= options.SnapshotBytes * share || now >= RetryAt;
 
     /// <param name="applied">The machine's report.</param>

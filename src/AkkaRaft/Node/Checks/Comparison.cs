@@ -9,6 +9,8 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt)
 {
+    public const string NotComparable = "has another version of the state's types, and is not comparable";
+
     const int MaxKeyLength = 500;
 
     readonly SortedDictionary<NodeId,
@@ -51,7 +53,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
         List<NodeId> nodes = [.. compared.SelectMany(equal => equal).Select(digest => digest.From).Order()];
         _found = new RaftStateCheck(check.Index, nodes,
             [.. digests.Where(digest => !nodes.Contains(digest.From)).Select(digest => new RaftSkippedReplica(
-                digest.From, digest.WhyNone ?? "has another version of the state's types, and is not comparable"))],
+                digest.From, digest.WhyNone ?? NotComparable))],
             compared.Count < 2 ? null : new RaftDivergence(equalAt, check.Index,
                 [.. compared.Select(equal => equal.Select(digest => digest.From).ToList())]));
         if (compared is not [[var one, ..], [var other, ..], ..] || (one.Table ?? other.Table) == "") Result = _found;

@@ -35,6 +35,8 @@ internal sealed class Resync(NodeContext context, ActiveNode node)
     /// </summary>
     public bool IsStored { get; private set; }
 
+    public bool IsRunning => _request is not null;
+
     TimeSpan Now => context.Now.Monotonic;
 
     public void OnRequest(ResyncRequest request, IActorRef client)

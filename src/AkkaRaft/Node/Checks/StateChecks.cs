@@ -17,6 +17,9 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
     /// <summary>The wait for a member's digest, in election timeouts or in the leader's own time for it.</summary>
     const int Patience = 5;
 
+    /// <summary>Members differ in their types during a rolling deployment, which seldom takes longer.</summary>
+    static readonly TimeSpan LongestDeployment = TimeSpan.FromMinutes(15);
+
     // A client gets a check that began after its request.
     readonly List<(IActorRef Client, long RequestId)> _nextClients = [];
     readonly List<(IActorRef Client, long RequestId)> _clients = [];
@@ -30,6 +33,20 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
     LogIndex _lastBegun;
     TimeSpan _unseenSince = context.Now.Monotonic;
     bool _isWanted;
+    (RaftSkippedReplica Replica, TimeSpan Since)? _uncompared;
+
+    /// <summary>Whether more members share another state than share this replica's.</summary>
+    public bool IsInMinority => Status.Divergence is { Replicas: var sets }
+        && context.Settings.StateCheck != RaftStateCheckMode.Off
+        && sets.Any(nodes => nodes.Count < sets[0].Count && nodes.Contains(context.Id))
+        && sets[0].Any(id => node.State.Configuration.Find(id) is not null);
+
+    /// <summary>Null unless this leader's checks have been blind to a member for long.</summary>
+    public string? Trouble => _uncompared is var (replica, since) && Now - since >= LongestDeployment
+        && node.State.Configuration.Find(replica.Node) is not null
+        ? $"for {Diagnosis.In(LongestDeployment)} state checks could not notice a divergence, since node "
+        + $"{replica.Node} {replica.Reason}. Run the same build and settings on all members."
+        : null;
 
     RaftStateCheckStatus Status => context.Machine.Check;
 
@@ -98,7 +115,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
     {
         _clients.AddRange(_nextClients);
         _nextClients.Clear();
-        _running = null;
+        (_running, _uncompared) = (null, null);
         Answer(null);
     }
 
@@ -170,17 +187,27 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
     void End(RaftStateCheck result)
     {
         (_running, _ended, _idleSince) = (null, result, Now);
+        _uncompared = RunsInBackground && result.Skipped.FirstOrDefault(IsLasting) is { } skipped
+            ? (skipped, _uncompared?.Since ?? Now)
+            : null;
         node.Propose(new Proposal { Note = new CheckEnded(StatusAfter(result)) });
         _endedAt = node.State.Log.Last.Index;
     }
+
+    // A member that is down, or catching up, is reported as that.
+    static bool IsLasting(RaftSkippedReplica skipped) => skipped.Reason == Comparison.NotComparable
+        || skipped.Reason.StartsWith("could not", StringComparison.Ordinal);
 
     RaftStateCheckStatus StatusAfter(RaftStateCheck result)
     {
         var known = Status.Divergence;
         var found = IsTrusted ? result.Divergence : null;
         // Only a check of those very nodes ends a divergence.
-        var isOver = result.Divergence is null && known?.Replicas.SelectMany(nodes => nodes)
+        var sawAll = known?.Replicas.SelectMany(nodes => nodes)
             .All(id => result.Compared.Contains(id) || node.State.Configuration.Find(id) is null) != false;
+        var isOver = result.Divergence is null && sawAll;
+        // A minority must not become a tie because a member of the majority is down.
+        if (!sawAll && found is { Replicas: var sets } && sets[0].Count == sets[1].Count) found = null;
         return new RaftStateCheckStatus(result.Index, result.AreAllEqual ? result.Index : Status.EqualAt,
             found is null ? isOver ? null : known : found with { Index = known?.Index ?? found.Index });
     }

@@ -11,8 +11,8 @@ namespace AkkaRaft.Node;
 /// failed. So the leader appends a <see cref="FailureRecord"/>, and answers only when that is committed.</para>
 /// <para>It records only entries of its own term. It is the only node that has answered for those. An earlier leader
 /// with another build may have acknowledged its own entries, and a record would take that back.</para>
-/// <para>A failure without a record may be this replica's alone, and replay could not skip it. So the node asks for a
-/// state check, and takes a snapshot that covers the entry.</para>
+/// <para>Only failures that <see cref="FailureConfirmations"/> accepts get here. Replay could not skip one that stays
+/// without a record. So the node takes a snapshot that covers the entry, and asks for a state check.</para>
 /// </remarks>
 internal sealed class CommandFailures(NodeContext context, ActiveNode node)
 {
@@ -26,7 +26,11 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     // The results that wait for a command's record: its own, and those of retries.
     readonly Dictionary<LogIndex, List<EntryResult>> _answers = [];
 
-    readonly HashSet<LogIndex> _unconfirmed = [];
+    // This leader's records, until they are known to be committed.
+    readonly Queue<(LogIndex Record, LogIndex LastCommand)> _records = [];
+    LogIndex _recordedUpTo;
+
+    readonly HashSet<LogIndex> _unrecorded = [];
     readonly Queue<(LogIndex Index, TimeSpan Since)> _byAge = [];
 
     // A round of replication costs as much as fifty entries. So under load a record waits for the next commands, but
@@ -37,19 +41,14 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     long _unreported;
 
     /// <summary>The last failure that has no record yet, or zero.</summary>
-    public LogIndex LastUnconfirmed => _unconfirmed.Count == 0 ? LogIndex.Zero : _unconfirmed.Max();
+    public LogIndex LastUnrecorded => _unrecorded.Count == 0 ? LogIndex.Zero : _unrecorded.Max();
 
     /// <returns>The results that may be sent now.</returns>
     public IReadOnlyList<EntryResult> OnApplied(EntriesApplied applied)
     {
         if (applied.Output is not { } output) return applied.Results;
         if (output.IsInDoubt) node.Checks.AskForCheck();
-        if (!output.Thrown.IsEmpty)
-        {
-            OnThrown(output.Thrown);
-            _awaitsCommands = applied.Results.Count > output.Thrown.Count;
-        }
-
+        if (!output.Thrown.IsEmpty) _awaitsCommands = applied.Results.Count > output.Thrown.Count;
         if (_answers.Count == 0 && output.Recorded.IsEmpty) return applied.Results;
 
         List<EntryResult> ready = new(applied.Results.Count);
@@ -62,7 +61,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
 
         foreach (var failed in output.Recorded)
         {
-            _unconfirmed.Remove(failed.Index);
+            _unrecorded.Remove(failed.Index);
             if (!_answers.Remove(failed.Index, out var held)) continue;
             foreach (var result in held) ready.Add(result with { Failure = failed.Failure });
         }
@@ -88,7 +87,11 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
                 List<FailedCommand> some = [];
                 for (var bytes = 0; _toRecord.TryPeek(out var next) && (bytes += next.Size) <= MaxRecordBytes;)
                     some.Add(_toRecord.Dequeue());
-                all.Add(new Proposal { Note = new FailureRecord(some), ProposalId = node.Own.Add(null) });
+                var id = node.Own.Add(outcome =>
+                {
+                    if (outcome is ProposalAppended appended) _records.Enqueue((appended.Entry.Index, some[^1].Index));
+                });
+                all.Add(new Proposal { Note = new FailureRecord(some), ProposalId = id });
             }
 
             commands = [.. all, .. commands];
@@ -101,6 +104,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     public void OnLeadershipLost()
     {
         _toRecord.Clear();
+        _records.Clear();
         _answers.Clear();
     }
 
@@ -110,32 +114,46 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
         while (_byAge.TryPeek(out var oldest)
             && context.Now.Monotonic - oldest.Since >= context.Settings.ElectionTimeoutMax)
         {
-            if (!_unconfirmed.Remove(_byAge.Dequeue().Index)) continue;
+            if (!_unrecorded.Remove(_byAge.Dequeue().Index)) continue;
             node.ExtraSnapshots.Cover(oldest.Index);
             node.Checks.AskForCheck();
         }
     }
 
-    void OnThrown(ImmutableList<ThrownCommand> thrown)
-    {
-        var now = context.Now.Monotonic;
-        foreach (var (entry, _, _, failure) in thrown)
-        {
-            if (failure.Effect == FailureEffect.Partial)
-            {
-                node.ExtraSnapshots.Cover(entry.Index);
-                continue;
-            }
+    public bool CanRecord(ThrownCommand thrown) => node.State.Role == RaftRole.Leader
+        && thrown is { Failure.Effect: not FailureEffect.Partial, Entry.Moment.Format: >= Formats.Tables }
+        && thrown.Entry.Term == node.State.Term;
 
-            _unconfirmed.Add(entry.Index);
-            _byAge.Enqueue((entry.Index, now));
-            if (node.State.Role != RaftRole.Leader || entry.Term != node.State.Term
-                || entry.Moment.Format < Formats.Tables) continue;
-            _toRecord.Enqueue(
-                new FailedCommand(entry.Index, entry.Stamp, failure with { Effect = FailureEffect.RolledBack }));
-            _answers.Add(entry.Index, []);
+    /// <summary>The failure is the command's outcome. Called in log order, before it counts as applied.</summary>
+    public void Accept(ThrownCommand thrown)
+    {
+        var (entry, _, _, failure) = thrown;
+        if (failure.Effect == FailureEffect.Partial)
+        {
+            node.ExtraSnapshots.Cover(entry.Index);
+            return;
         }
 
+        _unrecorded.Add(entry.Index);
+        _byAge.Enqueue((entry.Index, context.Now.Monotonic));
+        if (!CanRecord(thrown)) return;
+        _toRecord.Enqueue(
+            new FailedCommand(entry.Index, entry.Stamp, failure with { Effect = FailureEffect.RolledBack }));
+        _answers.Add(entry.Index, []);
+    }
+
+    /// <summary>For a failure that this leader has accepted, and can record.</summary>
+    public bool IsRecordCommitted(LogIndex command)
+    {
+        while (_records.TryPeek(out var next) && next.Record <= node.State.CommitIndex)
+            _recordedUpTo = _records.Dequeue().LastCommand;
+        return command <= _recordedUpTo;
+    }
+
+    /// <summary>Logs and counts them, whether or not they failed on other replicas.</summary>
+    public void OnThrown(ImmutableList<ThrownCommand> thrown)
+    {
+        var now = context.Now.Monotonic;
         context.Metrics.Failed(thrown.Count);
         _unreported += thrown.Count;
         if (!(now - _reportedAt < BetweenReports)) Report(thrown[0], now);

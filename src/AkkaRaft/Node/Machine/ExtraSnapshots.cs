@@ -44,10 +44,10 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
     /// <returns>Whether the node is told to stop again later, within <c>stop-timeout</c>.</returns>
     public bool TryDelayStop()
     {
-        var wanted = LogIndex.Max(_wanted, node.Failures.LastUnconfirmed);
+        var wanted = LogIndex.Max(_wanted, node.Failures.LastUnrecorded);
         if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
             wanted = LogIndex.Max(wanted, _lastRun);
-        if (_isStopping || !IsMissing(wanted)) return false;
+        if (_isStopping || !IsMissing(wanted) || node.State.Machine != RaftMachineCondition.Healthy) return false;
         _isStopping = true;
         var stop = new StopNode { MayTransfer = false };
         context.Timers.SetTimer(StopTimer, stop, context.Settings.StopTimeout, repeat: false);

@@ -11,8 +11,13 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node)
 
     public void OnRequest(BackupRequest request, IActorRef sender)
     {
+        if (!request.IsForAnyNode) node.Doubt.Keep();
         if (!node.State.Options.TakesSnapshots)
             sender.Tell(new BackupReply(context.Id, request.RequestId, BackupOutcome.NoSnapshots, ""), context.Self);
+        else if (request.IsForAnyNode && node.State.Machine != RaftMachineCondition.Healthy
+            && (node.State.IsStateSuspect || node.State.Role != RaftRole.Leader))
+            sender.Tell(request.Refuse(context.Id, node.Leader, $"node {context.Id}: {context.Machine.Status}"),
+                context.Self);
         else if (_backups.Ask(request, sender, context.Now.Monotonic, context.Self) is { } id)
             node.Step(new Read([node.Own.Add(outcome => OnRead(id, outcome))]) { Anywhere = true });
     }

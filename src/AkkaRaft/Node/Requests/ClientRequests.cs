@@ -47,6 +47,9 @@ internal sealed class ClientRequests
 
     public Func<bool> IsOutboxFull { get; init; } = static () => false;
 
+    /// <inheritdoc cref="NodeState.IsStateSuspect" />
+    public Func<bool> IsStateSuspect { get; init; } = static () => false;
+
     public required LentAnswers Lent { get; init; }
 
     public required NodeMetrics Metrics { get; init; }
@@ -279,7 +282,10 @@ internal sealed class ClientRequests
     {
         if (!_waiting.Remove(answered.ReadId, out var waiting)) return;
         _connections.Ended(_connections.Of(waiting.Client));
-        if (answered.Error is { } error) Reply(waiting, ClientOutcome.QueryFailed, error);
+        if (IsStateSuspect() && !waiting.Terms.AcceptsAnyState)
+            Reply(waiting, ClientOutcome.NotLeader, $"The state of node {_me} may lack acknowledged writes. The query "
+                + "was not answered. Ask another node; akkaraft explain says what is wrong.");
+        else if (answered.Error is { } error) Reply(waiting, ClientOutcome.QueryFailed, error);
         else ReplyOk(waiting, answered.Index, answered.Value);
     }
 

@@ -28,6 +28,13 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
             return;
         }
 
+        // The client may ask another node, and its retries must not pile up behind the handler.
+        if (node.State is { Role: not RaftRole.Leader, Machine: RaftMachineCondition.Stalled })
+        {
+            sender.Tell(batch.Refuse(context.Id, node.Leader, $"The state machine of node {context.Id} is stalled."));
+            return;
+        }
+
         if (batch is ProposeBatch proposals) node.Requests.Gather(proposals, sender);
         else node.Requests.Gather((QueryBatch)batch, sender);
         FlushSoon();

@@ -44,7 +44,7 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node)
         BeginTransfer(_lastTransfer, request.To);
     }
 
-    void BeginTransfer(long id, NodeId? to)
+    public void BeginTransfer(long id, NodeId? to)
     {
         var before = node.State.Leadership?.Transfer;
         node.Step(new TransferLeadership(id, to));

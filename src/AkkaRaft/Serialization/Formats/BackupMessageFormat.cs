@@ -9,7 +9,7 @@ internal static class BackupMessageFormat
     public static IMessage Write(BackupRequest m) => new Proto.BackupRequest
     {
         Version = WireChecks.FormatVersion, Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
-        Group = WireChecks.Group(m.Group.Value).Value, RequestId = m.RequestId,
+        Group = WireChecks.Group(m.Group.Value).Value, RequestId = m.RequestId, IsForAnyNode = m.IsForAnyNode,
     };
 
     public static IMessage Write(BackupReply m)
@@ -59,7 +59,8 @@ internal static class BackupMessageFormat
     public static BackupRequest Read(Proto.BackupRequest m)
     {
         WireChecks.Version(m.Version);
-        return new BackupRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId);
+        return new BackupRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId)
+            { IsForAnyNode = m.IsForAnyNode };
     }
 
     public static BackupReply Read(Proto.BackupReply m)

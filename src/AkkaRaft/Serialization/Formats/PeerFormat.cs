@@ -50,6 +50,8 @@ internal static class PeerFormat
                 Hint = EntryFormat.Write(m.Hint),
                 PriorityAboveDefault = WireChecks.Priority(m.Priority) - ElectionPriority.Default,
                 Repair = m.Repair,
+                Machine = StatusFormat.Write(m.Machine),
+                IsFull = m.IsFull,
             },
             InstallSnapshot m => SnapshotFormat.Write(m, header),
             InstallSnapshotReply m => SnapshotFormat.Write(m, header),
@@ -158,6 +160,8 @@ internal static class PeerFormat
         {
             Priority = WireChecks.Priority((long)m.PriorityAboveDefault + ElectionPriority.Default),
             Repair = m.Repair,
+            Machine = StatusFormat.Read(m.Machine),
+            IsFull = m.IsFull,
         });
     }
 

@@ -21,6 +21,7 @@ internal static class StatusFormat
             AppliedIndex = WireChecks.Index(status.AppliedIndex.Value, "applied index").Value,
             BaseIndex = WireChecks.Index(status.BaseIndex.Value, "base index").Value,
             IsRemoved = status.IsRemoved,
+            Machine = Write(status.Machine.Condition),
             Peers = { status.Peers.Select(Write) },
             Dropped = { status.Dropped.Select(d => new Proto.DroppedMessages
                 { Reason = d.Reason, Count = Count(d.Count) }) },
@@ -34,6 +35,7 @@ internal static class StatusFormat
         if (status.LeaderHeardAgo is { } heard) written.LeaderHeardUs = Micros(heard);
         if (status.Configuration is { } configuration) written.Configuration = MembershipFormat.Write(configuration);
         if (status.Snapshot != RaftSnapshotStatus.None) written.Snapshot = Write(status.Snapshot);
+        if (status.Machine.Trouble is { } trouble) written.MachineTrouble = trouble;
         if (status.Pending != RaftPendingStatus.None) written.Pending = Write(status.Pending);
         if (status.Journal != RaftJournalStatus.None) written.Journal = Write(status.Journal);
         if (status.Repair != RaftRepairStatus.None) written.Repair = Write(status.Repair);
@@ -71,6 +73,7 @@ internal static class StatusFormat
             BaseIndex = WireChecks.Index(m.BaseIndex, "base index"),
             Configuration = m.Configuration is { } configuration ? MembershipFormat.Read(configuration) : null,
             IsRemoved = m.IsRemoved,
+            Machine = new RaftMachineStatus(Read(m.Machine), m.HasMachineTrouble ? m.MachineTrouble : null),
             LeaderHeardAgo = m.HasLeaderHeardUs ? Time(m.LeaderHeardUs) : null,
             Peers = [.. m.Peers.Select(Read)],
             Snapshot = m.Snapshot is { } snapshot ? Read(snapshot) : RaftSnapshotStatus.None,
@@ -87,6 +90,12 @@ internal static class StatusFormat
                 : null,
         });
     }
+
+    public static Proto.MachineCondition Write(RaftMachineCondition condition) =>
+        WireEnum<RaftMachineCondition, Proto.MachineCondition>.Write(condition, "machine condition");
+
+    public static RaftMachineCondition Read(Proto.MachineCondition condition) =>
+        WireEnum<RaftMachineCondition, Proto.MachineCondition>.Read(condition, "machine condition");
 
     public static long Micros(TimeSpan time) => Count(time.Ticks / TimeSpan.TicksPerMicrosecond);
 

@@ -80,6 +80,10 @@ internal static class NodesDiagnosis
             yield return Finding(RaftCause.DiskPending, "waits for its disk.",
                 "See whether the disk is slow, full or hangs.",
                 $"its oldest write has been in flight for {Diagnosis.In(writing)}");
+        // The group's finding names the nodes that have diverged.
+        if (status.Machine is { Trouble: { } unhealthy, Condition: not RaftMachineCondition.Diverged })
+            yield return new RaftFinding(RaftCause.MachineUnhealthy, $"Node {node} reports a state machine problem.",
+                [new RaftEvidence(node, unhealthy)]);
         if (status.Snapshot.Trouble is { } trouble)
             yield return Finding(RaftCause.SnapshotFails, "could not take its last snapshot, so that its log grows.",
                 "Fix the cause; the node retries automatically.", trouble);

@@ -1,0 +1,31 @@
+namespace AkkaRaft.Node;
+
+/// <summary>The failures for which a node has replayed its log. It outlives those replays.</summary>
+internal sealed class ReplayHistory
+{
+    static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan LongestBackoff = TimeSpan.FromMinutes(5);
+
+    readonly HashSet<LogIndex> _failed = [];
+    LogIndex _last;
+    TimeSpan _backoff;
+
+    /// <summary>The last command that threw here and changed another replica, which may have forgotten that.</summary>
+    public LogIndex Refuted { get; set; }
+
+    public bool HasFailed(LogIndex command) => _failed.Contains(command);
+
+    /// <param name="command">The failure that calls for a replay.</param>
+    /// <param name="unconfirmed">All that the replay tries again.</param>
+    /// <param name="compacted">No replay goes back to here.</param>
+    /// <returns>The wait before the replay; zero for a command's first one.</returns>
+    public TimeSpan Add(LogIndex command, IEnumerable<LogIndex> unconfirmed, LogIndex compacted)
+    {
+        _failed.RemoveWhere(index => index <= compacted);
+        _failed.UnionWith(unconfirmed);
+        _backoff = command != _last ? TimeSpan.Zero
+            : new TimeSpan(Math.Clamp(2 * _backoff.Ticks, FirstBackoff.Ticks, LongestBackoff.Ticks));
+        _last = command;
+        return _backoff;
+    }
+}
