@@ -306,8 +306,9 @@ public sealed partial class RaftClient : IAsyncDisposable
                 + $"{FormatOf(leader)}. Nothing was changed. Upgrade all members first.");
         var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken)
             .NoContext();
-        if (leader.Node == node && leader.Configuration!.Members.Any(
-            member => member.Id != node && member.Role == RaftMemberRole.Voter))
+        // An unhealthy leader hands over by itself, if any node can take over.
+        if (leader.Node == node && leader.Machine.Condition == RaftMachineCondition.Healthy
+            && leader.Configuration!.Members.Any(member => member.Id != node && member.Role == RaftMemberRole.Voter))
             await TransferLeadership(null, Left(UntilOfStep(until)), cancellationToken).NoContext();
         var ended = await Begin((limit, deadline) =>
             new ResyncOperation(node, address, from, _time.GetUtcNow().UtcTicks,

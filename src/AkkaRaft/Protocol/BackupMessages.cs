@@ -6,8 +6,8 @@ namespace AkkaRaft.Protocol;
 /// </summary>
 internal sealed record BackupRequest(ClusterId Cluster, GroupId Group, long RequestId) : IRefusable
 {
-    /// <summary>The caller wants the group's state, and has not named this replica.</summary>
-    public bool IsForAnyNode { get; init; }
+    /// <summary>False if the caller has named this replica; null from releases before 0.4.</summary>
+    public bool? IsForAnyNode { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new BackupReply(from, RequestId, BackupOutcome.NotNow, QuotedError.Short(why));

@@ -65,6 +65,23 @@ public sealed class UnhealthyMachineTests
         (await client.Query(new Balances(), timeout: Patience)).ShouldBe("[ann, 0]");
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_operator_chooses_the_state_if_only_the_leader_can_apply_a_command(bool keepsWrite)
+    {
+        await using var cluster = new LocalCluster(3);
+        var client = await Start(cluster, node => ArgumentOutOfRangeException.ThrowIfNotEqual(node, 1));
+        await client.TransferLeadership(new NodeId("1"), Patience);
+        await client.Propose(new Deposit("ann", 100), Patience);
+        await Eventually.Holds("the alarm", () => cluster.Groups[1].GetStatus(),
+            status => status.Machine.Condition == RaftMachineCondition.Diverged);
+
+        foreach (var node in keepsWrite ? "23" : "1")
+            await client.Resync(new($"{node}"), new(keepsWrite ? "1" : "2"), cluster.FileNamed($"old{node}"), Patience);
+
+        await Eventually.Holds("equal replicas", () => client.Verify(Patience), check => check.AreAllEqual);
+        (await client.Query(new Balances(), timeout: Patience)).ShouldBe(keepsWrite ? "[ann, 100]" : "");
+    }
+
     static async Task RequireQuarantine(LocalCluster cluster)
     {
         var (client, soon) = (cluster.Groups[1].Client, TimeSpan.FromMilliseconds(500));

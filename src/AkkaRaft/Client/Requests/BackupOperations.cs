@@ -9,7 +9,7 @@ internal sealed class BackupOperation(
 {
     string? _lastRefusal;
 
-    /// <inheritdoc cref="BackupRequest.IsForAnyNode" />
+    /// <summary>False if the caller has named this replica.</summary>
     public bool IsForAnyNode { get; init; }
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) =>

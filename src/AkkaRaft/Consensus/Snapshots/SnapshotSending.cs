@@ -13,7 +13,7 @@ internal static class SnapshotSending
         // the log never begins after the snapshot
         Invariant.Holds(node.Snapshot is not null && node.Snapshot.Last.Index >= node.Log.Base.Index);
         // A wrong state must not spread, and a machine that hangs would restore none of the snapshots that it gets.
-        if (node.ReplaceSnapshotAt is not null || node.Machine == RaftMachineCondition.Diverged
+        if (node.ReplaceSnapshotAt is not null || node.IsStateSuspect
             || peer is { Machine: RaftMachineCondition.Stalled, IsFull: true })
         {
             peer.NeedsSnapshot(node.Log.Base.Index, null);

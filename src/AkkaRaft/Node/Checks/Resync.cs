@@ -72,7 +72,8 @@ internal sealed class Resync(NodeContext context, ActiveNode node)
         else if (Now - _askedAt >= AskAgainAfter)
         {
             _askedAt = Now;
-            ToSource(request, new BackupRequest(request.Cluster, request.Group, request.RequestId));
+            ToSource(request,
+                new BackupRequest(request.Cluster, request.Group, request.RequestId) { IsForAnyNode = false });
         }
     }
 

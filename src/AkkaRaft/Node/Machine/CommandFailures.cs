@@ -26,10 +26,6 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     // The results that wait for a command's record: its own, and those of retries.
     readonly Dictionary<LogIndex, List<EntryResult>> _answers = [];
 
-    // This leader's records, until they are known to be committed.
-    readonly Queue<(LogIndex Record, LogIndex LastCommand)> _records = [];
-    LogIndex _recordedUpTo;
-
     readonly HashSet<LogIndex> _unrecorded = [];
     readonly Queue<(LogIndex Index, TimeSpan Since)> _byAge = [];
 
@@ -87,11 +83,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
                 List<FailedCommand> some = [];
                 for (var bytes = 0; _toRecord.TryPeek(out var next) && (bytes += next.Size) <= MaxRecordBytes;)
                     some.Add(_toRecord.Dequeue());
-                var id = node.Own.Add(outcome =>
-                {
-                    if (outcome is ProposalAppended appended) _records.Enqueue((appended.Entry.Index, some[^1].Index));
-                });
-                all.Add(new Proposal { Note = new FailureRecord(some), ProposalId = id });
+                all.Add(new Proposal { Note = new FailureRecord(some), ProposalId = node.Own.Add(null) });
             }
 
             commands = [.. all, .. commands];
@@ -104,7 +96,6 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
     public void OnLeadershipLost()
     {
         _toRecord.Clear();
-        _records.Clear();
         _answers.Clear();
     }
 
@@ -140,14 +131,6 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node)
         _toRecord.Enqueue(
             new FailedCommand(entry.Index, entry.Stamp, failure with { Effect = FailureEffect.RolledBack }));
         _answers.Add(entry.Index, []);
-    }
-
-    /// <summary>For a failure that this leader has accepted, and can record.</summary>
-    public bool IsRecordCommitted(LogIndex command)
-    {
-        while (_records.TryPeek(out var next) && next.Record <= node.State.CommitIndex)
-            _recordedUpTo = _records.Dequeue().LastCommand;
-        return command <= _recordedUpTo;
     }
 
     /// <summary>Logs and counts them, whether or not they failed on other replicas.</summary>

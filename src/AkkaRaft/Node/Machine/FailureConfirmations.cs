@@ -20,9 +20,11 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
 
     readonly Queue<Failure> _open = [];
     readonly Dictionary<LogIndex, Failure> _byIndex = [];
+    readonly SortedSet<LogIndex> _recorded = [];
 
     (Term Term, NodeId? Leader) _askedUnder;
     TimeSpan _askAt;
+    LogIndex _scanned;
 
     // The last failure that this leader has accepted, and that waits for its record or behind one that does.
     LogIndex _accepted;
@@ -43,17 +45,13 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
 
     public void OnApplied(ApplyOutput output)
     {
-        if (output.Thrown.IsEmpty && _open.Count == 0) return;
-        if (!output.Thrown.IsEmpty) node.Failures.OnThrown(output.Thrown);
+        if (output.Thrown.IsEmpty) return;
+        node.Failures.OnThrown(output.Thrown);
+        node.Doubt.LastThrown = output.Thrown[^1].Entry.Index;
         if (node.Doubt.IsOn) return;
         foreach (var thrown in output.Thrown)
-        {
             _open.Enqueue(_byIndex[thrown.Entry.Index] = new Failure(thrown, Now));
-            _askAt = TimeSpan.MinValue;
-        }
-
-        foreach (var failed in output.Recorded) _byIndex.GetValueOrDefault(failed.Index)?.IsConfirmed = true;
-        _mustDecide = true;
+        (_askAt, _mustDecide) = (TimeSpan.MinValue, true);
     }
 
     public void OnReply(OutcomeReply reply)
@@ -76,11 +74,28 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
             foreach (var failure in _open) failure.Answers.Clear();
         }
 
+        ReadRecords();
         if (_mustDecide) Decide();
         while (_open.TryPeek(out var first) && first.Index <= _accepted
-            && (node.Failures.IsRecordCommitted(first.Index) || first.IsConfirmed))
+            && (first.IsConfirmed || _recorded.Contains(first.Index)))
             _byIndex.Remove(_open.Dequeue().Index);
         if (_open.Count > 0 && Now >= _askAt) Ask();
+    }
+
+    // From the log: the gate may keep the machine from ever getting to a record.
+    void ReadRecords()
+    {
+        var state = node.State;
+        while (_recorded.Count > 0 && _recorded.Min <= state.Applied) _recorded.Remove(_recorded.Min);
+        _scanned = LogIndex.Max(_scanned, LogIndex.Max(state.Applied, state.Log.Base.Index));
+        while (_scanned < state.CommitIndex)
+        {
+            _scanned = _scanned.Next;
+            if (state.Log.IsPacked(_scanned) || state.Log[_scanned] is not NoteEntry { Note: FailureRecord record })
+                continue;
+            foreach (var failed in record.Commands) _recorded.Add(failed.Index);
+            _mustDecide = true;
+        }
     }
 
     void Decide()
@@ -88,29 +103,52 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
         _mustDecide = false;
         foreach (var failure in _open.Where(failure => failure.Index > _accepted))
         {
-            var isRefuted = failure.Answers.ContainsValue(ReplicaOutcome.Changed);
-            var (isOwn, isAnswered) = (node.Failures.CanRecord(failure.Thrown), Enough(failure, _ => true));
-            var isUnwitnessed = isAnswered && !isRefuted;
-            failure.IsConfirmed |= !node.State.IsOnlyVoter && Enough(failure, said => said == ReplicaOutcome.Unchanged);
-            // Fields have no records, so every failure in a long log would cost a replay.
-            failure.IsConfirmed |= isUnwitnessed && context.Replays.Refuted != failure.Index
-                && (failure.Thrown.Failure.Effect == FailureEffect.Partial || context.Replays.HasFailed(failure.Index));
-            if (failure.IsConfirmed
-                || (isOwn && isUnwitnessed && Enough(failure, said => said != ReplicaOutcome.Forgotten)))
+            if (!IsAccepted(failure))
             {
-                node.Failures.Accept(failure.Thrown);
-                _accepted = failure.Index;
-                continue;
+                DoubtIfOverdue(failure);
+                return;
             }
 
-            // The record, or the answers of further voters, may be on their way.
-            if (!isAnswered || Now - (failure.AnsweredAt ??= Now) < context.Settings.ElectionTimeoutMin) return;
-            node.Doubt.Begin(failure.Thrown, isRefuted, Open);
-            _open.Clear();
-            _byIndex.Clear();
-            return;
+            node.Failures.Accept(failure.Thrown);
+            _accepted = failure.Index;
         }
     }
+
+    bool IsAccepted(Failure failure)
+    {
+        failure.IsConfirmed |= _recorded.Contains(failure.Index)
+            || (!node.State.IsOnlyVoter && Enough(failure, said => said == ReplicaOutcome.Unchanged));
+        if (failure.IsConfirmed) return true;
+        if (!Enough(failure, _ => true) || IsRefuted(failure) || MayStillBeWitnessed(failure)) return false;
+        // Fields have no records, so every failure in a long log would cost a replay.
+        failure.IsConfirmed = !failure.IsRolledBack || context.Replays.HasFailed(failure.Index);
+        return failure.IsConfirmed
+            || (node.Failures.CanRecord(failure.Thrown) && Enough(failure, said => said != ReplicaOutcome.Forgotten));
+    }
+
+    void DoubtIfOverdue(Failure failure)
+    {
+        // The record, or the answers of further voters, may be on their way.
+        var patience = NeedsRecord(failure) ? context.Settings.StallTimeout : context.Settings.ElectionTimeoutMin;
+        if (!Enough(failure, _ => true) || Now - (failure.AnsweredAt ??= Now) < patience) return;
+        if (failure.Answers.ContainsValue(ReplicaOutcome.Changed)) context.Replays.Refuted = failure.Index;
+        node.Doubt.Begin(failure.Thrown, Open);
+        _open.Clear();
+        _byIndex.Clear();
+    }
+
+    bool IsRefuted(Failure failure) => failure.Answers.ContainsValue(ReplicaOutcome.Changed)
+        || context.Replays.Refuted == failure.Index || NeedsRecord(failure);
+
+    /// <summary>A leader of release 0.3 cannot be asked, but records every failure of its term.</summary>
+    bool NeedsRecord(Failure failure) => failure.IsRolledBack && failure.Thrown.Entry.Term == node.State.Term
+        && node.State is { Role: RaftRole.Follower, Leader: { } leader } && IsOfOlderRelease(leader);
+
+    // An abstention takes no time, and must not overtake a voter that knows. Only a leader knows who is down.
+    bool MayStillBeWitnessed(Failure failure) => Now - failure.Since < context.Settings.ElectionTimeoutMin
+        && node.State.Quorum.Voters.Any(voter => voter != context.Id && AnswerOf(voter, failure) is null
+            && (node.State.Role != RaftRole.Leader
+                || Now - node.Peers.HeardAt(voter) < context.Settings.ElectionTimeoutMin));
 
     /// <summary>Whether a leader's majority, itself included, or a follower's leader has answered so.</summary>
     bool Enough(Failure failure, Func<ReplicaOutcome, bool> counts)
@@ -119,10 +157,11 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
             ? node.State.Quorum.Holds(voter => voter == context.Id || Says(voter))
             : node.State.Leader is { } leader && Says(leader);
 
-        bool Says(NodeId peer) => IsOfOlderRelease(peer)
-            ? counts(ReplicaOutcome.Abstained)
-            : failure.Answers.TryGetValue(peer, out var said) && counts(said);
+        bool Says(NodeId peer) => AnswerOf(peer, failure) is { } said && counts(said);
     }
+
+    ReplicaOutcome? AnswerOf(NodeId peer, Failure failure) => IsOfOlderRelease(peer) ? ReplicaOutcome.Abstained
+        : failure.Answers.TryGetValue(peer, out var said) ? said : null;
 
     bool IsOfOlderRelease(NodeId peer) => node.State.LastMoment.Format < Formats.Containment
         && node.State.FormatsRead.GetValueOrDefault(peer, Formats.First) < Formats.Containment;
@@ -134,7 +173,9 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
         if (state.Leader is not { } leader || state.IsOnlyVoter) return;
         var request = new OutcomeRequest(context.Settings.ClusterId, context.Settings.GroupId, context.Id, state.Term,
             [.. Open.Take(MaxAsked)]);
-        foreach (var peer in leader == context.Id ? state.Quorum.Voters : [leader])
+        // If a follower's leader cannot tell, another voter may still refute the failure.
+        var asksAll = leader == context.Id || AnswerOf(leader, _open.Peek()) is not null;
+        foreach (var peer in asksAll ? state.Quorum.Voters : [leader])
         {
             if (peer != context.Id && !IsOfOlderRelease(peer)) context.Tell(node.Peers.AddressOf(peer), request);
         }
@@ -148,6 +189,8 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node)
         public ThrownCommand Thrown => thrown;
 
         public LogIndex Index => thrown.Entry.Index;
+
+        public bool IsRolledBack => thrown.Failure.Effect != FailureEffect.Partial;
 
         public TimeSpan Since => since;
 

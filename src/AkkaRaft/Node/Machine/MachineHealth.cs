@@ -13,12 +13,15 @@ namespace AkkaRaft.Node;
 internal sealed class MachineHealth(NodeContext context, ActiveNode node)
 {
     static readonly TimeSpan LongestPatience = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan PatienceLasts = TimeSpan.FromHours(1);
 
     int _steps;
     TimeSpan _lookedAt = context.Now.Monotonic;
     TimeSpan _stalledFor;
     TimeSpan _patience = 2 * context.Settings.StallTimeout;
     TimeSpan _transferAt;
+    TimeSpan _lastStall;
+    bool _hasHandedOver;
 
     RaftMachineCondition Condition => node.Doubt.IsOn ? RaftMachineCondition.InDoubt
         : node.Checks.IsInMinority ? RaftMachineCondition.Diverged
@@ -30,10 +33,12 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
         var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
         if (steps != _steps || !context.Machine.IsBusy)
         {
-            if (2 * _stalledFor > _patience && 2 * _stalledFor <= LongestPatience) _patience = 2 * _stalledFor;
-            _stalledFor = TimeSpan.Zero;
+            if (_stalledFor >= context.Settings.StallTimeout) _lastStall = now;
+            if (now - _lastStall > PatienceLasts) _patience = 2 * context.Settings.StallTimeout;
+            if (_hasHandedOver && 2 * _stalledFor <= LongestPatience) _patience = 2 * _stalledFor;
+            (_stalledFor, _hasHandedOver) = (TimeSpan.Zero, false);
         }
-        else if (now - _lookedAt < 2 * PulseBook.RestingTick + context.Settings.TickInterval)
+        else if (now - _lookedAt < (2 * PulseBook.RestingTick) + context.Settings.TickInterval)
         {
             // A longer gap was a pause of the whole process.
             _stalledFor += now - _lookedAt;
@@ -61,8 +66,9 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
     {
         // A transfer that fails has blocked writes for an election timeout.
         _transferAt = context.Now.Monotonic + (3 * context.Settings.ElectionTimeoutMax);
+        _hasHandedOver = _stalledFor >= _patience;
         // Its client would send the query to the next leader, and block that one too.
-        if (_stalledFor >= _patience && context.Machine.Activity is { Work: MachineWork.Query } running)
+        if (_hasHandedOver && context.Machine.Activity is { Work: MachineWork.Query } running)
             node.Requests.OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
                 $"The query failed: {running} has blocked the leader, node {context.Id}, for "
                 + $"{Diagnosis.In(_stalledFor)}. Nothing was changed. Make the query do less, or raise "

@@ -23,16 +23,18 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node)
 
     public string? Trouble { get; private set; }
 
+    /// <summary>In doubt no failure is confirmed, so only a check after the last one proves anything.</summary>
+    public LogIndex LastThrown { get; set; }
+
     public bool HoldsOutput => _isOvertaken || (IsOn && (!_isLasting || node.State.Role == RaftRole.Leader));
 
     public bool HoldsSnapshots => _isOvertaken || (IsOn && !_isKept);
 
     TimeSpan Now => context.Now.Monotonic;
 
-    public void Begin(ThrownCommand thrown, bool isRefuted, IEnumerable<LogIndex> unconfirmed)
+    public void Begin(ThrownCommand thrown, IEnumerable<LogIndex> unconfirmed)
     {
         _command = thrown.Entry.Index;
-        if (isRefuted) context.Replays.Refuted = _command;
         var backoff = context.Replays.Add(_command, unconfirmed, node.State.Log.Base.Index);
         (_replayAt, _isLasting, _isKept) = (Now + backoff, backoff > TimeSpan.Zero, false);
         Trouble = QuotedError.Short($"command {thrown.Type} at index {_command} threw here, and "
@@ -52,7 +54,7 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node)
     /// <summary>A check has found all members equal there.</summary>
     public void OnEqualAt(LogIndex index)
     {
-        if (index > _command) Trouble = null;
+        if (index > LastThrown) Trouble = null;
     }
 
     /// <summary>A leader's snapshot has replaced the state. Starting over discards the old one's output.</summary>

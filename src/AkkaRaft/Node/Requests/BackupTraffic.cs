@@ -11,11 +11,10 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node)
 
     public void OnRequest(BackupRequest request, IActorRef sender)
     {
-        if (!request.IsForAnyNode) node.Doubt.Keep();
+        if (request.IsForAnyNode == false) node.Doubt.Keep();
         if (!node.State.Options.TakesSnapshots)
             sender.Tell(new BackupReply(context.Id, request.RequestId, BackupOutcome.NoSnapshots, ""), context.Self);
-        else if (request.IsForAnyNode && node.State.Machine != RaftMachineCondition.Healthy
-            && (node.State.IsStateSuspect || node.State.Role != RaftRole.Leader))
+        else if (IsUnfitFor(request))
             sender.Tell(request.Refuse(context.Id, node.Leader, $"node {context.Id}: {context.Machine.Status}"),
                 context.Self);
         else if (_backups.Ask(request, sender, context.Now.Monotonic, context.Self) is { } id)
@@ -34,6 +33,15 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node)
         read.Bytes is { } bytes
             ? new BackupChunk(context.Id, read.Request.RequestId, false, read.Request.Offset, bytes)
             : BackupChunk.Gone(context.Id, read.Request), context.Self);
+
+    bool IsUnfitFor(BackupRequest request) => node.State.Machine switch
+    {
+        RaftMachineCondition.InDoubt => request.IsForAnyNode != false,
+        // A resync by the tool of 0.3 begins with a backup of the minority.
+        RaftMachineCondition.Diverged => request.IsForAnyNode == true,
+        RaftMachineCondition.Stalled => request.IsForAnyNode == true && node.State.Role != RaftRole.Leader,
+        _ => false,
+    };
 
     void OnSnapshot(long id, SnapshotRequestEnded ended)
     {

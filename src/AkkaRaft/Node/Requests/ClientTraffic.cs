@@ -35,6 +35,13 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node)
             return;
         }
 
+        // A repair of the state would change what this leader had acknowledged.
+        if (node.State.IsStateSuspect && batch is ProposeBatch)
+        {
+            sender.Tell(batch.Refuse(context.Id, node.Nobody, $"Node {context.Id}: {context.Machine.Status}"));
+            return;
+        }
+
         if (batch is ProposeBatch proposals) node.Requests.Gather(proposals, sender);
         else node.Requests.Gather((QueryBatch)batch, sender);
         FlushSoon();

@@ -6,11 +6,16 @@ namespace AkkaRaft.Serialization;
 
 internal static class BackupMessageFormat
 {
-    public static IMessage Write(BackupRequest m) => new Proto.BackupRequest
+    public static IMessage Write(BackupRequest m)
     {
-        Version = WireChecks.FormatVersion, Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
-        Group = WireChecks.Group(m.Group.Value).Value, RequestId = m.RequestId, IsForAnyNode = m.IsForAnyNode,
-    };
+        var written = new Proto.BackupRequest
+        {
+            Version = WireChecks.FormatVersion, Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
+            Group = WireChecks.Group(m.Group.Value).Value, RequestId = m.RequestId,
+        };
+        if (m.IsForAnyNode is { } isForAnyNode) written.IsForAnyNode = isForAnyNode;
+        return written;
+    }
 
     public static IMessage Write(BackupReply m)
     {
@@ -60,7 +65,7 @@ internal static class BackupMessageFormat
     {
         WireChecks.Version(m.Version);
         return new BackupRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId)
-            { IsForAnyNode = m.IsForAnyNode };
+            { IsForAnyNode = m.HasIsForAnyNode ? m.IsForAnyNode : null };
     }
 
     public static BackupReply Read(Proto.BackupReply m)
