@@ -162,6 +162,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         return All.Admits(type);
     }
 
+    /// <inheritdoc cref="RegisteredTypes.AlwaysReadsBack"/>
+    internal bool AlwaysReadsBack(Type type) => _registered.AlwaysReadsBack(type);
+
     /// <summary>Whether registering the type would change nothing.</summary>
     internal bool IsRegistered(Type type) => _registered.Has(type);
 

@@ -35,9 +35,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         }
     }
 
-    /// <summary>False for Akka's own serializers, which read all that they write.</summary>
+    /// <summary>False where the type, or a serializer of Akka's own, guarantees that it would succeed.</summary>
     public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
-        || (IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId);
+        ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
+        : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
 
     /// <summary>What later readers will get. A failure here fails one command; later it would stop all nodes.</summary>
     /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>

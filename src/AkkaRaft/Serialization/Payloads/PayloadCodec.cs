@@ -45,7 +45,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         ? PayloadTypeClosure.PartsOf(type).Any(part => Lacks(part, agreed))
         : !types.Admits(type) && NamesOf(type).Any(agreed.Members.ContainsKey);
 
-    public bool AlwaysReadsBack(Type type) => new RoundTripProof(types).HoldsFor(type);
+    public bool AlwaysReadsBack(Type type) => types.AlwaysReadsBack(type);
 
     public Payload Encode(object value, int format) => Write(value, format, readers: null);
 

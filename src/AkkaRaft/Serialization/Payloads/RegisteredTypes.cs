@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AkkaRaft.Serialization.Contracts;
 using AkkaRaft.Serialization.Converters;
 
@@ -13,6 +14,8 @@ internal sealed class RegisteredTypes
     readonly ImmutableHashSet<Type> _named;
     readonly ImmutableList<Type> _roots;
     readonly ImmutableList<Type> _bound;
+
+    readonly ConcurrentDictionary<Type, bool> _proven = new();
 
     RegisteredTypes(
         TypeContracts contracts, ImmutableHashSet<Type> named, ImmutableList<Type> roots, ImmutableList<Type> bound)
@@ -47,6 +50,10 @@ internal sealed class RegisteredTypes
 
     /// <summary>Also the types that have a serializer of the application.</summary>
     public PayloadTypeSet All { get; }
+
+    /// <inheritdoc cref="RoundTripProof" path="/summary" />
+    public bool AlwaysReadsBack(Type type) =>
+        _proven.GetOrAdd(type, static (type, self) => new RoundTripProof(self).HoldsFor(type), this);
 
     /// <summary>False for a type that is only admitted as derived from another: older formats need its name.</summary>
     public bool Has(Type type) =>
