@@ -14,9 +14,6 @@ namespace AkkaRaft;
 /// </remarks>
 public abstract class TableStateMachine : RaftStateMachine
 {
-    /// <summary>The key shape of a cell, whose only row has an empty key.</summary>
-    const string NoKey = "()";
-
     readonly TableStore _store;
 
     /// <summary>Makes a machine whose state is in tables from the start.</summary>
@@ -43,7 +40,7 @@ public abstract class TableStateMachine : RaftStateMachine
     protected Table<TKey, TValue> Table<TKey, TValue>(string name) where TKey : notnull
     {
         var keys = new KeyType(typeof(TKey));
-        return new Table<TKey, TValue>(_store, Declare<TValue>(name, keys.Shape), keys);
+        return new Table<TKey, TValue>(_store, Declare<TValue>(name, keys), keys);
     }
 
     /// <summary>Declares a single value.</summary>
@@ -53,7 +50,7 @@ public abstract class TableStateMachine : RaftStateMachine
     /// <exception cref="ArgumentException">The name is taken.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected Cell<T> Cell<T>(string name, T initial = default!) =>
-        new(_store, Declare<T>(name, NoKey, initial), initial);
+        new(_store, Declare<T>(name, keys: null, initial), initial);
 
     /// <summary>
     /// Deletes a table or cell, declared or not. A stored one that is no longer declared stays until then.
@@ -69,9 +66,9 @@ public abstract class TableStateMachine : RaftStateMachine
     /// fit.</exception>
     protected void RenameTable(string from, string to) => _store.Rename(from, to);
 
-    StoredTable Declare<TValue>(string name, string keyShape, object? initial = null)
+    StoredTable Declare<TValue>(string name, KeyType? keys, object? initial = null)
     {
         Definition.ToRegister($"\"{name}\"");
-        return _store.Declare(name, keyShape, typeof(TValue), initial);
+        return _store.Declare(name, keys, typeof(TValue), initial);
     }
 }

@@ -10,6 +10,12 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <inheritdoc cref="KeyType.Shape" />
     public string KeyShape => keyShape;
 
+    /// <summary>The <see cref="KeyEnums"/> of this build.</summary>
+    public ImmutableArray<string> DeclaredEnums { get; init; } = [];
+
+    /// <summary>Those that go into a snapshot.</summary>
+    public ImmutableArray<string> SavedEnums { get; set; } = [];
+
     /// <summary>Null for a table that is in the state, and that the machine does not declare.</summary>
     public Type? ValueType { get; init; }
 
@@ -41,11 +47,13 @@ internal sealed class StoredTable(string name, string keyShape)
     }
 
     /// <inheritdoc cref="TableRows.Freeze" />
-    public TableImage Freeze(long version = IRowFile.Latest) => new(name, keyShape, _forms, Rows.Freeze(version));
+    public TableImage Freeze(long version = IRowFile.Latest) =>
+        new(name, keyShape, SavedEnums, _forms, Rows.Freeze(version));
 }
 
 /// <summary>A table at one moment; any thread may read it.</summary>
-internal sealed record TableImage(string Name, string KeyShape, ImmutableArray<ValueForm> Forms, RowImage Rows)
+internal sealed record TableImage(
+    string Name, string KeyShape, ImmutableArray<string> KeyEnums, ImmutableArray<ValueForm> Forms, RowImage Rows)
 {
     public static Payload? ValueOf(Row row, ImmutableArray<ValueForm> forms) => row.Form == Row.NoValue ? null
         : new Payload(forms[row.Form - 1].SerializerId, forms[row.Form - 1].Manifest, row.Value);

@@ -20,6 +20,7 @@ internal static class TableSnapshots
     {
         Name = table.Name,
         KeyShape = table.KeyShape,
+        KeyEnums = { table.KeyEnums },
         Rows = table.Rows.Count,
         Forms = { table.Forms.Select(form => new Proto.ValueForm
             { Serializer = form.SerializerId, Manifest = form.Manifest }) },
@@ -34,7 +35,8 @@ internal static class TableSnapshots
         for (var i = 0; i < header.Tables; i++)
         {
             var table = Parser<Proto.SavedTable>.Read(await SnapshotLayout.ReadMessage(reader, "a table"));
-            yield return new SavedTable(table.Name, table.KeyShape, FormsOf(table), Rows(table, reader));
+            yield return new SavedTable(
+                table.Name, table.KeyShape, [.. table.KeyEnums], FormsOf(table), Rows(table, reader));
         }
 
         await reader.RequireEnd();
@@ -72,5 +74,5 @@ internal static class TableSnapshots
 }
 
 /// <summary>A table while its snapshot is read.</summary>
-internal readonly record struct SavedTable(
-    string Name, string KeyShape, ImmutableArray<ValueForm> Forms, IAsyncEnumerable<Row> Rows);
+internal readonly record struct SavedTable(string Name, string KeyShape, ImmutableArray<string> KeyEnums,
+    ImmutableArray<ValueForm> Forms, IAsyncEnumerable<Row> Rows);

@@ -10,6 +10,9 @@ namespace AkkaRaft.Tables;
 /// <param name="since">The version of the machine from which its state is in tables.</param>
 internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int since) : IUserState
 {
+    /// <summary>The key shape of a cell, whose only row has an empty key.</summary>
+    const string NoKey = "()";
+
     readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
 
     // What the running command has replaced: the row of a key, or all rows.
@@ -36,11 +39,12 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <summary>Called before the first command or restore.</summary>
     public void UseDisk() => Disk = new DiskTables(_tables.Values);
 
-    public StoredTable Declare(string name, string keyShape, Type valueType, object? initial)
+    public StoredTable Declare(string name, KeyType? keys, Type valueType, object? initial)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
-        var table = new StoredTable(name, keyShape) { ValueType = valueType, Initial = initial };
+        var table = new StoredTable(name, keys?.Shape ?? NoKey)
+            { ValueType = valueType, Initial = initial, DeclaredEnums = keys is null ? [] : KeyEnums.Of(keys) };
         return _tables.TryAdd(name, table) ? table : throw new ArgumentException(
             $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
     }
@@ -149,7 +153,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
     {
-        RequireFormat(group);
+        PrepareSnapshot(group);
         return TableSnapshots.Write(
             [.. _tables.Values.Where(table => table.Rows.Count > 0).Select(table => table.Freeze())]);
     }
@@ -157,7 +161,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <summary>Null while the tables are in memory.</summary>
     public TableFlush? Flush(ReplicatedState group)
     {
-        RequireFormat(group);
+        PrepareSnapshot(group);
         return Disk?.Flush(group);
     }
 
@@ -179,7 +183,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
         await foreach (var saved in TableSnapshots.Read(header, reader))
         {
-            var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape), new LayoutCheck());
+            var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape, saved.KeyEnums), new LayoutCheck());
             table.Replace(new TableRows(), saved.Forms);
             await foreach (var row in saved.Rows)
             {
@@ -213,16 +217,24 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         return written.Freeze();
     }
 
-    static void RequireFormat(ReplicatedState group)
+    void PrepareSnapshot(ReplicatedState group)
     {
         if (group.Format < Formats.Tables)
             throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
                 + $"format {group.Format}; the leader's status says what the switch waits for");
+        if (group.Format < Formats.Containment) return;
+        foreach (var table in _tables.Values.Where(table => table.ValueType is not null))
+            table.SavedEnums = table.DeclaredEnums;
     }
 
-    StoredTable ToRestore(string name, string keyShape)
+    StoredTable ToRestore(string name, string keyShape, ImmutableArray<string> enums)
     {
         if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
+        if (KeyEnums.Renumbered(enums, table.DeclaredEnums) is { } member)
+            throw new IncompatibleStateException($"the keys of \"{name}\" are stored with the enum member {member}, "
+                + "which has another number now, so its rows would belong to another member. Give each member its "
+                + "old number");
+        table.SavedEnums = enums;
         return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
             $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
             + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
@@ -232,7 +244,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     void Attach(TableFile file, TablePart part)
     {
         var saved = Parser<Proto.SavedTable>.Read(part.Header);
-        var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape), new LayoutCheck());
+        var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape, [.. saved.KeyEnums]), new LayoutCheck());
         table.Replace(TableRows.In(file, part), TableSnapshots.FormsOf(saved));
         if (table.ValueType == typeof(ReadOnlyMemory<byte>) || table.ValueType == typeof(byte[])) return;
         foreach (var row in Sample(KeyRange.All).Concat(Sample(KeyRange.All with { IsDescending = true })))

@@ -17,8 +17,8 @@ internal sealed class BareMachine<T> where T : notnull
         var keys = new KeyType(typeof(int));
         Codec = new MachineCodec(process);
         Actions = new ActionScope(machine, scope, State);
-        Table = new Table<int, T>(store, store.Declare("table", keys.Shape, typeof(T), null), keys);
-        Cell = new Cell<T>(store, store.Declare("cell", "()", typeof(T), null), default!);
+        Table = new Table<int, T>(store, store.Declare("table", keys, typeof(T), null), keys);
+        Cell = new Cell<T>(store, store.Declare("cell", null, typeof(T), null), default!);
         machine.Add(store);
         machine.Actions.AddFeed("feed", typeof(T));
         machine.Actions.AddOutbox<T>(null);
