@@ -158,6 +158,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         public int Read(Span<byte> target, long offset)
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
+            file.Folder.MayFailToRead();
             foreach (var block in file._unreadableBlocks)
             {
                 if (!Touches(block, offset, target.Length)) continue;
@@ -171,7 +172,12 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         public void Write(ReadOnlySpan<byte> bytes, long offset)
         {
             if (_life != file.Folder.Life) return;
-            if (file.Folder.Fails()) throw new IOException("The simulated disk failed to write.");
+            if (file.Folder.Fails())
+            {
+                file.Write(bytes[..file.Folder.StoredOfFailed(bytes.Length)], offset);
+                throw new IOException("The simulated disk failed to write.");
+            }
+
             file.Write(bytes, offset);
             file.LastWrite = offset;
         }

@@ -26,6 +26,12 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     /// <summary>The probability that a write, a sync or the making of a file fails.</summary>
     public double FailProbability { get; set; }
 
+    /// <summary>The probability that one read of a file fails.</summary>
+    public double ReadErrorProbability { get; set; }
+
+    /// <summary>Whether a write that fails may first store any number of its bytes.</summary>
+    public bool HasShortWrites { get; set; }
+
     /// <summary>Gets each file whose last write is durable: after a sync, or because a power cut has kept it.</summary>
     public Action<SimulatedFile> Synced { get; set; } = _ => { };
 
@@ -186,6 +192,15 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
             if (life == Life) what();
         });
     }
+
+    internal void MayFailToRead()
+    {
+        if (ReadErrorProbability == 0 || !random.Chance(ReadErrorProbability)) return;
+        Counters.ReadErrors++;
+        throw new ReadErrorException($"The simulated disk failed to read a file of {Path}.");
+    }
+
+    internal int StoredOfFailed(int bytes) => HasShortWrites && bytes > 0 ? random.Between(0, bytes - 1) : 0;
 
     internal bool Fails()
     {

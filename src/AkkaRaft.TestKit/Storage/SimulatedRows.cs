@@ -30,6 +30,9 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
         _corrupt[rows[place % rows.Count].Bytes] = how;
     }
 
+    /// <summary>The faults of <see cref="Corrupt"/> were transient.</summary>
+    public void Heal() => _corrupt.Clear();
+
     public bool Keeps(long version) => _versions.FindLast(known => known.Version <= version).Rows is not null;
 
     static byte[] KeyOf(int table, ReadOnlySpan<byte> key)

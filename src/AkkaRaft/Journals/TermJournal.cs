@@ -83,7 +83,10 @@ internal sealed class TermJournal : NodeJournal
             case TermChanged { Term: var term, VotedFor: var vote } changed:
                 if (_identity is null && _missing is null)
                     throw Unreadable($"term {term} is stored before the node's identity");
-                if (!MayBecome(term, vote))
+                // A rewrite from the file may follow an event that was unreadable then. The file has all that was
+                // acknowledged, so a higher term in that event was never told to anybody.
+                var isRewrite = _changes == 0 && changed.Basis is not null;
+                if (!isRewrite && !MayBecome(term, vote))
                     throw Unreadable($"term {term} with vote \"{vote}\" follows term {_term} with vote \"{_vote}\"");
                 Take(changed);
                 _lastStart = changed.Start;
@@ -108,7 +111,7 @@ internal sealed class TermJournal : NodeJournal
                 throw (Exception?)missing.Cause ?? fault?.Cause as ReadErrorException
                     ?? (Exception)new JournalRefusedException($"term and vote are lost: {missing.What}",
                         WaysOut.OfLostEnd);
-            fault = new NodeFault(JournalKind.Term, FaultType.Corrupt, missing.What, missing.Cause);
+            fault = NodeFault.Of(JournalKind.Term, missing);
         }
 
         var isSame = copy is null ? _basis is null : _identity is not null && copy.State == Changed;
@@ -265,9 +268,12 @@ internal sealed class TermJournal : NodeJournal
                 ? new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is gone")
                 : null);
         }
-        catch (Exception unreadable) when (unreadable is InvalidDataException or ReadErrorException)
+        // Without a basis nothing would replace the file. Once readable again, it would undo each later vote.
+        catch (Exception unreadable) when (unreadable is InvalidDataException
+            || (unreadable is ReadErrorException && _basis is not null))
         {
-            return (null, new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is corrupt", unreadable));
+            var what = unreadable is ReadErrorException ? "cannot be read" : "is corrupt";
+            return (null, NodeFault.Of(JournalKind.Term, $"{_file!.Path} {what}", unreadable));
         }
     }
 

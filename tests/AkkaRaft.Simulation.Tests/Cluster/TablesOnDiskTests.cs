@@ -82,16 +82,35 @@ public sealed class TablesOnDiskTests
         }
     }
 
+    [Theory, InlineData(1, 0), InlineData(3, 1)]
+    public void An_unreadable_row_is_repaired_from_a_peer_or_else_retried(int nodes, int repairs)
+    {
+        using var cluster = Started(nodes, keepsLog: false);
+        for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
+        cluster.RunUntil(Conditions.Converged);
+        cluster.AllNodes[0].Corruption.TryTables(Corruption.ReadError, place: 10).ShouldNotBeNull();
+
+        cluster.Send(new CountAll());
+        cluster.RunFor(60.Seconds());
+        var folder = SnapshotsOf(cluster, 1);
+        foreach (var name in folder.List()) folder.FindRows(name)?.Heal();
+
+        cluster.AllNodes[0].Host.ShouldNotBeNull("the node still runs");
+        cluster.SendUntilDone(new CountAll()).Result!.Output.ShouldBe(100);
+        cluster.Counters.Repairs.ShouldBe(repairs);
+    }
+
     static SimulatedFolder SnapshotsOf(SimulatedCluster cluster, int node) =>
         cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.GroupId);
 
-    static SimulatedCluster Started(int nodes)
+    static SimulatedCluster Started(int nodes, bool keepsLog = true)
     {
         var cluster = new SimulatedCluster(1, new ClusterOptions
         {
             Nodes = nodes,
             StateMachine = () => new Shelf(),
-            Settings = settings => settings.WithTableStore(RaftTableStore.Disk).WithSnapshotBytes(BufferBytes),
+            Settings = settings => settings.WithTableStore(RaftTableStore.Disk).WithSnapshotBytes(BufferBytes)
+                .WithSnapshotTrailingEntries(keepsLog ? settings.SnapshotTrailingEntries : 0),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -241,7 +241,55 @@ public sealed class TermJournalTests : JournalTestKit
         ExpectFailure(_node, journal, JournalKind.Term).Cause.Message.ShouldContain("event 4 follows event 2");
     }
 
+    /// <summary>The file is written first, so it can exist before the journal knows of it.</summary>
+    [Fact]
+    public void An_unreadable_vote_file_is_not_taken_for_none()
+    {
+        _disk.Plant(TermId, 1, new IdentityRecorded(Identity));
+        _disk.Plant(TermId, 2, Stored(1, One));
+
+        var journal = StartTerm(_node, _disk.Options with { Vote = new VoteFile(new UnreadableFolder(), 1) });
+
+        ExpectFailure(_node, journal, JournalKind.Term).Cause.ShouldBeOfType<ReadErrorException>();
+    }
+
+    [Fact]
+    public void A_rewrite_replaces_an_unacknowledged_term_that_is_readable_again()
+    {
+        using var folder = new TempFolder();
+        var copied = Stored(1, One) with { Basis = new RepairBasis(1, IsOnlyVoter: true), Revision = 2 };
+        var identity = new IdentityRecorded(Identity);
+        JournalEvent[] events = [identity, copied with { Term = new Term(2) }, identity, copied];
+        for (var i = 0; i < events.Length; i++) _disk.Plant(TermId, i + 1, events[i]);
+
+        StartTerm(_node, _disk.Options with { Vote = new VoteFile(new DiskFolder(folder.Path), 1) });
+
+        _node.ExpectMsg<TermJournalRecovered>().Term.ShouldBe(new Term(1));
+    }
+
     static PersistTerm Change(long term, NodeId? vote = null) => new(new Term(term), vote);
 
     static TermChanged Stored(long term, NodeId? vote = null) => new(new Term(term), vote);
+
+    sealed class UnreadableFolder : IDiskFolder
+    {
+        public string Path => "unreadable";
+
+        public IDiskFile Open(string name) => throw new ReadErrorException("Input/output error");
+
+        public IReadOnlyList<string> List() => [VoteFile.FileName];
+
+        public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done) =>
+            done(null, new IOException());
+
+        public void Replace(string name, ReadOnlyMemory<byte> bytes, Action<Exception?> done) =>
+            done(new IOException());
+
+        public void Overwrite(string name, ReadOnlyMemory<byte> bytes, Action<Exception?> done) =>
+            done(new IOException());
+
+        public void ReplaceNow(string name, ReadOnlySpan<byte> content) => throw new IOException();
+
+        public void Delete(string name) => throw new IOException();
+    }
 }

@@ -11,6 +11,22 @@ internal static class FileTrouble
 
     public static bool IsHeld(IOException failure) => Is(failure, Locked, 0x20, 0x21);
 
+    /// <summary>Unlike <see cref="File.Exists"/>, it does not say no when it cannot tell.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public static bool Exists(string path)
+    {
+        try
+        {
+            File.GetAttributes(path);
+            return true;
+        }
+        catch (IOException no) when (no is FileNotFoundException or DirectoryNotFoundException or PathTooLongException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>What to do, or a guess.</summary>
     public static string WayOut(Exception failure) => KnownWayOut(failure) ??
         "Check that the path is correct, and that no part of it is a file instead of a folder.";

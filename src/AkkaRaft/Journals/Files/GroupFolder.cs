@@ -39,7 +39,7 @@ internal sealed class GroupFolder : IDisposable
         {
             var unfinished = System.IO.Path.Combine(path, UnfinishedName);
             if (isRestoring) DurableFolder.Mark(unfinished);
-            else if (File.Exists(unfinished)) throw Unfinished(path, node);
+            else if (FileTrouble.Exists(unfinished)) throw Unfinished(path, node);
             return new GroupFolder(path, folderLock);
         }
         catch

@@ -44,9 +44,7 @@ internal sealed class NodeStorage : INodeStorage
         var path = FileIn(folder);
         try
         {
-            // File.Exists also says no where access is denied.
-            File.GetAttributes(path);
-            return true;
+            return FileTrouble.Exists(path);
         }
         catch (UnauthorizedAccessException denied)
         {
@@ -55,9 +53,10 @@ internal sealed class NodeStorage : INodeStorage
                 + "changed. Let the user that this process runs as read and write there.",
                 denied);
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            return false;
+            throw new RaftStorageException($"It is not known whether {path} holds a node's data: "
+                + $"{FileTrouble.Words(failure)}. Nothing was changed. {WaysOut.OfReadError}", failure);
         }
     }
 

@@ -67,6 +67,9 @@ internal sealed class NodeStores : IDisposable
                 : new JournalClaim(Math.Max(1, setup.Entropy()), settings.ElectionTimeoutMin, time)
                     { IsWatched = !isOffline };
             var snapshots = SnapshotsOf(system, settings, folder, time, claim);
+            if (snapshots is { Folder: DiskFolder files }
+                && (snapshots.TablesOnDisk || SnapshotNames.TablesIn(files).Any()))
+                Tables.SqliteLink.RequireLibrary(settings.NodeId);
             return new NodeStores(settings, folder, new JournalOptions
             {
                 JournalPluginId = SqlPlugins.InPlaceOf(system, plugin),

@@ -62,7 +62,7 @@ internal sealed class SqliteMove
             storage = LogStorage.Open(_system, new DataFolder(_settings.DataDir), mark, _folder);
             storage.AddTo(_system);
             Copy(connection, Persistence.Instance.Apply(_system).JournalFor(storage.JournalPluginId));
-            if (System.IO.File.Exists(SqliteSnapshotFile.PathIn(_folder.Path)))
+            if (FileTrouble.Exists(SqliteSnapshotFile.PathIn(_folder.Path)))
                 SnapshotMove.Copy(SqliteSnapshotFile.PathIn(_folder.Path),
                     SnapshotStore.PersistenceIdOf(_settings.ClusterId, _settings.GroupId, _settings.NodeId),
                     storage.SnapshotFolder);

@@ -14,7 +14,7 @@ internal sealed record LogGroup(string Owner, ulong Number)
     /// <summary>Offline work sees what is left of corrupt journals, though no node could start on them.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>Reads the group's <see cref="VoteFile"/>; null if it has no intact one.</summary>
+    /// <inheritdoc cref="VoteFile.Read(IDiskFolder)" />
     public Func<VoteCopy?> ReadVote { get; init; } = () => null;
 
     /// <summary>Called when its first record is durable, before anybody hears of that.</summary>

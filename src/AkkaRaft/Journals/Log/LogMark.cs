@@ -44,7 +44,8 @@ internal sealed record LogMark(string Owner, ulong Number, LogMarkState State)
         {
             return FromVote($"{path} cannot be read: {FileTrouble.Words(unreadable)}")
                 ?? throw new RaftStorageException($"The file {path}, which says where the node's data is, cannot be "
-                    + $"read: {FileTrouble.Words(unreadable)}. Nothing was changed. {WaysOut.OfLostEnd}", unreadable);
+                    + $"read: {FileTrouble.Words(unreadable)}. Nothing was changed. "
+                    + (unreadable is IOException ? WaysOut.OfReadError : WaysOut.OfLostEnd), unreadable);
         }
 
         LogMark? FromVote(string fault) => VoteFile.TryRead(folder) is { Identity: var node } copy

@@ -31,8 +31,10 @@ internal sealed class LogScan
 
     readonly List<(EventStream Stream, EventPlace Place)> _lastEvents = [];
 
+    IReadOnlySet<(int Segment, int At)>? _failedWrites;
     byte[] _bytes = [];
     int _lastStored;
+    bool _isFirstBatchUnreadable;
     bool _knowsAllStreams = true;
 
     // Where events may be lost that no intact batch has named since. Only such a batch tells which ones they were.
@@ -79,14 +81,18 @@ internal sealed class LogScan
     /// <summary>Where the log breaks off though more was stored; null if nothing says so.</summary>
     public string? LostEnd { get; private set; }
 
-    /// <summary><paramref name="forget"/> removes the groups that are abandoned.</summary>
+    /// <summary>
+    /// <paramref name="forget"/> removes the groups that are abandoned. <paramref name="failedWrites"/> has the batches
+    /// that this process failed to write.
+    /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="RaftInvariantException">A file is of another log.</exception>
     /// <exception cref="JournalRefusedException">A newer release wrote a file.</exception>
-    public static LogScan Read(IDiskFolder folder, Action<LogContents>? forget = null)
+    public static LogScan Read(IDiskFolder folder, Action<LogContents>? forget = null,
+        IReadOnlySet<(int Segment, int At)>? failedWrites = null)
     {
-        var scan = new LogScan(folder);
+        var scan = new LogScan(folder) { _failedWrites = failedWrites };
         try
         {
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
@@ -111,7 +117,7 @@ internal sealed class LogScan
 
     void Read(int number)
     {
-        LastFile = number;
+        (LastFile, _isFirstBatchUnreadable) = (number, false);
         var name = SegmentLayout.NameOf(number);
         var file = _folder.Open(name);
         try
@@ -129,6 +135,8 @@ internal sealed class LogScan
             if (length <= SegmentLayout.Block || !bytes[SegmentLayout.Block..].ContainsAnyExcept((byte)0))
                 _unused.Add(name);
             else AddHeadless(name);
+            // It may have acknowledged batches, and its witness may be missing. Only a later file can rule that out.
+            if (_isFirstBatchUnreadable) LostEnd = _damages[^1];
         }
         catch
         {
@@ -150,7 +158,11 @@ internal sealed class LogScan
             ReadError ??= failure;
         }
 
-        if (target.Length <= SegmentLayout.Block) target.Fill(byte.MaxValue);
+        if (target.Length <= SegmentLayout.Block)
+        {
+            target.Fill(byte.MaxValue);
+            _isFirstBatchUnreadable |= offset == SegmentLayout.Block;
+        }
         else
         {
             var half = SegmentLayout.Blocks(target.Length / 2);
@@ -233,6 +245,9 @@ internal sealed class LogScan
     void ReadTail(LogSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
     {
         var state = LogTail.Of(bytes[at..], length);
+        // A short write that is followed by an error can end inside a sector, which no crash does. Nothing of it was
+        // acknowledged, and nothing was written behind it. With a read error it may be whole, and would reappear.
+        if (ReadError is null && _failedWrites?.Contains((segment.Number, at)) == true) state = TailState.Torn;
         var tail = bytes[at..Math.Min(bytes.Length, _unreadable[^1].To)];
         LostEnd ??= _unaccounted;
         if (state == TailState.Torn)

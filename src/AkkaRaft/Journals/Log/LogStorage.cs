@@ -68,7 +68,7 @@ internal sealed class LogStorage : INodeStorage
             // A file without a checksum gets one with the first write, when the log has confirmed its number.
             IsMarked = mark is { State: LogMarkState.There, IsChecked: true },
             IsOffline = isOffline,
-            ReadVote = () => VoteFile.TryRead(files),
+            ReadVote = () => VoteFile.Read(files),
             // What moves counts when all of it is there.
             WhenBegun = mark.State == LogMarkState.Moving ? () => { }
                 : () => (mark with { State = LogMarkState.There }).Store(files),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Serialization;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Serialization;
 
@@ -22,6 +23,11 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     readonly ConcurrentQueue<LogGroup> _leaving = [];
 
+    // Since the log was last opened successfully.
+    readonly HashSet<(int Segment, int At)> _failedWrites = [];
+
+    // The first one while the log is being opened. No refusal is final that may rest on it.
+    IOException? _readError;
     IDisposable? _lock;
     bool _isOpening;
     TimeSpan? _readErrorSince;
@@ -134,7 +140,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         DiskWait.Begin();
         try
         {
-            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done), Read);
+            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done), Read,
+                _failedWrites);
         }
         finally
         {
@@ -153,6 +160,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
         else if (log is not null)
         {
+            _failedWrites.Clear();
             Forget(log.Contents);
         }
 
@@ -170,13 +178,14 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// </summary>
     LogScan Read()
     {
-        var found = LogScan.Read(folder, Forget);
+        var found = LogScan.Read(folder, Forget, _failedWrites);
+        _readError = found.ReadError;
         var refusal = Refusal(found);
         var now = Time.GetElapsedTime(0);
         _readErrorSince = found.ReadError is null ? null : _readErrorSince ?? now;
         var mayPass = now - _readErrorSince < ReadErrorPatience
             && (found.HasLoss || _groups.Values.Any(group => WhyLost(group, found.Contents) is not null));
-        if (found.ReadError is { } error && (refusal is not null || mayPass)) refusal = error;
+        if (_readError is { } error && (refusal is not null || mayPass)) refusal = error;
         if (refusal is null) return found;
         found.Close();
         throw refusal;
@@ -193,7 +202,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
 
         // Going on makes the loss permanent for all groups of the log, so offline work never does.
-        var repairing = _groups.Values.Where(group => group.ReadVote() is { State.Basis.IsOnlyVoter: false }).ToList();
+        var repairing = _groups.Values.Where(group => VoteOf(group) is { State.Basis.IsOnlyVoter: false }).ToList();
         return repairing.Exists(group => !group.IsOffline) ? null : new JournalRefusedException(
             $"The end of the write-ahead log in {Path} is missing or corrupt: {lost}", repairing.Count == 0
                 ? WaysOut.OfLostEnd
@@ -204,13 +213,27 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     {
         var (term, log) = (DamageOf("term"), WhyLost(group, contents) ?? DamageOf("log"));
         if ((term ?? log) is not { } damage || group.IsOffline) return null;
-        if (group.ReadVote() is not { State: var state }) return damage;
+        if (VoteOf(group) is not { State: var state }) return damage;
         return state is { Basis.IsOnlyVoter: true } && !IsRewritten(StreamOf("log")) ? log : null;
 
         string? DamageOf(string name) => StreamOf(name)?.Damage;
 
         EventStream? StreamOf(string name) =>
             contents.Streams.FirstOrDefault(stream => stream.Group == group.Number && stream.Name == name);
+    }
+
+    VoteCopy? VoteOf(LogGroup group)
+    {
+        try
+        {
+            return group.ReadVote();
+        }
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException
+            or InvalidDataException or SerializationException)
+        {
+            _readError ??= unusable as IOException;
+            return null;
+        }
     }
 
     // A repair has written the log again behind the damage, and the old events are not deleted yet.
@@ -230,6 +253,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     {
         Log?.Dispose();
         Log = null;
+        // Another process may write to the folder from now on.
+        _failedWrites.Clear();
         _lock?.Dispose();
         _lock = null;
     }

@@ -35,6 +35,7 @@ internal sealed class SegmentLog : IDisposable
 
     GatheredWrites _gathered = new();
     GatheredWrites _writing = new();
+    ISet<(int Segment, int At)>? _failedWrites;
     LogSegment? _next;
     int _lastFile;
     long _number;
@@ -90,9 +91,11 @@ internal sealed class SegmentLog : IDisposable
     /// <param name="entropy">For the mark of a new log.</param>
     /// <param name="later">Runs the rest of what waits for the disk, never together with another call.</param>
     /// <param name="done">Gets the log, or why there is none.</param>
-    /// <param name="read">In place of <see cref="LogScan.Read(IDiskFolder, Action{LogContents})"/>.</param>
+    /// <param name="read">In place of a plain <see cref="LogScan"/>.</param>
+    /// <param name="failedWrites">Gets the place of a batch whose write has failed, for the next scan.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
-        Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null)
+        Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null,
+        ISet<(int Segment, int At)>? failedWrites = null)
     {
         LogScan found;
         try
@@ -107,7 +110,7 @@ internal sealed class SegmentLog : IDisposable
         }
 
         var mark = found.Mark != 0 ? found.Mark : Math.Max(1, entropy());
-        var log = new SegmentLog(folder, found, mark, options, later);
+        var log = new SegmentLog(folder, found, mark, options, later) { _failedWrites = failedWrites };
         try
         {
             // First: on a full disk the new segment needs their room. Nothing was written to them.
@@ -341,6 +344,7 @@ internal sealed class SegmentLog : IDisposable
         }
         catch (Exception failure) when (IsOfDisk(failure))
         {
+            _failedWrites?.Add((Current.Number, Current.End));
             result = new SyncResult(failure);
         }
 

@@ -72,6 +72,9 @@ internal sealed class PageChecksums
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     delegate int FileControl(nint connection, nint schema, int operation, ref byte argument);
 
+    /// <exception cref="NotSupportedException">The loaded SQLite does not export what this needs.</exception>
+    public static void RequireSupport() => _ = Control.Value;
+
     /// <summary>Call it before the connection's first statement.</summary>
     public static void AddTo(sqlite3 connection)
     {

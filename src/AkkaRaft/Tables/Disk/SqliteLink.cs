@@ -26,11 +26,31 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
 
     sqlite3 Handle => _connection?.Handle ?? Open();
 
+    /// <summary>Loads the native library, whose first use would otherwise be a flush, long after the start.</summary>
+    /// <exception cref="RaftStorageException">It cannot be used.</exception>
+    public static void RequireLibrary(NodeId node)
+    {
+        try
+        {
+            using var probe = new SqliteConnection("Data Source=:memory:");
+            probe.Open();
+            PageChecksums.RequireSupport();
+        }
+        catch (Exception unusable)
+        {
+            throw new RaftStorageException($"Node \"{node}\" refuses to start: tables on disk need SQLite, which "
+                + $"cannot be loaded: {FileTrouble.Words(unusable.GetBaseException())}. No data was changed. Deploy "
+                + "the native library e_sqlite3 with the application; with glibc it needs version 2.34 or later. A "
+                + "node that has no tables on disk yet can use akka.raft.table-store = memory.", unusable);
+        }
+    }
+
     /// <summary>The statement of a constant text, without results of its last use.</summary>
     public sqlite3_stmt Prepared(string sql)
     {
         if (_statements.TryGetValue(sql, out var known))
         {
+            // Its result only repeats that of the last step, which was checked.
             sqlite3_reset(known);
             return known;
         }
@@ -67,7 +87,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
     sqlite3 Open()
     {
         if (_isClosed) throw new IOException($"{path} is closed, since its node has stopped or has replaced it");
-        if (mode != SqliteOpenMode.ReadWriteCreate && !File.Exists(path))
+        if (mode != SqliteOpenMode.ReadWriteCreate && !FileTrouble.Exists(path))
             throw new InvalidDataException($"{path} is gone");
         var connection = new SqliteConnection(
             new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }.ToString());

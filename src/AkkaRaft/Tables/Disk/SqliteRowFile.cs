@@ -81,7 +81,7 @@ internal sealed class SqliteRowFile : IRowFile
             {
                 SqliteRows.BindKey(select, 1, table, range.From);
                 SqliteRows.BindKey(select, 2, table, range.To);
-                if (link == _viewer) sqlite3_bind_int64(select, 3, version);
+                if (link == _viewer) select.Bind(3, version);
                 return Fill(page, link, select, table, range, most);
             }
             finally

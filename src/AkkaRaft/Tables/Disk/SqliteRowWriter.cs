@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using static SQLitePCL.raw;
 
 namespace AkkaRaft.Tables;
 
@@ -35,7 +34,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         foreach (var (table, row) in rows) Write(table, row, version);
         if (head() is not { } bytes) return;
         var replace = _link.Prepared("REPLACE INTO head VALUES (1, ?1)");
-        sqlite3_bind_blob(replace, 1, bytes);
+        replace.Bind(1, bytes);
         _link.Step(replace);
     });
 
@@ -98,7 +97,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         var keep = _link.Prepared(
             "INSERT OR IGNORE INTO old SELECT key, ?2, born, form, checksum, value FROM live WHERE key = ?1");
         SqliteRows.BindKey(keep, 1, table, row.Key);
-        sqlite3_bind_int64(keep, 2, version);
+        keep.Bind(2, version);
         _link.Step(keep);
         _addedRows++;
         if (row.IsTombstone)
@@ -133,7 +132,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
                 "DELETE FROM live WHERE rowid IN (SELECT rowid FROM live WHERE key >= ?1 AND key < ?2 LIMIT ?3)");
             SqliteRows.BindKey(delete, 1, from, []);
             SqliteRows.BindKey(delete, 2, table, []);
-            sqlite3_bind_int(delete, 3, budget);
+            delete.Bind(3, budget);
             _link.Step(delete);
             if ((budget -= _link.Changes) == 0) return true;
             from = table + 1;

@@ -27,17 +27,17 @@ internal static class SqliteRows
         Span<byte> stored = stackalloc byte[TableBytes + key.Length];
         BinaryPrimitives.WriteInt32BigEndian(stored, table);
         key.CopyTo(stored[TableBytes..]);
-        sqlite3_bind_blob(statement, place, stored);
+        statement.Bind(place, stored);
     }
 
     /// <summary>Binds the <see cref="Columns"/>.</summary>
     public static sqlite3_stmt Bind(sqlite3_stmt statement, int table, Row row, long born)
     {
         BindKey(statement, 1, table, row.Key);
-        sqlite3_bind_int64(statement, 2, born);
-        sqlite3_bind_int(statement, 3, row.Form);
-        sqlite3_bind_int(statement, 4, ChecksumOf(table, row, born));
-        sqlite3_bind_blob(statement, 5, row.Value.Span);
+        statement.Bind(2, born);
+        statement.Bind(3, row.Form);
+        statement.Bind(4, ChecksumOf(table, row, born));
+        statement.Bind(5, row.Value.Span);
         return statement;
     }
 

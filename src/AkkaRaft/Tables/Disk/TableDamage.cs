@@ -15,20 +15,36 @@ internal sealed class TableDamage(TimeProvider time)
 
     readonly Lock _gate = new();
     readonly Dictionary<int, (Exception Cause, int Count, long At)> _found = [];
+    int _refusedStarts;
 
     /// <summary>Null while the file counts as intact.</summary>
-    public InvalidDataException? Of(int file)
+    public Exception? Of(int file)
     {
         lock (_gate)
         {
-            return _found.TryGetValue(file, out var found) && found.Count >= ReadErrorException.MaxAttempts
-                ? new InvalidDataException(found.Cause.Message, found.Cause)
-                : null;
+            if (!_found.TryGetValue(file, out var found) || found.Count < ReadErrorException.MaxAttempts) return null;
+            return found.Cause is ReadErrorException
+                ? new ReadErrorException(found.Cause.Message, found.Cause)
+                : new InvalidDataException(found.Cause.Message, found.Cause);
         }
     }
 
     /// <summary>
-    /// A read error counts as corruption only when it lasts. A repair discards the file, and an error that all nodes
+    /// The same for a start. A node that can repair itself does so within <see cref="ReadErrorException.MaxAttempts"/>
+    /// starts. One that asks more often has no other copy, so it tries an unreadable file again.
+    /// </summary>
+    public Exception? AtStart(int file)
+    {
+        lock (_gate)
+        {
+            if (Of(file) is ReadErrorException && ++_refusedStarts > ReadErrorException.MaxAttempts)
+                _found.Remove(file);
+            return Of(file);
+        }
+    }
+
+    /// <summary>
+    /// A read error leads to a repair only when it lasts. A repair discards the file, and an error that all nodes
     /// have for a moment must not make them all do so.
     /// </summary>
     public void Note(int file, Exception cause)
@@ -39,6 +55,7 @@ internal sealed class TableDamage(TimeProvider time)
             var (_, count, at) = _found.GetValueOrDefault(file);
             var since = count == 0 ? ForgottenAfter : time.GetElapsedTime(at);
             if (count >= ReadErrorException.MaxAttempts || (cause is ReadErrorException && since < Apart)) return;
+            _refusedStarts = 0;
             _found[file] = (cause, cause is InvalidDataException ? ReadErrorException.MaxAttempts
                 : since < ForgottenAfter ? count + 1 : 1, time.GetTimestamp());
         }

@@ -26,7 +26,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     /// <summary>Set once it is corrupt, or a read of the state machine has failed, which a handler may hide.</summary>
     public Exception? Fault => _fault;
 
-    public byte[] ReadHead() => damage.Of(number) is { } known ? throw known : _rows.ReadHead() ?? [];
+    public byte[] ReadHead() => damage.AtStart(number) is { } known ? throw known : _rows.ReadHead() ?? [];
 
     public Row Find(int table, ReadOnlySpan<byte> key)
     {
