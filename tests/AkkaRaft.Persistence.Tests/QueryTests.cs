@@ -36,6 +36,22 @@ public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
     }
 
     [Fact]
+    public async Task A_live_query_fails_when_another_cluster_has_replaced_its_own()
+    {
+        await using var group = new Group();
+        var (node, client) = (group.Node(), group.Client("akka.persistence.raft.request-timeout = 3s"));
+        await new Entity(node).Write(new Tagged("a", [_tag]));
+        var live = client.Queries().EventsByTag(_tag, Offset.NoOffset()).Open(client);
+        (await live.Next()).ShouldNotBeNull();
+
+        await node.Terminate();
+        Directory.Delete(Path.Combine(group.Folder.FullName, "1"), recursive: true);
+        await new Entity(group.Node(more: "akka.raft.cluster-id = restored")).Write("b");
+
+        (await Should.ThrowAsync<RaftException>(live.Next())).Message.ShouldContain("cluster \"restored\"");
+    }
+
+    [Fact]
     public async Task The_offsets_of_a_query_by_id_are_sequence_numbers()
     {
         var entity = await new Entity(_system).Write("a", "b");

@@ -90,7 +90,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         }
     }
 
-    /// <summary>Retries through outages until it is canceled.</summary>
+    /// <summary>Retries through outages until it is canceled, or another cluster has replaced the group.</summary>
     public async Task<T> QueryPatiently<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
     {
         while (true)
@@ -99,7 +99,8 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
             {
                 return await Query(query, cancellationToken).NoContext();
             }
-            catch (Exception error) when (IsTransient(error))
+            catch (Exception error) when (IsTransient(error)
+                && error is not NotLeaderException { IsOtherCluster: true })
             {
                 await Pause(error, cancellationToken).NoContext();
             }

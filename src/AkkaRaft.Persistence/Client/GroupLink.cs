@@ -29,8 +29,8 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
 
     /// <summary>Whether an error may pass without anybody's help.</summary>
     public static bool IsTransient(Exception error) => error
-        is NotLeaderException or OverloadedException or CommandNotAgreedException or OutcomeUnknownException
-        or ResultUnavailableException or QueryFailedException { AwaitsUpgrade: true };
+        is NotLeaderException { IsOtherCluster: false } or OverloadedException or CommandNotAgreedException
+        or OutcomeUnknownException or ResultUnavailableException or QueryFailedException { AwaitsUpgrade: true };
 
     public async ValueTask<RaftClient> Client(CancellationToken cancel) =>
         _client ??= await find(timeouts.Startup, cancel).NoContext();

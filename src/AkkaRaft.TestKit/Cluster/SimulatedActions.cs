@@ -15,6 +15,9 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
     bool _isReliable;
     ulong _attempts;
 
+    /// <summary>If set, it gets each attempt instead of the unreliable receiver.</summary>
+    public Action<SimulatedNode, OutboxAttempt>? Script { get; set; }
+
     public IOutboxSender SenderOf(SimulatedNode node) => new Sender(this, node);
 
     /// <summary>Starts a reader for each feed, and again from its position when its client has restarted.</summary>
@@ -115,6 +118,12 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
     {
         var id = attempt.Context.IdempotencyKey;
         cluster.OnAttempt(node, id, attempt.Message);
+        if (Script is { } script)
+        {
+            script(node, attempt);
+            return;
+        }
+
         var fate = _isReliable ? 99 : _random.Between(0, 99);
         var delay = _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(fate < 90 ? 30 : 400));
         // It hangs.

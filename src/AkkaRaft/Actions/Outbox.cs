@@ -42,5 +42,6 @@ public interface IOutboxHandler<in T>
 /// <summary>What a handler knows of a delivery.</summary>
 /// <param name="IdempotencyKey">Unique to the message, and the same in every attempt, on every node, and after a
 /// restore.</param>
-/// <param name="Attempt">From 1. A new leader counts from 1 again.</param>
+/// <param name="Attempt">From 1. A new leader counts again, after the attempts that the log shows as lost in a
+/// crash. So 1 does not prove that the message is new to the receiver.</param>
 public readonly record struct OutboxContext(string IdempotencyKey, int Attempt);

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
 using AkkaRaft.Actions;
 
 namespace AkkaRaft;
@@ -6,7 +7,10 @@ namespace AkkaRaft;
 /// <summary>The outbox handlers of a node without a host. A host takes them from dependency injection.</summary>
 public sealed class OutboxHandlers : IOutboxSender
 {
+    const int MinCallLimit = 256;
+
     readonly Dictionary<Type, Deliver> _handlers = [];
+    readonly Dictionary<(IActorRef Node, Type Outbox), int> _calls = [];
 
     /// <summary>Makes an empty set.</summary>
     public OutboxHandlers() => Find = _handlers.GetValueOrDefault;
@@ -29,18 +33,45 @@ public sealed class OutboxHandlers : IOutboxSender
 
     bool IOutboxSender.Handles(Type outbox) => Find(outbox) is not null;
 
+    // A call that ignores its cancellation cannot be ended, and holds memory or a thread. Each timeout would add one.
+    void IOutboxSender.Send(OutboxAttempt attempt)
+    {
+        var limit = Math.Max(MinCallLimit, 4L * attempt.MaxConcurrent);
+        if (Count(attempt, 1) <= limit) Call(attempt);
+        else End(attempt, null, new InvalidOperationException($"The handler was not called, because {limit} earlier "
+            + $"calls for {attempt.Outbox} have not returned: they ignore their cancellation. Pass the token to all "
+            + "I/O of the handler. A restart of this process ends them."));
+    }
+
     [SuppressMessage("ApiDesign", "RS0030", Justification = "A handler may block. The simulation has its own sender.")]
     [SuppressMessage("Design", "CA1031", Justification = "Whatever a handler throws is a failed attempt.")]
-    void IOutboxSender.Send(OutboxAttempt attempt) => _ = Task.Run(async () =>
+    void Call(OutboxAttempt attempt) => _ = Task.Run(async () =>
     {
         try
         {
-            attempt.End(await Find(attempt.Outbox)!(attempt.Message, attempt.Context, attempt.Cancellation).NoContext(),
-                null);
+            var call = Find(attempt.Outbox)!(attempt.Message, attempt.Context, attempt.Cancellation);
+            End(attempt, await call.NoContext(), null);
         }
         catch (Exception cause)
         {
-            attempt.End(null, cause);
+            End(attempt, null, cause);
         }
     });
+
+    void End(OutboxAttempt attempt, object? result, Exception? error)
+    {
+        Count(attempt, -1);
+        attempt.End(result, error);
+    }
+
+    int Count(OutboxAttempt attempt, int change)
+    {
+        var key = (attempt.Node, attempt.Outbox);
+        lock (_calls)
+        {
+            var count = _calls[key] = _calls.GetValueOrDefault(key) + change;
+            if (count == 0) _calls.Remove(key);
+            return count;
+        }
+    }
 }

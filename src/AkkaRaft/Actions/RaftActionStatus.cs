@@ -46,7 +46,7 @@ public sealed record RaftActionStatus
                 []);
         if (IsOutboxFull)
             yield return new RaftFinding(RaftCause.OutboxFull,
-                $"The outbox is full with {OutboxMessages} messages, so commands are refused.",
+                $"The outbox is full with {OutboxMessages} messages, so commands are refused and timers wait.",
                 "Check the receiver and the leader's log, or raise outbox.max-messages and outbox.max-bytes.", []);
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka;
+using Akka.Event;
 using Akka.Streams.Dsl;
 using AkkaRaft.Actions;
 using AkkaRaft.Protocol;
@@ -12,7 +13,12 @@ namespace AkkaRaft;
 /// <content>Change feeds, and the operators' calls for timers and the outbox.</content>
 public sealed partial class RaftClient
 {
+    static readonly TimeSpan LongOutage = TimeSpan.FromSeconds(30);
+
     long _lastFeedRead;
+    long _outageLoggedAt;
+
+    internal TimeSpan Now => _intake.Now;
 
     /// <summary>The contact points, then further members. A node's own client has that node first.</summary>
     internal IReadOnlyList<RaftMember> KnownNodes =>
@@ -102,6 +108,16 @@ public sealed partial class RaftClient
         CancellationToken cancellationToken) => Begin((limit, deadline) => new ChangesOperation(
             node, AddressOf(node), Interlocked.Increment(ref _lastFeedRead), feed, after, limit, deadline),
         timeout, cancellationToken);
+
+    /// <summary>One warning stands for all readers of this client, of which there may be thousands.</summary>
+    internal void OnFeedOutage(string feed, TimeSpan since, string why)
+    {
+        var (now, last) = (Now, Volatile.Read(ref _outageLoggedAt));
+        if (now - since < LongOutage || now.Ticks - last < LongOutage.Ticks
+            || Interlocked.CompareExchange(ref _outageLoggedAt, now.Ticks, last) != last) return;
+        Logging.GetLogger(_system, typeof(RaftClient)).Warning("No node has served the feed \"{0}\" of group \"{1}\" "
+            + "for {2}, and its reader keeps retrying. {3}", feed, Settings.GroupId, Diagnosis.In(now - since), why);
+    }
 
     static string TypeOf(Proto.Payload payload) => TypeNames.PresentIn(payload.Manifest);
 

@@ -49,6 +49,12 @@ public sealed class NotLeaderException : RaftException
 
     /// <summary>The leader that was last heard of, if any. It may not lead any more.</summary>
     public LeaderInfo? Leader { get; }
+
+    /// <summary>
+    /// Whether nodes of another cluster answered in place of a majority of the group: it was restored under a new
+    /// cluster id, or the client's settings are wrong. A retry with the same settings will not help.
+    /// </summary>
+    public bool IsOtherCluster { get; init; }
 }
 
 /// <summary>Too much is waiting, in this client or at the leader. Definitely not applied; retry later.</summary>

@@ -43,6 +43,15 @@ internal sealed record DeliveryEnded(ActionPlace Message, Payload? Result, strin
     public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
 }
 
+/// <summary>
+/// From format 6: an attempt at an outbox message begins, and counts as lost; or its process has survived it, which
+/// clears the count.
+/// </summary>
+internal sealed record AttemptMarked(ActionPlace Message, bool Begins) : MachineNote
+{
+    public override int Size => 32;
+}
+
 /// <summary>Retention is the leader's decision, so that all replicas keep the same changes.</summary>
 internal sealed record FeedTrimmed(string Feed, ActionPlace Through) : MachineNote
 {

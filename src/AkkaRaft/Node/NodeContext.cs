@@ -80,6 +80,9 @@ internal sealed class NodeContext
 
     public LeaderSubscribers Askers { get; } = new();
 
+    /// <summary>Outbox attempts that ended with a leadership, not with a crash. The next leader is told.</summary>
+    public SortedSet<ActionPlace> SurvivedAttempts { get; } = [];
+
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
     public string? SnapshotTrouble { get; set; }
 

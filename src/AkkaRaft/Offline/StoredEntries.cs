@@ -56,6 +56,8 @@ internal static class StoredEntries
             result = ended.Result is { } result ? TypeNames.PresentIn(result.Manifest) : null,
             error = ended.Error,
         }),
+        NoteEntry { Note: AttemptMarked marked } =>
+            ("outbox", new { sent_at = marked.Message.Index, attempt = marked.Begins ? "begins" : "survived" }),
         NoteEntry { Note: FeedTrimmed trimmed } =>
             ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
         NoteEntry { Note: ActionOrder order } => (order.OfOutbox ? "outbox" : "timer",

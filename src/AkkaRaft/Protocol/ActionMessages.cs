@@ -63,6 +63,9 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionPlace After,
 /// <summary>Follower to leader, each second while it has readers of a feed: announce commits at once.</summary>
 internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
+/// <summary>From format 6, former leader to leader: my attempt at this message has not crashed my process.</summary>
+internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionPlace Message) : IGroupRequest;
+
 /// <summary>Leader to voter, while a timer waits for a time of day.</summary>
 internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 

@@ -188,6 +188,9 @@ internal sealed record LeaderReply(NodeId From, LeaderHint Leader, string? WhyNo
 {
     /// <summary>A removed node knows no leader, but perhaps members that do.</summary>
     public IReadOnlyList<RaftMember> Members { get; init; } = [];
+
+    /// <summary>The node belongs to another cluster than the one that was asked for.</summary>
+    public bool IsOtherCluster { get; init; }
 }
 
 internal sealed record StatusRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;

@@ -33,9 +33,17 @@ internal static class StrayRequest
         $"A request for group \"{request.Group}\" of cluster \"{request.Cluster}\"";
 
     /// <summary>Has no leader hint: this cluster's terms could hide the client's true leader from it.</summary>
-    public static IRaftWireMessage? Answer(IGroupRequest request, NodeId me, ClusterId cluster, GroupId group) =>
-        request is not IClientBatch batch ? null : ClientReplyBatch.Refusal(
-            me, LeaderHint.Nobody(), batch, ClientOutcome.Rejected,
-            $"{What(request)} was not appended: this is node {me} of group \"{group}\" in cluster \"{cluster}\". "
-            + "Check the client's addresses and cluster id.");
+    public static IRaftWireMessage? Answer(IGroupRequest request, NodeId me, ClusterId cluster, GroupId group)
+    {
+        var why = $"this is node {me} of group \"{group}\" in cluster \"{cluster}\". Check the client's addresses and "
+            + "cluster id.";
+        return request switch
+        {
+            IClientBatch batch => ClientReplyBatch.Refusal(
+                me, LeaderHint.Nobody(), batch, ClientOutcome.Rejected, $"{What(request)} was not appended: {why}"),
+            WhoLeadsRequest =>
+                new LeaderReply(me, LeaderHint.Nobody(), QuotedError.Short(why)) { IsOtherCluster = true },
+            _ => null,
+        };
+    }
 }

@@ -82,6 +82,8 @@ internal static class WireMessages
             bytes => ActionFormat.Read(Parser<Proto.ChangesRequest>.Read(bytes))),
         Of<ChangesReply>("ER", ActionFormat.Write,
             bytes => ActionFormat.Read(Parser<Proto.ChangesReply>.Read(bytes))),
+        Of<AttemptSurvived>("AS", ActionFormat.Write,
+            bytes => ActionFormat.Read(Parser<Proto.AttemptSurvived>.Read(bytes))),
         Of<ReadersWaiting>("EW", ActionFormat.Write,
             bytes => ActionFormat.Read(Parser<Proto.ReadersWaiting>.Read(bytes))),
         Of<ClockRequest>("UQ", ActionFormat.Write,

@@ -112,7 +112,7 @@ public sealed partial class RaftSettings
     /// <summary>The same limit in bytes. Default 64 MiB.</summary>
     public long OutboxMaxBytes { get; private set; }
 
-    /// <summary>How many outbox handlers run at a time. Default 16.</summary>
+    /// <summary>How many handlers of each outbox run at a time; 0 pauses delivery. Default 16.</summary>
     public int OutboxMaxConcurrent { get; private set; }
 
     /// <summary>The time limit of one delivery attempt. Default 30 s.</summary>

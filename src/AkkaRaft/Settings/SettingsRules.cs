@@ -191,7 +191,7 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         CheckCount(SettingKeys.MaxCommandSize, settings.MaxCommandSize, 1, OfBytes);
         CheckCount(SettingKeys.OutboxMaxMessages, settings.OutboxMaxMessages, 1, Number);
         CheckCount(SettingKeys.OutboxMaxBytes, settings.OutboxMaxBytes, 1, OfBytes);
-        CheckCount(SettingKeys.OutboxMaxConcurrent, settings.OutboxMaxConcurrent, 1, Number);
+        CheckCount(SettingKeys.OutboxMaxConcurrent, settings.OutboxMaxConcurrent, 0, Number);
         CheckCount(SettingKeys.OutboxMaxAttempts, settings.OutboxMaxAttempts, 1, Number);
         CheckCount(SettingKeys.FeedMaxChanges, settings.FeedMaxChanges, 1, Number);
         CheckCount(SettingKeys.FeedMaxBytes, settings.FeedMaxBytes, 1, OfBytes);

@@ -238,6 +238,48 @@ public sealed class ActionTests : IDisposable
             .ShouldBe([("never held", RaftActionState.Pending), ("resumed", RaftActionState.Pending)]);
     }
 
+    [Fact]
+    public async Task A_reader_fails_when_another_cluster_answers_at_the_addresses_of_its_own()
+    {
+        await using var cluster = new LocalCluster(1, "restored", Patient);
+        var group = cluster.Start<Sales>(1);
+        await group.Propose(new Sell("A1"));
+        await using var client =
+            RaftClient.Create(cluster.SystemOf(1), group.Client.Settings.WithClusterId(new ClusterId("original")));
+
+        var error = await Should.ThrowAsync<ChangesUnavailableException>(
+            client.Changes<Sold>("sales").FirstAsync(_limit.Token).AsTask().WaitAsync(TimeSpan.FromSeconds(40)));
+
+        error.IsOtherHistory.ShouldBeTrue();
+        error.Message.ShouldContain("cluster \"restored\"");
+    }
+
+    [Fact]
+    public async Task An_ActorSystem_of_another_name_counts_as_another_cluster()
+    {
+        await using var cluster = new LocalCluster(2, more: "akka.loglevel = OFF");
+        var settings = cluster.Start<Sales>(1).Client.Settings.WithSystemName("original")
+            .WithContactPoints(RaftMember.Parse($"1={cluster.AddressOf(1)}"));
+        await using var client = RaftClient.Create(cluster.NewSystem(2), settings);
+
+        await Eventually.Holds("the client names it", async () =>
+            await Should.ThrowAsync<NotLeaderException>(client.FindLeader(TimeSpan.FromMilliseconds(500)))
+                is { IsOtherCluster: true } error && error.Message.Contains("is named \"tally\""));
+    }
+
+    [Fact]
+    public async Task Handlers_that_ignore_their_cancellation_do_not_accumulate_without_bound()
+    {
+        await using var cluster = new LocalCluster(1,
+            more: Patient + "akka.loglevel = ERROR\nakka.raft.outbox { max-attempts = 1, timeout = 10ms }");
+        var group = Start(cluster, 1);
+
+        await Task.WhenAll(Enumerable.Range(0, 300).Select(to => group.Propose(new Mail($"{to}", "deaf"))));
+
+        (await Log(group, 300)).ShouldContain(line => line.Contains("ignore their cancellation"));
+        _postman.Calls.Count.ShouldBeLessThanOrEqualTo(256);
+    }
+
     [FactWith(Needs.Shell)]
     public async Task The_commands_of_the_manual_list_retry_and_drop()
     {
@@ -286,6 +328,7 @@ public sealed class ActionTests : IDisposable
         public async Task<object?> Deliver(Mail message, OutboxContext context, CancellationToken cancellationToken)
         {
             Calls.Enqueue((message.Text, context));
+            if (message.Text == "deaf") await Canceled.Task;
             if (message.Text == "hang")
             {
                 await using var _ = cancellationToken.Register(Canceled.SetResult);

@@ -331,6 +331,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         Client.Send(node, new ProposeBatch(other, GroupName, [new ClientRequest(1, TextCodec.Of("a"))]));
         Client.Send(node, new QueryBatch(other, GroupName, [new ClientRequest(2, TextCodec.Of("how"))]));
 
+        var stranger = Client.ExpectMsg<LeaderReply>();
+        (stranger.IsOtherCluster, stranger.Leader, stranger.Members.Count).ShouldBe((true, LeaderHint.Nobody(), 0));
         for (var id = 1; id <= 2; id++)
         {
             // A leader hint with this cluster's term would hide the client's true leader.

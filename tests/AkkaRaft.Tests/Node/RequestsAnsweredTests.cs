@@ -102,7 +102,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         types.Remove(typeof(ClockRequest));
         // Only a member sends it, and retries.
         types.Remove(typeof(OutcomeRequest));
-        // A notice.
+        // Notices.
+        types.Remove(typeof(AttemptSurvived));
         types.Remove(typeof(ReadersWaiting));
         types.Count.ShouldBeGreaterThanOrEqualTo(9);
         return types;

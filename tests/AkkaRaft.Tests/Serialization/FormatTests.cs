@@ -50,7 +50,7 @@ public sealed class FormatTests : IDisposable
     {
         Manifests(Messages.Wire, _wire).ShouldBe(
         [
-            "AE append-entries", "AR append-entries-reply-accepted", "CQ verify-request",
+            "AE append-entries", "AR append-entries-reply-accepted", "AS attempt-survived", "CQ verify-request",
             "CR client-reply-batch", "CY verify-reply", "DQ digest-request", "DR digest-reply",
             "EQ changes-request", "ER changes-reply", "EW readers-waiting", "FQ piece-request",
             "FR piece", "GR greeting", "HQ activity-request", "HR activity-reply",

@@ -285,6 +285,7 @@ internal static class Messages
         ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionPlace(9, 1)),
         ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionPlace(9, 1), ChangesOutcome.Read)
             { History = 77, Rows = [[1, 0, 7, 0, 0, 9]], HasMore = true },
+        ["attempt-survived"] = new AttemptSurvived(Header.Cluster, Header.Group, new ActionPlace(7, 1)),
         ["readers-waiting"] = new ReadersWaiting(Header.Cluster, Header.Group),
         ["clock-request"] = new ClockRequest(Header.Cluster, Header.Group),
         ["clock-reply"] = new ClockReply(Header.From, 638_000_000_000_000_000),

@@ -64,6 +64,9 @@ internal sealed class NodeActions
             case AttemptEnded ended:
                 _leading?.Outbox.OnEnded(ended);
                 break;
+            case AttemptSurvived survived:
+                if (_node.State.Role == RaftRole.Leader) _context.SurvivedAttempts.Add(survived.Message);
+                break;
             case ReadersWaiting:
                 // Long enough for a lost notice. After more, a reader only waits for the next heartbeat.
                 _announcesUntil = Now + (5 * FeedReaders.LongestWait);
@@ -101,6 +104,7 @@ internal sealed class NodeActions
     /// <summary>Runs after a step, never within one.</summary>
     public void Settle()
     {
+        if (_context.SurvivedAttempts.Count > 0) ReportSurvived();
         if (!_mustLook || !_node.MayPropose) return;
         _mustLook = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
@@ -113,8 +117,9 @@ internal sealed class NodeActions
 
         var (timers, outbox, feeds) = _leading ??= (new TimerFiring(_context, _node),
             new OutboxDelivery(_context, _node, _types), new FeedRetention(_context, _node));
-        // Each of them may step the core, which may end the leadership.
-        var first = timers.Look(View.Timers);
+        // Each of them may step the core, which may end the leadership. A timer's command may send messages, so it has
+        // the same backpressure as a client's.
+        var first = View.Outbox.IsFullUnder(_context.Settings) ? TimeSpan.MaxValue : timers.Look(View.Timers);
         var second = _node.MayPropose ? outbox.Look(View.Outbox) : TimeSpan.MaxValue;
         feeds.Look(View.Feeds);
         var next = first < second ? first : second;
@@ -125,7 +130,7 @@ internal sealed class NodeActions
 
     public void OnLeadershipLost()
     {
-        _leading?.Outbox.CancelAll();
+        _context.SurvivedAttempts.UnionWith(_leading?.Outbox.CancelAll() ?? []);
         (_leading, _wakeAt) = (null, TimeSpan.MaxValue);
         _context.Timers.CancelTimer(WakeTimer);
         _requests.OnLeadershipLost();
@@ -135,6 +140,21 @@ internal sealed class NodeActions
     {
         OnLeadershipLost();
         _readers.Close();
+    }
+
+    // Sent once: if it is lost, one failover counts as a crash, and a later report clears that too.
+    void ReportSurvived()
+    {
+        if (_node.State is not { Leader: { } leader } state || state.Leadership is { Transfer: not null }) return;
+        var (places, settings) = (_context.SurvivedAttempts.ToList(), _context.Settings);
+        _context.SurvivedAttempts.Clear();
+        if (state.LastMoment.Format < Formats.Containment) return;
+        foreach (var place in places)
+        {
+            if (leader == _context.Id) _node.Propose(new Proposal { Note = new AttemptMarked(place, Begins: false) });
+            else _context.Tell(_node.Peers.AddressOf(leader),
+                new AttemptSurvived(settings.ClusterId, settings.GroupId, place));
+        }
     }
 
     sealed class Wake : INoSerializationVerificationNeeded

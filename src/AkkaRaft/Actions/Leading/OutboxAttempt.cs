@@ -18,6 +18,11 @@ internal sealed class OutboxAttempt(
     /// <summary>The type with which the outbox is declared.</summary>
     public Type Outbox => outbox;
 
+    public IActorRef Node => node;
+
+    /// <summary>How many calls of this outbox the node runs at a time, without those that it has given up.</summary>
+    public int MaxConcurrent { get; init; }
+
     public object Message => message;
 
     public OutboxContext Context => context;

@@ -8,17 +8,33 @@ namespace AkkaRaft.Actions;
 
 /// <summary>Within one leadership: runs the outbox handlers, retries them, and appends their outcomes.</summary>
 /// <remarks>
+/// <para>
 /// A message leaves the state only by an entry that is appended after its handler has returned, so it is delivered at
 /// least once. The next message of a key starts only when that entry is applied. Had it started earlier, the next
 /// leader could deliver the first one again after it.
+/// </para>
+/// <para>
+/// A handler may crash its process, and then that of each next leader. So an attempt at a message from an earlier
+/// leadership starts only when an <see cref="AttemptMarked"/> has counted it as lost, and a process that survives the
+/// attempt clears the count. Other messages need no entry: after a crash they are from an earlier leadership. A crash
+/// counts against all messages in flight, so one with <see cref="AloneAfter"/> lost attempts runs alone. Its mark
+/// follows the outcomes of the others in the log, so no further crash counts against them.
+/// </para>
 /// </remarks>
 internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, MachineTypes types)
 {
+    const int AloneAfter = 2;
+
+    /// <summary>Not max-attempts: with a limit of 1, any crash of a leader would make dead letters.</summary>
+    const int MaxLostAttempts = 4;
+
     static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(10);
     static readonly TimeSpan BetweenOffers = TimeSpan.FromSeconds(1);
 
     // Each message is in one of these, or waits in the line of its key.
-    readonly Queue<Delivery> _ready = [];
+    readonly DeliveryLanes<Delivery> _ready = new(context.Settings.OutboxMaxConcurrent);
+    readonly List<Delivery> _unmarked = [];
+    readonly Queue<(LogIndex Index, Delivery Delivery)> _marked = [];
     readonly List<Running> _running = [];
     readonly PriorityQueue<Delivery, (TimeSpan At, ActionPlace Place)> _backingOff = new();
     readonly List<(Delivery Delivery, DeliveryEnded Outcome)> _ended = [];
@@ -28,6 +44,9 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
 
     // For each key of one of those: the messages behind it.
     readonly Dictionary<string, Queue<Delivery>> _lines = [];
+
+    readonly Dictionary<(int Serializer, string Manifest), Type> _outboxes = [];
+    readonly List<ActionPlace> _survived = [];
 
     OutboxView _view = ActionView.Empty.Outbox;
     ActionPlace _lastSeen;
@@ -40,6 +59,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     public TimeSpan Look(OutboxView view)
     {
         var now = context.Now.Monotonic;
+        if (Settings.OutboxMaxConcurrent == 0) return StayPaused(view);
         if (!ReferenceEquals(view, _view)) Learn(view);
         while (_appended.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
             Reconsider(_appended.Dequeue().Delivery);
@@ -51,7 +71,14 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         }
 
         while (_backingOff.TryPeek(out _, out var retry) && retry.At <= now) Reconsider(_backingOff.Dequeue());
-        while (_running.Count < Settings.OutboxMaxConcurrent && _ready.TryDequeue(out var next)) Start(next, now);
+        while (_marked.TryPeek(out var mark) && mark.Index <= node.State.Applied)
+            Start(_marked.Dequeue().Delivery, now);
+        while (_ready.TryStart(out var next))
+        {
+            if (NeedsMark(next)) _unmarked.Add(next);
+            else Start(next, now);
+        }
+
         Reoffer(now);
         Append();
 
@@ -63,14 +90,39 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     {
         if (_running.Find(running => running.Attempt == ended.Attempt) is not { } found) return;
         _running.Remove(found);
+        Release(found.Delivery);
         if (ended.Error is { } error) Fail(found.Delivery, error);
         else Succeed(found.Delivery, ended.Result);
     }
 
-    public void CancelAll() => _running.ForEach(running => _ = running.Cancellation.CancelAsync());
+    /// <returns>The messages that the log may still blame for a crash of this process.</returns>
+    public IEnumerable<ActionPlace> CancelAll()
+    {
+        _running.ForEach(running => _ = running.Cancellation.CancelAsync());
+        return _running.Select(running => running.Delivery).Concat(_marked.Select(mark => mark.Delivery))
+            .Concat(_appended.Select(outcome => outcome.Delivery)).Where(delivery => delivery.IsMarked)
+            .Select(delivery => delivery.Place).Union(_survived);
+    }
 
     public static InvalidOperationException NoCommand(object result) => new("The handler has returned a "
         + $"{result.GetType()}, which is not a command of the state machine. Return a command, or null.");
+
+    TimeSpan StayPaused(OutboxView view)
+    {
+        if (view.Rows.Count > 0 && MayWarn())
+            context.Log.Warning("node {0}: {1} outbox messages wait, because outbox.max-concurrent = 0 pauses "
+                + "delivery. Remove that setting to resume it.", context.Id, view.Rows.Count);
+        return TimeSpan.MaxValue;
+    }
+
+    bool NeedsMark(Delivery delivery) => delivery.Place.Index < node.State.Leadership!.FirstIndex.Value
+        && node.State.LastMoment.Format >= Formats.Containment;
+
+    void Release(Delivery delivery)
+    {
+        _ready.Release(delivery);
+        if (delivery.IsMarked) _survived.Add(delivery.Place);
+    }
 
     void Learn(OutboxView view)
     {
@@ -105,10 +157,60 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         for (var next = delivery; next is not null; next = Successor(next))
         {
             if (Find(next) is not { } message) continue;
-            if (message.State == Proto.ActionState.Pending) _ready.Enqueue(next);
+            if (message.State == Proto.ActionState.Pending) Enqueue(next, message);
             else _parked.Add(next);
             return;
         }
+    }
+
+    void Enqueue(Delivery delivery, Proto.OutboxMessage stored)
+    {
+        // After an attempt here, the entry that clears the count may not be applied yet.
+        var lost = delivery.IsMarked ? 0 : delivery.LostAttempts = stored.LostAttempts;
+        if (lost < AloneAfter)
+        {
+            _ready.Add(LaneOf(stored.Message), delivery);
+            return;
+        }
+
+        var what = $"The leader's process ended during each of the last {lost} attempts";
+        var isFatal = lost >= MaxLostAttempts;
+        context.Log.Warning("node {0}: outbox message {1} of type {2} {3}. {4}; its handler may be the cause.",
+            context.Id, OutboxSection.IdOf(delivery.Place, stored), TypeNames.PresentIn(stored.Message.Manifest),
+            isFatal ? "has failed, and is kept for akkaraft outbox retry" : "is delivered alone", what);
+        if (!isFatal)
+        {
+            _ready.AddExclusive(delivery);
+            return;
+        }
+
+        context.Metrics.DeliveryFailed();
+        _ended.Add((delivery, new DeliveryEnded(delivery.Place, null,
+            $"{what}. Check the handler for a stack overflow or for running out of memory.")));
+    }
+
+    // Cached, or a new leader would deserialize its whole backlog at once. Start reports a message without an outbox.
+    Type LaneOf(Proto.Payload stored)
+    {
+        if (types.Machine.Actions.Outboxes.Count <= 1) return typeof(void);
+        if (_outboxes.TryGetValue((stored.Serializer, stored.Manifest), out var outbox)) return outbox;
+        try
+        {
+            outbox = Decode(stored).Outbox;
+            if (stored.Manifest.Length > 0) _outboxes.Add((stored.Serializer, stored.Manifest), outbox);
+            return outbox;
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidOperationException)
+        {
+            return typeof(void);
+        }
+    }
+
+    (object Message, Type Outbox) Decode(Proto.Payload stored)
+    {
+        var message = context.Options.Codec.Decode(ActionRows.PayloadOf(stored));
+        return (message, types.Machine.Actions.OutboxOf(message)
+            ?? throw new InvalidOperationException($"This node declares no outbox for {message.GetType()}."));
     }
 
     Delivery? Successor(Delivery gone)
@@ -126,6 +228,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     {
         if (Find(delivery) is not { State: Proto.ActionState.Pending } stored)
         {
+            _ready.Release(delivery);
             Reconsider(delivery);
             return;
         }
@@ -133,18 +236,18 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         (delivery.Id, delivery.Attempts) = (OutboxSection.IdOf(delivery.Place, stored), delivery.Attempts + 1);
         try
         {
-            var message = context.Options.Codec.Decode(ActionRows.PayloadOf(stored.Message));
-            var outbox = types.Machine.Actions.OutboxOf(message)
-                ?? throw new InvalidOperationException($"This node declares no outbox for {message.GetType()}.");
+            var (message, outbox) = Decode(stored.Message);
             // Never disposed: it has no timer, and a handler that has timed out may still use its token.
             var cancellation = new CancellationTokenSource();
-            var attempt = new OutboxAttempt(
-                context.Self, outbox, message, new OutboxContext(delivery.Id, delivery.Attempts), cancellation.Token);
+            var attempt = new OutboxAttempt(context.Self, outbox, message,
+                new OutboxContext(delivery.Id, delivery.LostAttempts + delivery.Attempts), cancellation.Token)
+                { MaxConcurrent = Settings.OutboxMaxConcurrent };
             _running.Add(new Running(delivery, attempt, cancellation, now + Settings.OutboxTimeout));
             context.Options.Outbox.Send(attempt);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidOperationException)
         {
+            Release(delivery);
             Fail(delivery, cause);
         }
     }
@@ -238,18 +341,30 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
 
     void Append()
     {
-        if (_ended.Count == 0) return;
+        if (_ended.Count + _survived.Count + _unmarked.Count == 0) return;
         // A result may be of a type on which the members have yet to agree.
         node.Upgrades.Agree();
+        var notes = _ended.Select(MachineNote (ended) => ended.Outcome)
+            .Concat(_survived.Except(_ended.Select(ended => ended.Delivery.Place))
+                .Select(place => new AttemptMarked(place, Begins: false)))
+            .Concat(_unmarked.Select(delivery => new AttemptMarked(delivery.Place, Begins: true)));
         node.Step(new Propose(
-            [.. _ended.Select(ended => new Proposal { Note = ended.Outcome, ProposalId = node.Own.Add(null) })]));
+            [.. notes.Select(note => new Proposal { Note = note, ProposalId = node.Own.Add(null) })]));
         foreach (var (delivery, _) in _ended)
         {
-            delivery.Attempts = 0;
+            (delivery.Attempts, delivery.LostAttempts) = (0, 0);
             _appended.Enqueue((node.State.Log.Last.Index, delivery));
         }
 
+        foreach (var delivery in _unmarked)
+        {
+            delivery.IsMarked = true;
+            _marked.Enqueue((node.State.Log.Last.Index, delivery));
+        }
+
         _ended.Clear();
+        _survived.Clear();
+        _unmarked.Clear();
     }
 
     sealed class Delivery(ActionPlace place, string? key)
@@ -261,6 +376,12 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         public string Id { get; set; } = "";
 
         public int Attempts { get; set; }
+
+        /// <summary>Those of earlier leaders.</summary>
+        public int LostAttempts { get; set; }
+
+        /// <summary>Whether this leader has put an attempt into the log.</summary>
+        public bool IsMarked { get; set; }
     }
 
     sealed record Running(

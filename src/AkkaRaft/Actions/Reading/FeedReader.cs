@@ -49,8 +49,10 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
     async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)
     {
         HashSet<NodeId> withoutFeed = [];
+        var (servedAt, why) = (client.Now, "");
         for (var failures = 0; ; _turn++)
         {
+            client.OnFeedOutage(feed, servedAt, why);
             var nodes = client.KnownNodes;
             try
             {
@@ -65,8 +67,8 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
 
                 var node = nodes[_turn % nodes.Count];
                 ChangeBatch batch;
-                do batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken).NoContext();
-                while (batch is { Outcome: ChangesOutcome.Read, Rows: [] });
+                while ((batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken).NoContext())
+                    is { Outcome: ChangesOutcome.Read, Rows: [] }) servedAt = client.Now;
 
                 if (batch.Outcome == ChangesOutcome.Read) return batch;
                 // During a rolling upgrade another node may have the feed.
@@ -77,11 +79,17 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
                 }
 
                 if (batch.Outcome != ChangesOutcome.Unavailable) throw ErrorOf(batch.Outcome, node, after);
+                why = $"Node {node.Id} has no leader, lags, or has too many readers; see akkaraft explain.";
+            }
+            catch (NotLeaderException gone) when (gone.IsOtherCluster)
+            {
+                throw new ChangesUnavailableException($"The feed \"{feed}\" cannot continue. If its group was "
+                    + $"restored, give the client the new cluster id and read the state again. {gone.Message}", true);
             }
             catch (RaftException down) when (down is NodeUnreachableException or NotLeaderException
                 or OverloadedException)
             {
-                // The next node.
+                why = down.Message;
             }
         }
     }

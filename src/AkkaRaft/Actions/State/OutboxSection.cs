@@ -70,7 +70,7 @@ internal sealed class OutboxSection : IStateSection
             var message = ActionRows.MessageIn(row);
             if (id is null ? (RaftActionState)message.State != order.Selection.State
                 : IdOf(ActionPlace.Of(row.Key), message) != id) continue;
-            (message.State, message.Error) = (Proto.ActionState.Pending, "");
+            (message.State, message.Error, message.LostAttempts) = (Proto.ActionState.Pending, "", 0);
             Set(row.Key, order.Drops ? null : message);
             selected++;
         }
@@ -81,6 +81,11 @@ internal sealed class OutboxSection : IStateSection
 
     public void Advance(LogEntry entry, ReplicatedState state)
     {
+        if (entry is not NoteEntry { Note: AttemptMarked marked }
+            || _rows.Find(marked.Message.Key) is not { Exists: true } row) return;
+        var message = ActionRows.MessageIn(row);
+        message.LostAttempts = marked.Begins ? message.LostAttempts + 1 : 0;
+        Set(row.Key, message);
     }
 
     public SectionImage Capture() => ActionRows.Image(View.Rows);

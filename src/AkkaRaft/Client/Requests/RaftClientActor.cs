@@ -4,6 +4,7 @@ using Akka.Remote;
 using AkkaRaft.Bundles;
 using AkkaRaft.Metrics;
 using AkkaRaft.Protocol;
+using AkkaRaft.Sockets;
 
 namespace AkkaRaft.Client;
 
@@ -22,6 +23,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     readonly PartialMessages _partial = new(Context.System);
     readonly string _nodesSystem;
     readonly LeaderView _view = new();
+    readonly ForeignNodes _foreign = new();
     readonly LeaderSearch _search;
     readonly ContactDiscovery? _discovery;
     readonly OperationTable _table = new();
@@ -98,6 +100,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case ClientReplyBatch replies:
                 OnReplies(replies);
+                break;
+            case LeaderReply { IsOtherCluster: true } reply:
+                _foreign.Hear(reply, _intake.Now);
                 break;
             case LeaderReply reply:
                 if (reply.WhyNone is { } why) _view.LastRefusal = ClientErrors.Quoted(reply.From, why);
@@ -424,7 +429,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     void Settle()
     {
         var now = _intake.Now;
-        while (_deadlines.Due(now) is { } late) Fail(late, Late(late));
+        while (_deadlines.Due(now) is { } late) Fail(late, Explained(Late(late), now - late.Timeout));
 
         if (_discovery is not null && (MustSearch(now) || _nodeReads.IsBusy)) _discovery.LookUp(Self, now);
         if (MustSearch(now) && now >= _search.NextAskAt)
@@ -445,8 +450,15 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         Arm(now);
     }
 
-    void AskWhoLeads(NodeAddress address) =>
+    void AskWhoLeads(NodeAddress address)
+    {
+        if (MisnamedSystems.Of(Context.System).NameAt(dialed => address.IsOf(dialed, _nodesSystem)) is { } other)
+            _foreign.Meet(address, other, _intake.Now);
         Tell(address, new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId));
+    }
+
+    Exception Explained(Exception error, TimeSpan began) => error is not NotLeaderException none ? error
+        : _foreign.Explain(none, began, _intake.Members is [_, ..] known ? known.Count : _search.ContactPoints.Count);
 
     Exception Late(Operation operation) => operation switch
     {

@@ -117,7 +117,7 @@ internal sealed class SocketHandle : AssociationHandle
     public override void Disassociate()
     {
         // TLS listens otherwise, and says its own goodbye.
-        if (_listener is ActorHandleEventListener) _goodbye.SayIfDue(this);
+        if (_listener is ActorHandleEventListener or MisnamedSystems.Listener) _goodbye.SayIfDue(this);
         Close();
     }
 
@@ -229,7 +229,8 @@ internal sealed class SocketHandle : AssociationHandle
     {
         lock (_gate)
         {
-            _listener = listener.Result;
+            _listener = IsInbound || listener.Result is not ActorHandleEventListener ? listener.Result
+                : new MisnamedSystems.Listener(MisnamedSystems.Of(_transport.System), RemoteAddress, listener.Result);
             if (_closed) _listener.Notify(new Disassociated(DisassociateInfo.Unknown));
         }
 

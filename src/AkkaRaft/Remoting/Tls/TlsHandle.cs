@@ -22,7 +22,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     bool _broken;
 
     public TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-        ILoggingAdapter log, Goodbye goodbye)
+        ILoggingAdapter log, Goodbye goodbye, MisnamedSystems? ofOutbound)
         : base(below, TlsTransport.Scheme)
     {
         _frames = frames;
@@ -30,7 +30,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         _largestPayload = largestPayload;
         _log = log;
         _goodbye = goodbye;
-        _ = Pump();
+        _ = Pump(ofOutbound);
     }
 
     /// <inheritdoc />
@@ -74,9 +74,10 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         WrappedHandle.Disassociate("the association over it was ended", _log);
     }
 
-    async Task Pump()
+    async Task Pump(MisnamedSystems? ofOutbound)
     {
         var listener = await ReadHandlerSource.Task.ConfigureAwait(false);
+        if (ofOutbound is not null) listener = new MisnamedSystems.Listener(ofOutbound, RemoteAddress, listener);
         var head = new byte[LengthBytes];
         try
         {

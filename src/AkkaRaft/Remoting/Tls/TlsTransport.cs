@@ -153,7 +153,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                     + $"{SettingText.Of(settings.Certificate)} here with its {TlsSettings.AuthorityKey}.");
 
             frames.Trust();
-            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new Goodbye(_system));
+            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new Goodbye(_system),
+                calledHost is null ? null : MisnamedSystems.Of(_system));
         }
         catch (Exception failed)
         {

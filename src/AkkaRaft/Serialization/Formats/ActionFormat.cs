@@ -60,6 +60,14 @@ internal static class ActionFormat
         Group = WireChecks.Group(m.Group.Value).Value,
     };
 
+    public static IMessage Write(AttemptSurvived m) => new Proto.AttemptSurvived
+    {
+        Version = WireChecks.FormatVersion,
+        Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
+        Group = WireChecks.Group(m.Group.Value).Value,
+        Message = Write(m.Message),
+    };
+
     public static IMessage Write(ClockRequest m) => new Proto.ClockRequest
     {
         Version = WireChecks.FormatVersion,
@@ -113,6 +121,12 @@ internal static class ActionFormat
     {
         WireChecks.Version(m.Version);
         return new ReadersWaiting(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group));
+    }
+
+    public static AttemptSurvived Read(Proto.AttemptSurvived m)
+    {
+        WireChecks.Version(m.Version);
+        return new AttemptSurvived(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(m.Message));
     }
 
     public static ClockRequest Read(Proto.ClockRequest m)

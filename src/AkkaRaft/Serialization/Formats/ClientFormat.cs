@@ -56,6 +56,7 @@ internal static class ClientFormat
             Version = WireChecks.FormatVersion,
             From = WireChecks.Node(m.From.Value).Value,
             Leader = Write(m.Leader),
+            IsOtherCluster = m.IsOtherCluster,
         };
         if (m.WhyNone is { } why) written.WhyNone = why;
         written.Members.Add(m.Members.Select(member => EntryFormat.Write(new Member(member.Id, member.Address))));
@@ -110,6 +111,7 @@ internal static class ClientFormat
         WireChecks.Version(m.Version);
         return new LeaderReply(WireChecks.Node(m.From), Read(m.Leader), m.HasWhyNone ? m.WhyNone : null)
         {
+            IsOtherCluster = m.IsOtherCluster,
             Members = [.. m.Members.Select(EntryFormat.Read)
                 .Select(member => new RaftMember(member.Id, member.Address))],
         };

@@ -13,6 +13,8 @@ internal static class NoteFormat
         TimerFired fired =>
             new() { TimerFired = new() { Name = fired.Name, SetAt = fired.SetAt.Value, Due = fired.Due } },
         DeliveryEnded ended => new() { DeliveryEnded = ActionFormat.Write(ended) },
+        AttemptMarked marked =>
+            new() { AttemptMarked = new() { Message = ActionFormat.Write(marked.Message), Begins = marked.Begins } },
         FeedTrimmed trimmed =>
             new() { FeedTrimmed = new() { Feed = trimmed.Feed, Through = ActionFormat.Write(trimmed.Through) } },
         ActionOrder order => new() { Order = ActionFormat.Write(order) },
@@ -28,6 +30,8 @@ internal static class NoteFormat
         Proto.Note.KindOneofCase.TimerFired => new TimerFired(
             note.TimerFired.Name, WireChecks.Index(note.TimerFired.SetAt, "timer's index"), note.TimerFired.Due),
         Proto.Note.KindOneofCase.DeliveryEnded => ActionFormat.Read(note.DeliveryEnded),
+        Proto.Note.KindOneofCase.AttemptMarked =>
+            new AttemptMarked(ActionFormat.Read(note.AttemptMarked.Message), note.AttemptMarked.Begins),
         Proto.Note.KindOneofCase.FeedTrimmed =>
             new FeedTrimmed(note.FeedTrimmed.Feed, ActionFormat.Read(note.FeedTrimmed.Through)),
         Proto.Note.KindOneofCase.Order => ActionFormat.Read(note.Order),

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Remote.Transport;
+using Google.Protobuf;
+
+namespace AkkaRaft.Sockets;
+
+/// <summary>
+/// The open connections whose other end has another ActorSystem name than the one that was dialed. That end drops all
+/// messages, and Akka.Remote tells the sender nothing, so the name is taken from the handshake.
+/// </summary>
+internal sealed class MisnamedSystems : IExtension
+{
+    readonly ConcurrentDictionary<Listener, (Address Dialed, string Name)> _open = [];
+
+    public static MisnamedSystems Of(ActorSystem system) => system.WithExtension<MisnamedSystems, Provider>();
+
+    /// <summary>The real name; null if it is the dialed one, or is not known.</summary>
+    public string? NameAt(Func<Address, bool> isDialed) =>
+        _open.FirstOrDefault(found => isDialed(found.Value.Dialed)).Value.Name;
+
+    // WireFormats.proto: AkkaProtocolMessage { instruction { handshakeInfo { origin { system } } } }.
+    static string? NameIn(ByteString handshake)
+    {
+        try
+        {
+            return Field(Field(Field(Field(handshake, 2), 2), 1), 1)?.ToStringUtf8();
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            // Akka.Remote reports it.
+            return null;
+        }
+    }
+
+    static ByteString? Field(ByteString? message, int number)
+    {
+        using var input = (message ?? ByteString.Empty).CreateCodedInput();
+        while (input.ReadTag() is not 0 and var tag)
+        {
+            if (tag == WireFormat.MakeTag(number, WireFormat.WireType.LengthDelimited)) return input.ReadBytes();
+            input.SkipLastField();
+        }
+
+        return null;
+    }
+
+    /// <summary>Wraps Akka's listener of an outbound connection.</summary>
+    public sealed class Listener(MisnamedSystems all, Address dialed, IHandleEventListener inner) : IHandleEventListener
+    {
+        readonly Lock _gate = new();
+        bool _isFirst = true;
+
+        public void Notify(IHandleEvent ev)
+        {
+            if (_isFirst || ev is Disassociated) Note(ev);
+            inner.Notify(ev);
+        }
+
+        // The end of a connection may be reported by another thread than its payloads.
+        void Note(IHandleEvent ev)
+        {
+            lock (_gate)
+            {
+                if (_isFirst && ev is InboundPayload first && NameIn(first.Payload) is { } name
+                    && name != dialed.System) all._open[this] = (dialed, name);
+                else all._open.TryRemove(this, out _);
+                _isFirst = false;
+            }
+        }
+    }
+
+    sealed class Provider : ExtensionIdProvider<MisnamedSystems>
+    {
+        public override MisnamedSystems CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
