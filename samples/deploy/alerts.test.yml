@@ -203,6 +203,22 @@ tests:
       - { alertname: RaftReplicasDiffer, eval_time: 130m, exp_alerts: *ReplicasDiffer }
       - { alertname: RaftReplicasDiffer, eval_time: 133m, exp_alerts: [] }
 
+  - name: a handler hangs
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_machine_unhealthy{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0x10 1x120 0x10
+    alert_rule_test:
+      - { alertname: RaftStateMachineUnhealthy, eval_time: 14m, exp_alerts: [] }
+      - alertname: RaftStateMachineUnhealthy
+        eval_time: 17m
+        exp_alerts: &MachineUnhealthy
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_node: "1" }
+            exp_annotations:
+              summary: A node has a problem with its state machine. Run akkaraft explain.
+      - { alertname: RaftStateMachineUnhealthy, eval_time: 130m, exp_alerts: *MachineUnhealthy }
+      - { alertname: RaftStateMachineUnhealthy, eval_time: 136m, exp_alerts: [] }
+
   - name: one operation in ten fails
     interval: 1m
     input_series:

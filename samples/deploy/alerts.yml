@@ -82,6 +82,12 @@ groups:
         annotations:
           summary: Replicas have different states. Run akkaraft verify.
 
+      - alert: RaftStateMachineUnhealthy
+        expr: max_over_time(akkaraft_machine_unhealthy[2m]) == 1
+        for: 5m
+        annotations:
+          summary: A node has a problem with its state machine. Run akkaraft explain.
+
       - alert: RaftOperationsFail
         expr: >
           sum by (akkaraft_cluster, akkaraft_group)

@@ -34,6 +34,7 @@ public static class StatusText
             if (answer.Status.Snapshot.Trouble is { } failed)
                 text += $"\nnode {answer.Status.Node} could not take its last snapshot, so that its log grows: "
                     + $"{failed}\n";
+            if (answer.Status.Machine.Trouble is { } unhealthy) text += $"\nnode {answer.Status.Node}: {unhealthy}\n";
             if (answer.Status.Repair != RaftRepairStatus.None)
                 text += $"\nnode {answer.Status.Node} {answer.Status.Repair}\n";
             if (answer.Status.Bootstrap.PreventedBy is { } existing)

@@ -344,7 +344,7 @@ internal sealed class ActiveNode
         Failures.Settle();
         Fragments.Settle();
         Checks.Settle();
-        Actions.Settle();
+        if (!State.IsStateSuspect) Actions.Settle();
         Clients.FlushSoon();
         // Another process may have gone on as this node: a read could be stale.
         if (_context.Options.Claim.IsCurrent) Clients.SendReplies(Leader);

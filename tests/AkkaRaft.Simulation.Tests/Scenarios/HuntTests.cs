@@ -111,6 +111,8 @@ public sealed class HuntTests(ITestOutputHelper output)
             ("crashes", total.Crashes > 0),
             ("local operations", total.LocalOperations > 0),
             ("state machine stalls", total.StateMachineStalls > 0),
+            ("state machine hangs", total.StateMachineHangs > 0),
+            ("handlers that threw on one replica", total.InjectedHandlerFailures > 0),
             ("cuts", total.Cuts > 0),
             ("duplicated messages", total.MessagesDuplicated > 0),
             ("failed writes", total.WritesFailed > 0),

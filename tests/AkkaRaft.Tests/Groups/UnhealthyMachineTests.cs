@@ -37,15 +37,18 @@ public sealed class UnhealthyMachineTests
         });
 
         await client.Propose(new Deposit("ann", 100), Patience);
+        await client.Propose(new Deposit("bob", 0), Patience);
 
         var status = await Eventually.Holds("the alarm", () => cluster.Groups[3].GetStatus(),
             status => status is { StateCheck.Divergence: not null, Machine.Condition: RaftMachineCondition.InDoubt });
         status.Machine.Trouble!.ShouldContain("No space left on device");
+        var change = cluster.Groups[3].Changes<Deposit>("deposits").FirstAsync().AsTask();
         await RequireQuarantine(cluster);
         if (resyncs) await client.Resync(new NodeId("3"), new NodeId("1"), cluster.FileNamed("old"), Patience);
         else Volatile.Write(ref isFull, false);
         await Eventually.Holds("equal replicas", () => client.Verify(Patience), check => check.AreAllEqual);
-        (await cluster.Groups[3].Query(new Balances(), Here, Patience)).ShouldBe("[ann, 100]");
+        (await cluster.Groups[3].Query(new Balances(), Here, Patience)).ShouldBe("[ann, 100][bob, 0]");
+        (await change.WaitAsync(Patience)).Value.Account.ShouldBe("ann");
     }
 
     [Fact]
@@ -112,10 +115,12 @@ public sealed class UnhealthyMachineTests
     {
         public LoggingBank(Action log)
         {
+            var deposits = ChangeFeed<Deposit>("deposits");
             Command((Deposit deposit) =>
             {
                 Accounts[deposit.Account] = deposit.Amount;
-                log();
+                deposits.Publish(deposit);
+                if (deposit.Amount > 0) log();
             });
             Query((Report _) =>
             {

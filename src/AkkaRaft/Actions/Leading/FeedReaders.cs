@@ -42,7 +42,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         NotifyLeader();
         if (context.Now.Monotonic - first.Since < LongestWait) return;
         OnChanged();
-        var isCurrent = IsInTouch && node.State.Applied >= node.State.LeaderCommit;
+        var isCurrent = IsInTouch && !node.State.IsStateSuspect && node.State.Applied >= node.State.LeaderCommit;
         _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
             && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
     }
@@ -63,6 +63,8 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
 
     bool TryAnswer(ChangesRequest request, IActorRef reader)
     {
+        // Its feed may lack a change, which a reader would skip for good.
+        if (node.State.IsStateSuspect) return false;
         var (view, after) = (context.Machine.Actions, request.After);
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
         // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
