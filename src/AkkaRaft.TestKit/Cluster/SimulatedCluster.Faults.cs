@@ -294,7 +294,7 @@ public sealed partial class SimulatedCluster
 
     /// <summary>
     /// The next command handler on this node throws after it has made its writes, as a logger with a full disk would
-    /// make it. Does nothing to a machine without tables.
+    /// make it. A machine without tables is exempt, and an only voter unless it replays.
     /// </summary>
     /// <param name="node">Its number.</param>
     public void FailNextHandler(int node) => NodeAt(node).Failure.IsArmed = true;

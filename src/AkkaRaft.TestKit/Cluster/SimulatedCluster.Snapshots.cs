@@ -128,11 +128,10 @@ public sealed partial class SimulatedCluster
 
     internal void Look(SimulatedNode node)
     {
-        if (node.Host is null || !_snapshotPlaces.Contains(node.AppliedUpTo)
+        if (node.Host is null || node.Failure.Pending is not null || !_snapshotPlaces.Contains(node.AppliedUpTo)
             || Fingerprints.Of(node, _options) is not { } state) return;
-        var index = node.AppliedUpTo;
         foreach (var invariant in node.History.Invariants)
-            node.Failure.Check(() => invariant.OnState(node.View, index, state, node.History.View));
+            invariant.OnState(node.View, node.AppliedUpTo, state, node.History.View);
     }
 
     void OnDeleted(SimulatedNode node, string persistenceId, long upTo)

@@ -308,9 +308,9 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void HandlerReturns(CommandEntry entry)
     {
-        // An only voter decides alone that a command has failed, and its learners may have run it by then.
+        // In its own term an only voter decides alone, so the failure would be the group's and not one replica's.
         if (Failure is { IsArmed: true, Pending: null } && !IsFromReplacedMachine && Machine!.Replica.HasTables
-            && View.State is { IsOnlyVoter: false } or { Configuration.Members.Length: 1 }
+            && View.State is { } state && (!state.IsOnlyVoter || entry.Term < state.Term)
             && _cluster.TryInjectFailure(this, entry.Id)) throw Failure.At(entry.Index);
     }
 
