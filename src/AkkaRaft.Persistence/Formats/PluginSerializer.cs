@@ -23,6 +23,7 @@ internal sealed class PluginSerializer
     /// </summary>
     readonly ConditionalWeakTable<AkkaSerialization, AkkaSerialization> _private = [];
 
+    readonly ConditionalWeakTable<AkkaSerialization, SystemBindings> _bindings = [];
     readonly ExtendedActorSystem _system;
     readonly string? _name;
 
@@ -88,7 +89,8 @@ internal sealed class PluginSerializer
     }
 
     Serializer Find(object value) => IsNamed
-        ? _private.GetValue(_system.Serialization, static shared => new AkkaSerialization(shared.System))
+        ? _bindings.GetValue(_system.Serialization, static shared => new(shared)).Find(value.GetType(), _name)
+        ?? _private.GetValue(_system.Serialization, static shared => new AkkaSerialization(shared.System))
             .FindSerializerFor(value, _name)
         : _system.Serialization.FindSerializerFor(value);
 
