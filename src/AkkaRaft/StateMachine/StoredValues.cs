@@ -46,9 +46,9 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     public object ReadBack(Payload stored, object value, Type declared)
     {
         var read = Codec.Decode(stored);
-        if (!IsStrict || declared.IsInstanceOfType(read)) return read;
-        StopIfAgreed(value.GetType());
-        throw ComesBackAs(read, value, declared);
+        if (!IsStrict) return read;
+        if (read.GetType() != value.GetType()) StopIfAgreed(value.GetType());
+        return declared.IsInstanceOfType(read) ? read : throw ComesBackAs(read, value, declared);
     }
 
     public static PayloadUnwritableException ComesBackAs(object read, object value, Type declared) => new(

@@ -113,6 +113,20 @@ public sealed class EncodedRequestTests : CodecTest
     }
 
     [Fact]
+    public void Numbers_that_fit_only_in_the_binary_form_are_a_result_but_no_entry()
+    {
+        var random = new Random(1);
+        var numbers = Enumerable.Range(0, 5000).Select(_ => random.NextDouble()).ToArray();
+        var (json, limit) = (Codec.Encode(numbers, Formats.Newest), Codec.Encode(numbers, Formats.First).Size);
+
+        var result = EncodedResult.Of(Codec, json, Formats.Newest, limit);
+
+        result.Size.ShouldBe(limit);
+        Codec.Decode(result).ShouldBeOfType<double[]>().ShouldBe(numbers);
+        Codec.Rewrite(json, Formats.Newest, limit).Size.ShouldBeInRange(limit + 1, limit * 5 / 4);
+    }
+
+    [Fact]
     public void Compression_does_not_raise_the_limit() =>
         Written(Upload.Of(1) with { Body = new byte[2 * MaxSize] }, Formats.Newest).Size.ShouldBeGreaterThan(MaxSize);
 

@@ -415,7 +415,7 @@ internal sealed class ClientRequests
         {
             try
             {
-                value = _codec.Rewrite(value, waiting.Reads, most);
+                value = EncodedResult.Of(_codec, value, waiting.Reads, most);
             }
             catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
             {

@@ -11,6 +11,7 @@ internal static class DerivedTypes
     const int MostCases = 100;
 
     static readonly ConditionalWeakTable<Type, Type[]> Found = [];
+    static readonly ConditionalWeakTable<Type, Type[]> Subtypes = [];
 
     /// <summary>
     /// The concrete types in the assembly of an abstract class or interface that derive from it; those nested in any
@@ -18,8 +19,16 @@ internal static class DerivedTypes
     /// </summary>
     public static IReadOnlyList<Type> Of(Type type) => type.IsSealed ? [] : Found.GetValue(type, Search);
 
-    /// <summary>Whether any class in its assembly derives from it, also one that it does not stand for.</summary>
-    public static bool HasSubclass(Type type) => TypesIn(type.Assembly).Any(other => DerivesFrom(other.BaseType, type));
+    /// <summary>Whether a type in its assembly derives from it and is a sequence of such elements.</summary>
+    public static bool HasSequence(Type type, Type element)
+    {
+        var sequence = typeof(IEnumerable<>).MakeGenericType(element);
+        return Subtypes.GetValue(type, SearchSubtypes)
+            .SelectMany(subtype => new[] { Closed(subtype, type), Closed(subtype, sequence) })
+            .Any(closed => closed != type && type.IsAssignableFrom(closed) && sequence.IsAssignableFrom(closed));
+    }
+
+    static Type[] SearchSubtypes(Type type) => [.. TypesIn(type.Assembly).Where(other => DerivesFrom(other, type))];
 
     static Type[] Search(Type type)
     {

@@ -11,7 +11,7 @@ internal static class FlattenedValues
         && read.GetType() is { IsGenericType: true } list && list.GetGenericTypeDefinition() == typeof(List<>)
         && (PlainTypes.IsPlain(declared)
             ? declared.IsAssignableTo(typeof(IEnumerable<>).MakeGenericType(list.GenericTypeArguments))
-            : declared.IsAbstract || DerivedTypes.HasSubclass(declared));
+            : DerivedTypes.HasSequence(declared, list.GenericTypeArguments[0]));
 
     /// <summary>The elements in the declared collection; null if the type is none, so that data is lost.</summary>
     public static object? Recover(Payload stored, Type declared, IPayloadCodec codec) => !PlainTypes.IsPlain(declared)

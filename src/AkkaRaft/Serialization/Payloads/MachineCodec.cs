@@ -12,16 +12,22 @@ namespace AkkaRaft.Serialization;
 /// </remarks>
 internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 {
+    const string PlainCasesMark = "~cases of plain types";
+
     readonly PayloadCodec _process = process.Codec;
-    readonly PayloadTypes _own = process.ExplicitOnly();
+
+    // Copied at the first Admit: the machine's constructor may register types.
+    readonly Lazy<PayloadTypes> _own = new(process.ExplicitOnly);
     volatile Type[] _declared = [];
     volatile AgreedCodec? _agreed;
+
+    PayloadTypes Own => _own.Value;
 
     /// <summary>Takes all types of the machine, before its first entry.</summary>
     public void Admit(IEnumerable<Type> types)
     {
         _declared = [.. types];
-        _own.Codec.Admit(_declared);
+        Own.Codec.Admit(_declared);
         _process.Admit(_declared);
     }
 
@@ -32,43 +38,44 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     /// </remarks>
     public IPayloadCodec Under(Abilities? agreed)
     {
-        if (agreed is null) return _own.Codec;
+        if (agreed is null) return Own.Codec;
         if (_agreed is not { } known || !ReferenceEquals(known.Agreed, agreed))
             _agreed = known = new AgreedCodec(agreed, TypesUnder(agreed).Codec);
         return known.Codec;
     }
 
-    public DecodedPayload Inspect(Payload payload) => _own.Codec.Inspect(payload);
+    public DecodedPayload Inspect(Payload payload) => Own.Codec.Inspect(payload);
 
     public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
-        _own.Codec.Encode(value, readers, format);
+        Own.Codec.Encode(value, readers, format);
 
     public Payload EncodeState(object state, int format, Abilities? readers) =>
-        _own.Codec.EncodeState(state, format, readers);
+        Own.Codec.EncodeState(state, format, readers);
 
-    public bool AlwaysReadsBack(Type type) => _own.Codec.AlwaysReadsBack(type);
+    public bool AlwaysReadsBack(Type type) => Own.Codec.AlwaysReadsBack(type);
 
     public bool AreAlike(Type type, Abilities readers, int format = Formats.Newest) =>
-        _own.Codec.AreAlike(type, readers, format);
+        Own.Codec.AreAlike(type, readers, format);
 
-    public IEnumerable<string> NamesOf(Type type) => _own.Codec.NamesOf(type);
+    public IEnumerable<string> NamesOf(Type type) => Own.Codec.NamesOf(type);
 
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> types) =>
-        _own.Codec.ShapesOf(types);
+        Own.Codec.ShapesOf(types);
 
-    // Release 0.3 does not name the cases of a base type that has a serializer of the application. A mark tells an
-    // agreement that omits a case from one that knows nothing of cases.
+    // Release 0.3 does not name the cases of a base type that is plain or has a serializer of the application. A mark
+    // tells an agreement that omits a case from one that knows nothing of cases.
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesForPeers(IEnumerable<Type> types)
     {
         var roots = types.ToList();
-        var bases = roots.Where(type => !type.IsSealed).Intersect(_own.Bound).ToList();
-        return ShapesOf(roots.Union(_own.Bound.Where(type => bases.Exists(type.IsAssignableTo))))
+        var bases = roots.Where(type => !type.IsSealed).Intersect(Own.Bound).ToList();
+        return PlainCases().SetItem(PlainCasesMark, Abilities.None.Commands)
+            .SetItems(ShapesOf(roots.Union(Own.Bound.Where(type => bases.Exists(type.IsAssignableTo)))))
             .SetItems(bases.Select(type => KeyValuePair.Create(CasesOf(type), Abilities.None.Commands)));
     }
 
     // The bytes must be those of the contracts that ShapesOf describes, also after a late converter.
     public ReadOnlyMemory<byte> Canonical(object value) =>
-        (_own.Contracts == process.Contracts ? _process : _own.Codec).Canonical(value);
+        (Own.Contracts == process.Contracts ? _process : Own.Codec).Canonical(value);
 
     public Payload Encode(object value, int format) => _process.Encode(value, format);
 
@@ -87,28 +94,41 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     static string CasesOf(Type type) => $"~cases of {TypeNames.Of(type)}";
 
+    // Such as the application's own IReadOnlyList<T>. Plain types have no shape, so no declared type leads to these.
+    ImmutableSortedDictionary<string, ImmutableSortedSet<string>> PlainCases() =>
+        ShapesOf(Own.Data.Types.Where(HasPlainBase));
+
+    static bool HasPlainBase(Type type) => type.GetInterfaces().Any(PlainTypes.IsPlain)
+        || (type.BaseType is { } parent && (PlainTypes.IsPlain(parent) || HasPlainBase(parent)));
+
     PayloadTypes TypesUnder(Abilities agreed)
     {
         var bases = _declared.Where(type => agreed.Members.ContainsKey(CasesOf(type))).ToList();
+        var names = agreed.Members.ContainsKey(PlainCasesMark) ? agreed.Members : agreed.Members.SetItems(PlainCases());
         // From the process: release 0.3 also agreed on types that only another group had declared.
-        return _own.Exactly([.. OfBuild(), .. process.Data.Types.Where(IsAgreed)],
-            _own.Bound.FindAll(type => _declared.Contains(type) || IsAgreed(type) || !bases.Any(type.IsAssignableTo)));
+        return Own.Exactly([.. OfBuild(), .. process.Data.Types.Where(IsAgreed).Where(HasConvertersFor)],
+            Own.Bound.FindAll(type => _declared.Contains(type) || IsAgreed(type) || !bases.Any(type.IsAssignableTo)));
 
-        bool IsAgreed(Type type) => NamesOf(type).Any(agreed.Members.ContainsKey);
+        bool IsAgreed(Type type) => NamesOf(type).Any(names.ContainsKey);
     }
+
+    // Without a converter that came after the start, the node would write fields that no reader accepts.
+    bool HasConvertersFor(Type type) => Own.Data.Types.Contains(type)
+        || new PayloadTypeClosure(process.Contracts, TypeReach.Converters).Add([type]).Found
+            .Where(process.Contracts.Converters.IsRegistered).All(Own.Contracts.Converters.IsRegistered);
 
     // Without a converter that a declared type needs, no node starts. One that only a derived type needs may be absent.
     IEnumerable<Type> OfBuild()
     {
-        var roots = _declared.Where(_own.Data.AdmitsAsDeclared).ToList();
+        var roots = _declared.Where(Own.Data.AdmitsAsDeclared).ToList();
         var required = Closure(roots, TypeReach.Converters).ToHashSet();
-        return Closure(roots, TypeReach.DerivedTypes).Where(_own.Data.Types.Contains).Where(type =>
+        return Closure(roots, TypeReach.DerivedTypes).Where(Own.Data.Types.Contains).Where(type =>
             required.Contains(type)
-            || !Closure([type], TypeReach.Converters).Except(required).Any(_own.Contracts.Converters.IsRegistered));
+            || !Closure([type], TypeReach.Converters).Except(required).Any(Own.Contracts.Converters.IsRegistered));
     }
 
     IEnumerable<Type> Closure(IEnumerable<Type> roots, TypeReach reach) =>
-        new PayloadTypeClosure(_own.Contracts, reach).Add(roots).Found;
+        new PayloadTypeClosure(Own.Contracts, reach).Add(roots).Found;
 
     sealed record AgreedCodec(Abilities Agreed, PayloadCodec Codec);
 }

@@ -10,12 +10,13 @@ internal sealed class BareMachine<T> where T : notnull
     readonly Replica _replica;
     Func<object?> _handler = () => null;
 
-    public BareMachine(PayloadTypes process)
+    public BareMachine(PayloadTypes process, Action? constructor = null)
     {
         var (machine, scope) = (new MachineDefinition(GetType()), new ApplyScope());
         var store = new TableStore(scope, State, 1);
         var keys = new KeyType(typeof(int));
         Codec = new MachineCodec(process);
+        constructor?.Invoke();
         Actions = new ActionScope(machine, scope, State);
         Table = new Table<int, T>(store, store.Declare("table", keys, typeof(T), null), keys);
         Cell = new Cell<T>(store, store.Declare("cell", null, typeof(T), null), default!);

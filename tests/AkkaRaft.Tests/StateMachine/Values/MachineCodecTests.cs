@@ -94,6 +94,66 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         Should.Throw<PayloadUnwritableException>(() => leader.Codec.Encode(command, peer.Abilities, Formats.Newest));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_registered_collection_keeps_its_type_where_a_plain_one_is_declared(bool agreedByRelease03)
+    {
+        Types.Register(typeof(RouteConverter), typeof(Route));
+        ShouldKeep<IReadOnlyList<int>>(new Route("north"));
+        ShouldKeep<List<int>>(new Route("north"));
+
+        void ShouldKeep<T>(T route) where T : notnull
+        {
+            var machine = new BareMachine<T>(Types);
+            machine.State.Agree(
+                agreedByRelease03 ? new Abilities { Members = Codec.ShapesOf([typeof(T)]) } : machine.Abilities);
+            machine.Run(() => machine.Table[0] = route).ShouldBeNull();
+            machine.Table[0].ShouldBeOfType<Route>().Name.ShouldBe("north");
+        }
+    }
+
+    [Fact]
+    public void Replicas_never_store_such_a_collection_differently()
+    {
+        var ahead = new BareMachine<List<int>>(Types.Register(typeof(RouteConverter), typeof(Route)));
+        var behind = new BareMachine<List<int>>(NewProcess());
+
+        ahead.State.Agree(ahead.Abilities.Intersect(behind.Abilities));
+        ahead.Run(() => ahead.Table[0] = new Route("north")).ShouldBeNull();
+        ahead.Table[0].ShouldBeOfType<List<int>>();
+
+        behind.State.Agree(ahead.Abilities);
+        behind.Apply(() => behind.Table[0] = new Route("north")).Fault.ShouldNotBeNull().Message.ShouldContain("Route");
+    }
+
+    [Fact]
+    public void The_constructor_of_a_machine_may_register_a_converter()
+    {
+        var machine = new BareMachine<Route>(Types, () => Types.Register<RouteConverter>());
+
+        machine.Run(() => machine.Table[0] = new Route("north")).ShouldBeNull();
+    }
+
+    [Fact]
+    public void An_agreed_type_whose_converter_came_late_is_not_stored_by_its_fields()
+    {
+        var machine = new BareMachine<Node<int>>(Types);
+        machine.State.Agree(new BareMachine<Node<int>>(Types.Register<BranchConverter>()).Abilities);
+
+        machine.Apply(() => machine.Table[0] = new Branch<int>(1))
+            .Fault.ShouldNotBeNull().Message.ShouldContain("before the node starts");
+    }
+
+    [Fact]
+    public void A_declared_type_stays_readable_after_a_late_converter()
+    {
+        var machine = new BareMachine<Leaf<int>>(Types);
+        Types.Register<LeafConverter>();
+
+        machine.Run(() => machine.Table[0] = new Leaf<int>(1)).ShouldBeNull();
+
+        machine.Table[0].ShouldBe(new Leaf<int>(1));
+    }
+
     void ShouldWaitForAll<T>(T value, Type registered) where T : notnull
     {
         var (ahead, behind) = (new BareMachine<T>(Types.Register(registered)), new BareMachine<T>(NewProcess()));
@@ -107,4 +167,25 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     }
 
     PayloadTypes NewProcess() => new(ActorSystem);
+
+    public sealed class Route(string name) : List<int>
+    {
+        public string Name => name;
+    }
+
+    public sealed record StoredRoute(string Name);
+
+    public sealed class RouteConverter : IPayloadConverter<Route, StoredRoute>
+    {
+        public StoredRoute ToStored(Route value) => new(value.Name);
+
+        public Route FromStored(StoredRoute stored) => new(stored.Name);
+    }
+
+    public sealed class LeafConverter : IPayloadConverter<Leaf<int>, int>
+    {
+        public int ToStored(Leaf<int> value) => value.Value;
+
+        public Leaf<int> FromStored(int stored) => new(stored);
+    }
 }

@@ -52,6 +52,8 @@ public sealed class StoredValueTests() : CodecTest(DigitSerializer.Bindings)
         old.Run(() => old.Table[0] = Enumerable.Range(1, 2)).ShouldBeNull();
 
         await Should.ThrowAsync<IncompatibleStateException>(() => new BareMachine<Basket>(Types).RestoreFrom(old));
+        await Should.ThrowAsync<IncompatibleStateException>(() => new BareMachine<Box<int>>(Types).RestoreFrom(old));
+        await Should.ThrowAsync<IncompatibleStateException>(() => new BareMachine<Node<Guid>>(Types).RestoreFrom(old));
     }
 
     [Theory, InlineData(Formats.Tables, true), InlineData(Formats.Containment, false)]
