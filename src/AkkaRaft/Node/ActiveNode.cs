@@ -262,7 +262,7 @@ internal sealed class ActiveNode
                 Transfers.OnTransferBeforeStop(null);
                 break;
             case StopNode:
-                return ExtraSnapshots.TryDelayStop();
+                return Actions.TryDelayStop() || ExtraSnapshots.TryDelayStop();
             case TransferBeforeStop { Done: var done } when Transfers.CanTransferBeforeStop:
                 Transfers.OnTransferBeforeStop(done);
                 break;

@@ -33,6 +33,25 @@ public sealed class OutboxContainmentTests : IDisposable
         _attempts.Count(attempt => attempt.Message is Card).ShouldBe(16);
     }
 
+    [Theory, InlineData(3, 1), InlineData(4, 35)]
+    public void After_crashes_a_hung_receiver_delays_another_outbox_by_one_timeout_at_most(int crashes, int seconds)
+    {
+        Start(1);
+        _cluster.SendUntilDone(new Post([.. Enumerable.Repeat(Hangs, 16)]));
+        for (var crash = 0; crash < crashes; crash++)
+        {
+            _cluster.RunUntil(new Condition("an attempt", _ => _attempts.Count > 0));
+            _cluster.Crash(1);
+            _attempts.Clear();
+            _cluster.Restart(1);
+        }
+
+        _cluster.SendUntilDone(new Parcel());
+        _cluster.RunFor(seconds.Seconds());
+
+        _attempts.Count(attempt => attempt.Message is Parcel).ShouldBe(1);
+    }
+
     [Theory, InlineData(1, 0), InlineData(3, 0), InlineData(3, 7)]
     public void Only_the_message_that_crashes_its_process_becomes_a_dead_letter(int nodes, int place)
     {

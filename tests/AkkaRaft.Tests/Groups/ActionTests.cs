@@ -280,6 +280,25 @@ public sealed class ActionTests : IDisposable
         _postman.Calls.Count.ShouldBeLessThanOrEqualTo(256);
     }
 
+    [Fact]
+    public async Task Clean_restarts_of_a_single_voter_do_not_count_as_crashes()
+    {
+        await using var cluster = new LocalCluster(1, more: Patient);
+        cluster.Groups[1] = Start(cluster, 1);
+        await cluster.Groups[1].Propose(new Mail("ann", "deaf"));
+        await cluster.UsesNewestFormat(1);
+
+        for (var starts = 1; starts <= 3; starts++)
+        {
+            if (starts > 1) Start(cluster, 1);
+            await Eventually.Holds(
+                "an attempt", () => Task.FromResult(_postman.Calls.Count >= starts), TimeSpan.FromMinutes(1));
+            await cluster.Stop(1);
+        }
+
+        _postman.Calls.Select(call => call.Context.Attempt).ShouldBe([1, 1, 1]);
+    }
+
     [FactWith(Needs.Shell)]
     public async Task The_commands_of_the_manual_list_retry_and_drop()
     {

@@ -7,14 +7,15 @@ namespace AkkaRaft.Actions;
 internal sealed class DeliveryLanes<T>(int slots) where T : class
 {
     // Ordered, so that a simulation repeats.
-    readonly OrderedDictionary<Type, (Queue<T> Ready, HashSet<T> Started)> _lanes = [];
+    readonly OrderedDictionary<Type, Lane> _lanes = [];
     readonly Queue<T> _exclusive = [];
     T? _runsAlone;
 
-    public void Add(Type outbox, T message)
+    /// <summary>An outbox runs one suspect at a time, beside its other messages.</summary>
+    public void Add(Type outbox, T message, bool isSuspect)
     {
-        if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = ([], []));
-        lane.Ready.Enqueue(message);
+        if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = new Lane());
+        (isSuspect ? lane.Suspects : lane.Ready).Enqueue(message);
     }
 
     /// <summary>It goes before all others, and runs while no other does.</summary>
@@ -31,10 +32,12 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
             return message is not null;
         }
 
-        foreach (var (ready, started) in _lanes.Values)
+        foreach (var lane in _lanes.Values)
         {
-            if (started.Count >= slots || !ready.TryDequeue(out message)) continue;
-            started.Add(message);
+            if (lane.Started.Count >= slots) continue;
+            if (lane.Suspect is null && lane.Suspects.TryDequeue(out message)) lane.Suspect = message;
+            else if (!lane.Ready.TryDequeue(out message)) continue;
+            lane.Started.Add(message);
             return true;
         }
 
@@ -44,6 +47,20 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
     public void Release(T message)
     {
         if (_runsAlone == message) _runsAlone = null;
-        foreach (var (_, started) in _lanes.Values) started.Remove(message);
+        foreach (var lane in _lanes.Values)
+        {
+            if (lane.Started.Remove(message) && lane.Suspect == message) lane.Suspect = null;
+        }
+    }
+
+    sealed class Lane
+    {
+        public Queue<T> Ready { get; } = [];
+
+        public Queue<T> Suspects { get; } = [];
+
+        public HashSet<T> Started { get; } = [];
+
+        public T? Suspect { get; set; }
     }
 }

@@ -8,6 +8,7 @@ namespace AkkaRaft.Actions;
 /// <summary>A node's part in timers, outbox and feeds. Any node serves readers; only a leader acts.</summary>
 internal sealed class NodeActions
 {
+    const string StopTimer = "actions-stop";
     const string WakeTimer = "wake";
 
     /// <summary>Anything later waits for a tick, which even a quiescent node gets each second.</summary>
@@ -31,7 +32,9 @@ internal sealed class NodeActions
     bool _mustLook;
     bool _hasPublished;
     bool _isBusy;
+    bool _isStopping;
     LogIndex _applied;
+    LogIndex? _stopsAfter;
 
     public NodeActions(NodeContext context, ActiveNode node, MachineTypes types)
     {
@@ -105,7 +108,13 @@ internal sealed class NodeActions
     public void Settle()
     {
         if (_context.SurvivedAttempts.Count > 0) ReportSurvived();
-        if (!_mustLook || !_node.MayPropose) return;
+        if (_stopsAfter is { } last && last <= _node.State.CommitIndex)
+        {
+            EndDelay();
+            _context.Self.Tell(new StopNode { MayTransfer = false }, _context.Self);
+        }
+
+        if (!_mustLook || _isStopping || !_node.MayPropose) return;
         _mustLook = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
         if (_hasPublished && !_isBusy && Now < _announcesUntil && _node.State.Applied == _node.State.Log.Last.Index)
@@ -136,10 +145,35 @@ internal sealed class NodeActions
         _requests.OnLeadershipLost();
     }
 
+    /// <summary>
+    /// A leader that stops without a successor first commits that its attempts did not crash it, and starts no more.
+    /// </summary>
+    /// <returns>Whether another <see cref="StopNode"/> follows.</returns>
+    public bool TryDelayStop()
+    {
+        if (_stopsAfter is not null) EndDelay();
+        _isStopping = true;
+        if (_leading is not { } leading || !_node.MayPropose) return false;
+        _leading = null;
+        _context.SurvivedAttempts.UnionWith(leading.Outbox.CancelAll());
+        if (_context.SurvivedAttempts.Count == 0) return false;
+        ReportSurvived();
+        _stopsAfter = _node.State.Log.Last.Index;
+        _context.Timers.SetTimer(
+            StopTimer, new StopNode { MayTransfer = false }, _context.Settings.ElectionTimeoutMax, repeat: false);
+        return true;
+    }
+
     public void Close()
     {
         OnLeadershipLost();
         _readers.Close();
+    }
+
+    void EndDelay()
+    {
+        _stopsAfter = null;
+        _context.Timers.CancelTimer(StopTimer);
     }
 
     // Sent once: if it is lost, one failover counts as a crash, and a later report clears that too.

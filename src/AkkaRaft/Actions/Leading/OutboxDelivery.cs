@@ -23,7 +23,13 @@ namespace AkkaRaft.Actions;
 /// </remarks>
 internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, MachineTypes types)
 {
-    const int AloneAfter = 2;
+    /// <summary>
+    /// From here on an outbox runs one such message at a time. So a crash takes at most one of its messages to
+    /// <see cref="AloneAfter"/>, where a hung receiver delays all outboxes.
+    /// </summary>
+    const int SuspectAfter = 2;
+
+    const int AloneAfter = 3;
 
     /// <summary>Not max-attempts: with a limit of 1, any crash of a leader would make dead letters.</summary>
     const int MaxLostAttempts = 4;
@@ -169,7 +175,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         var lost = delivery.IsMarked ? 0 : delivery.LostAttempts = stored.LostAttempts;
         if (lost < AloneAfter)
         {
-            _ready.Add(LaneOf(stored.Message), delivery);
+            _ready.Add(LaneOf(stored.Message), delivery, isSuspect: lost >= SuspectAfter);
             return;
         }
 
