@@ -28,8 +28,9 @@ static class ApplicationFile
         var host = theirs.GetString($"{Tcp}.public-hostname", "") is { Length: > 0 } known ? known
             : theirs.GetString($"{Tcp}.hostname", "") is { Length: > 0 } listens && !IsAnyAddress(listens) ? listens
             : ours.GetString($"{Tcp}.hostname", "");
-        // The settings are for the application's own transport.
-        var transport = theirs.GetString(ConfigFile.TransportKey, ConfigFile.AkkasTransport);
+        // The settings are for the application's own transport. Without any, ours can tell why no node answers.
+        var transport = theirs.GetString(ConfigFile.TransportKey,
+            file.Exists || theirs.HasPath(Tcp) ? ConfigFile.AkkasTransport : ours.GetString(ConfigFile.TransportKey));
         // On a node's machine its port is taken, and its certificate names its host.
         return ConfigurationFactory.ParseString($"{Tcp} {{ public-hostname = \"{host}\", public-port = 0, "
                 + $"transport-class = \"{transport}\" }}")
