@@ -64,10 +64,11 @@ public sealed class NativeFailureTests
     /// <summary>A second copy of the program, for which the native library does not load.</summary>
     sealed class WithoutSqlite : AssemblyLoadContext
     {
-        // Both copies take their ports from one counter.
+        // Both copies take their ports from one counter. From a path, they would also share precompiled code, which is
+        // bound to the types of the first copy.
         protected override Assembly? Load(AssemblyName name) => name.Name == "AkkaRaft.TestSupport" ? null
             : Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var path && File.Exists(path)
-                ? LoadFromAssemblyPath(path)
+                ? LoadFromStream(new MemoryStream(File.ReadAllBytes(path)))
                 : null;
 
         protected override nint LoadUnmanagedDll(string name) =>
