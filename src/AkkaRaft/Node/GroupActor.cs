@@ -112,10 +112,18 @@ internal sealed class StoppedNode : UntypedActor
         Akka.Actor.Props.Create(typeof(StoppedNode), settings,
             $"Node {settings.NodeId} has stopped{(cause is null ? "." : $": {cause.Message}")}", activity);
 
+    // Akka.Remote caches the actor of a path for each thread, so requests may still go to the node that had this one.
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(AllDeadLetters));
+
     protected override void OnReceive(object message)
     {
         switch (message)
         {
+            // Such a letter does not name its recipient, but another process can only have meant this node.
+            case AllDeadLetters { Message: IGroupRequest request, Sender.Path.Address.HasGlobalScope: true } lost
+                when !StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId):
+                Self.Tell(request, lost.Sender);
+                break;
             case IGroupRequest stray when StrayRequest.Is(stray, _settings.ClusterId, _settings.GroupId):
                 if (StrayRequest.Answer(stray, _settings.NodeId, _settings.ClusterId, _settings.GroupId) is { } answer)
                     Sender.Tell(answer);

@@ -22,7 +22,7 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         var format = Math.Max(state.Format, Formats.Tables);
         try
         {
-            return borrows ? Codec.EncodeBorrowed(value, format) : Codec.Encode(value, format);
+            return Codec.EncodeStored(value, format, borrows);
         }
         catch (PayloadUnwritableException refused)
             when (IsStrict && refused.InnerException is null or UnregisteredTypeException)
@@ -30,8 +30,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
             var type = (refused.InnerException as UnregisteredTypeException)?.Type ?? refused.PayloadType;
             StopIfAgreed(type);
             throw new PayloadUnwritableException(refused.PayloadType, $"The value was not stored: the type {type} is "
-                + $"not registered on all members. {PayloadTypes.HowToRegister("it")}, before the node starts. In "
-                + "place of a table or a grouping, store its ToDictionary() or ToList().", refused);
+                + $"not registered on all members. {PayloadTypes.HowToRegister("it")}, before the node starts."
+                + (!type.IsAssignableTo(typeof(System.Collections.IEnumerable)) ? ""
+                    : " A sequence also needs an IPayloadConverter, and a member that is declared as its class. Or "
+                    + "store a standard collection, such as its ToList() or ToDictionary()."), refused);
         }
     }
 

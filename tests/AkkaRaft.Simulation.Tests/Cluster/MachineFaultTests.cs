@@ -42,6 +42,21 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
+    public void A_leader_waits_for_the_replay_of_its_only_witness()
+    {
+        using var cluster = Serving(nodes: 2);
+        cluster.FailNextHandler(FollowerOf(cluster));
+        cluster.SendUntilDone(new Put("ann", 2));
+
+        cluster.FailNextHandler(cluster.Leader!.Value);
+        var write = cluster.Propose(new Put("ann", 3), timeout: 30.Seconds());
+        cluster.RunUntil(write.Ended);
+
+        write.Result!.Outcome.ShouldBe(OperationOutcome.Done);
+        cluster.Counters.InjectedHandlerFailures.ShouldBe(2);
+    }
+
+    [Fact]
     public void An_only_voter_does_not_lose_a_write_that_throws_at_replay()
     {
         using var cluster = Serving(nodes: 1);

@@ -83,6 +83,24 @@ public sealed class FailedCommandsTests
         (await client.Propose<long>(new Increase(1), Patience)).ShouldBe(3);
     }
 
+    [Fact]
+    public async Task A_stopped_node_answers_a_sender_that_has_cached_its_former_actor()
+    {
+        await using var cluster = new LocalCluster(2);
+        await cluster.StartAll<Tally>();
+        var client = cluster.Groups[2].Client;
+        var former = await cluster.SystemOf(2)
+            .ActorSelection($"akka.tcp://tally@{cluster.AddressOf(1)}/system/raft-default/node").ResolveOne(Patience);
+        await cluster.Groups[1].Stop();
+        await Eventually.Holds("its successor",
+            async () => (await client.Explain(new NodeId("1"), Patience)).WhyStopped is not null);
+
+        var reply = await former.Ask<ExplainReply>(
+            new ExplainRequest(client.Settings.ClusterId, client.Settings.GroupId), Patience);
+
+        reply.Explanation.WhyStopped!.ShouldContain("has stopped");
+    }
+
     sealed class Listener : ReceiveActor
     {
         public Listener(Channel<CommandFailed> events) => Receive<CommandFailed>(one => events.Writer.TryWrite(one));

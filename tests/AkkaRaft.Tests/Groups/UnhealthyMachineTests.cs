@@ -67,6 +67,7 @@ public sealed class UnhealthyMachineTests
         await client.Verify(Patience);
 
         await RequireQuarantine(cluster);
+        await Should.ThrowAsync<RaftException>(() => client.TransferLeadership(new NodeId("3")));
         (await client.Query(new Balances(), timeout: Patience)).ShouldBe("[ann, 0]");
     }
 
@@ -106,7 +107,6 @@ public sealed class UnhealthyMachineTests
     {
         var (client, soon) = (cluster.Groups[1].Client, TimeSpan.FromMilliseconds(500));
         await Should.ThrowAsync<RaftException>(() => cluster.Groups[3].Query(new Balances(), Here, soon));
-        await Should.ThrowAsync<RaftException>(() => client.TransferLeadership(new NodeId("3"), soon));
         (await client.Backup(cluster.FileNamed("backup"))).Node.Value.ShouldNotBe("3");
     }
 

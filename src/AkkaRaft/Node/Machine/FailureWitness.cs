@@ -34,6 +34,8 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node)
 
     int Answer(OutcomeRequest request, int answered)
     {
+        // It can answer after its replay. An abstention would let the leader decide alone.
+        if (node.Doubt is { IsOn: true, IsLasting: false }) return answered;
         // After an unconfirmed failure this state proves nothing, unless the asking leader has that failure too: it
         // decides in log order. A leader vouches only for what it has decided.
         var leads = node.State.Role == RaftRole.Leader;

@@ -88,10 +88,13 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
                 : $"its state machine has been stuck in {context.Machine.Activity} for more than "
                 + $"{Diagnosis.In(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
                 + "meanwhile. If that code never returns, fix it and restart the process.",
+            // The replay has yet to show whether the cause is gone.
+            _ when node.State.Applied < context.Replays.Last => before.Trouble,
             _ => node.Confirmations.Trouble ?? node.Snapshots.Trouble ?? node.Checks.Trouble,
         };
-        if (trouble == before.Trouble) return;
+        if ((condition, trouble) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, trouble);
+        if (trouble == before.Trouble) return;
         context.Log.Log(trouble is null ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "node {0}: {1}", context.Id,
             trouble ?? "its state machine is running again");
     }

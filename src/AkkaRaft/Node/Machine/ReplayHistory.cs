@@ -7,11 +7,13 @@ internal sealed class ReplayHistory
     static readonly TimeSpan LongestBackoff = TimeSpan.FromMinutes(5);
 
     readonly HashSet<LogIndex> _failed = [];
-    LogIndex _last;
     TimeSpan _backoff;
 
     /// <summary>The last command that threw here and changed another replica, which may have forgotten that.</summary>
     public LogIndex Refuted { get; set; }
+
+    /// <summary>The command that called for the latest replay.</summary>
+    public LogIndex Last { get; private set; }
 
     public bool HasFailed(LogIndex command) => _failed.Contains(command);
 
@@ -23,9 +25,9 @@ internal sealed class ReplayHistory
     {
         _failed.RemoveWhere(index => index <= compacted);
         _failed.UnionWith(unconfirmed);
-        _backoff = command != _last ? TimeSpan.Zero
+        _backoff = command != Last ? TimeSpan.Zero
             : new TimeSpan(Math.Clamp(2 * _backoff.Ticks, FirstBackoff.Ticks, LongestBackoff.Ticks));
-        _last = command;
+        Last = command;
         return _backoff;
     }
 }

@@ -15,18 +15,20 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node)
     LogIndex _command;
     TimeSpan _replayAt;
     TimeSpan? _leadsSince;
-    bool _isLasting;
     bool _isKept;
     bool _isOvertaken;
 
     public bool IsOn => Trouble is not null;
+
+    /// <summary>Whether a replay has already failed to end this doubt.</summary>
+    public bool IsLasting { get; private set; }
 
     public string? Trouble { get; private set; }
 
     /// <summary>In doubt no failure is confirmed, so only a check after the last one proves anything.</summary>
     public LogIndex LastThrown { get; set; }
 
-    public bool HoldsOutput => _isOvertaken || (IsOn && (!_isLasting || node.State.Role == RaftRole.Leader));
+    public bool HoldsOutput => _isOvertaken || (IsOn && (!IsLasting || node.State.Role == RaftRole.Leader));
 
     public bool HoldsSnapshots => _isOvertaken || (IsOn && !_isKept);
 
@@ -36,20 +38,20 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node)
     {
         _command = thrown.Entry.Index;
         var backoff = context.Replays.Add(_command, unconfirmed, node.State.Log.Base.Index);
-        (_replayAt, _isLasting, _isKept) = (Now + backoff, backoff > TimeSpan.Zero, false);
+        (_replayAt, IsLasting, _isKept) = (Now + backoff, backoff > TimeSpan.Zero, false);
         Trouble = QuotedError.Short($"command {thrown.Type} at index {_command} threw here, and "
             + (context.Replays.Refuted == _command ? "succeeded on another replica" : "no replica can confirm that")
             + $" ({thrown.Failure.Type}: {thrown.Failure.Message}). The node serves no linearizable read and takes no "
             + "snapshot until it has replayed its log. If this lasts, remove the cause on this node, or compare the "
             + "replicas with akkaraft verify.");
-        if (_isLasting) node.Checks.AskForCheck();
+        if (IsLasting) node.Checks.AskForCheck();
     }
 
     /// <summary>
     /// An operator has asked for this very replica's state. A replay would begin behind the command once that snapshot
     /// is stored, so none follows.
     /// </summary>
-    public void Keep() => _isKept = _isLasting;
+    public void Keep() => _isKept = IsLasting;
 
     /// <summary>A check has found all members equal there.</summary>
     public void OnEqualAt(LogIndex index)

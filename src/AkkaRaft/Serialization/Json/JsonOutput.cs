@@ -32,6 +32,9 @@ internal sealed class JsonOutput
 
     public bool IsCanonical => _writing.IsCanonical;
 
+    /// <inheritdoc cref="JsonWriting.IsLossless" />
+    public bool IsLossless => _writing.IsLossless;
+
     public IdentityWriter? Identities => _writing.Identities;
 
     /// <summary>Whether the bytes must be those of release 0.3: its nodes compare them, or judge a command.</summary>

@@ -32,6 +32,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     public Payload Write(object value, in JsonWriting writing)
     {
         var root = RootOf(value);
+        if (writing.IsLossless) StandIn.RequireLossless(value, root.Type);
         return PayloadOf(root, writing,
             JsonOutput.Write(writing, root, static (output, root) => output.WriteExact(root.Form, root.Value)));
     }

@@ -11,6 +11,9 @@ internal readonly record struct JsonWriting(PayloadTypes Types, int Format)
     /// <summary>The bytes are only hashed: they omit all that may differ between equal values.</summary>
     public bool IsCanonical { get; init; }
 
+    /// <summary>A sequence with members of its own is refused, and not written as a list.</summary>
+    public bool IsLossless { get; init; }
+
     /// <summary>Null if an object that is reachable twice is written twice.</summary>
     public IdentityWriter? Identities { get; init; }
 }

@@ -87,6 +87,7 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
         if (types.Compatible.Admits(type)) return new StandIn(value, type);
         if (StandIn.OfCollectionExpression(value, typeof(T)) is { } list) return list;
         var standIn = StandIn.Of(value, typeof(T), types) ?? throw types.Refusal(type);
+        if (output.IsLossless) StandIn.RequireLossless(value, standIn.Type);
         output.Extend(type);
         return standIn;
     }

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Serialization.Json;
@@ -33,6 +34,22 @@ internal readonly record struct StandIn(object Value, Type Type)
         TypeFor(value.GetType(), declared, types) is { } type
             ? new StandIn(type.IsInstanceOfType(value) ? value : Activator.CreateInstance(type, value)!, type)
             : null;
+
+    /// <summary>Refuses a list in place of an application's class that has public members of its own.</summary>
+    public static void RequireLossless(object value, Type written)
+    {
+        const BindingFlags Own = BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+        var type = value.GetType();
+        if (type == written || !written.IsGenericType || written.GetGenericTypeDefinition() != typeof(List<>)) return;
+        if (BaseTypesOf(type).Prepend(type).Where(IsOfApplication).Any(one => one.GetFields(Own).Length > 0
+            || one.GetProperties(Own).Any(property => property.Name is not ("Item" or "Count" or "IsReadOnly"))))
+            throw new UnregisteredTypeException(type);
+    }
+
+    // An iterator has public fields for its arguments.
+    static bool IsOfApplication(Type type) => type.Assembly != typeof(StandIn).Assembly
+        && type.Namespace?.Split('.')[0] is not ("System" or "Microsoft")
+        && !type.IsAssignableTo(typeof(System.Collections.IEnumerator));
 
     static Type? TypeFor(Type type, Type declared, PayloadTypes types)
     {

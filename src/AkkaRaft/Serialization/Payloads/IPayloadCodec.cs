@@ -19,6 +19,10 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">The type is not registered, or its serializer fails.</exception>
     Payload Encode(object value, int format);
 
+    /// <summary>For a value that a handler stores. From format 6 on, no member of a sequence is dropped.</summary>
+    Payload EncodeStored(object value, int format, bool borrows) =>
+        borrows ? EncodeBorrowed(value, format) : Encode(value, format);
+
     /// <summary>For a caller that copies the bytes at once: they may be the application's own array.</summary>
     /// <exception cref="PayloadUnwritableException">As above.</exception>
     Payload EncodeBorrowed(object value, int format) => Encode(value, format);

@@ -51,6 +51,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload EncodeBorrowed(object value, int format) => Write(value, format, readers: null, borrows: true);
 
+    public Payload EncodeStored(object value, int format, bool borrows) =>
+        Write(value, format, readers: null, borrows: borrows, isStored: true);
+
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
     public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
@@ -58,9 +61,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload EncodeState(object state, int format, Abilities? readers) => Write(
         state, readers is null ? format : Math.Max(format, Formats.Upgrades), readers,
-        keepsIdentity: format >= ExtendedJson.Format);
+        keepsIdentity: format >= ExtendedJson.Format, isStored: true);
 
-    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false)
+    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false,
+        bool isStored = false)
     {
         ArgumentNullException.ThrowIfNull(value);
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
@@ -78,7 +82,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
                 throw JsonReaders.Unreadable($"\"{type}\" is not bound to serializer {own.Identifier} everywhere");
             if (serializer == _json)
             {
-                var writing = new JsonWriting(types, format) { Readers = others };
+                var writing = new JsonWriting(types, format)
+                    { Readers = others, IsLossless = isStored && format >= Formats.Containment };
                 return keepsIdentity ? _json.WriteGraph(value, writing) : _json.Write(value, writing);
             }
 

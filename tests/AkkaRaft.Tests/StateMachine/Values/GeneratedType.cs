@@ -85,7 +85,8 @@ internal sealed class GeneratedType<T>(Func<Dice, T> make, Func<T, string> show)
         8 => Of(dice => dice.Unsupported() ? new ReadOnlyObservableCollection<T>(new(Some(dice)))
             : Some(dice).AsReadOnly(), All),
         9 => Of(dice => dice.Unsupported() ? new OwnStack(Some(dice)) : new Stack<T>(Some(dice)), All),
-        10 => Of(dice => dice.Pick(Some(dice).Skip(1), new Queue<T>(Some(dice)), new Branch<T>(make(dice))), All),
+        10 => Of(dice => dice.Unsupported() ? new Branch<T>(make(dice))
+            : dice.Pick(Some(dice).Skip(1), new Queue<T>(Some(dice))), All),
         11 => Of(dice => dice.Pick<IReadOnlyList<T>>([.. Some(dice)], Some(dice).ToImmutableArray(),
             new ArraySegment<T>([.. Some(dice)])), All),
         12 => Of(dice => ImmutableStack.CreateRange(Some(dice)), All),

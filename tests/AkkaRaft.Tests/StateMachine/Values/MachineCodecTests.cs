@@ -118,8 +118,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         var behind = new BareMachine<List<int>>(NewProcess());
 
         ahead.State.Agree(ahead.Abilities.Intersect(behind.Abilities));
-        ahead.Run(() => ahead.Table[0] = new Route("north")).ShouldBeNull();
-        ahead.Table[0].ShouldBeOfType<List<int>>();
+        ahead.Run(() => ahead.Table[0] = new Route("north")).ShouldNotBeNull().ShouldContain("on all members");
 
         behind.State.Agree(ahead.Abilities);
         behind.Apply(() => behind.Table[0] = new Route("north")).Fault.ShouldNotBeNull().Message.ShouldContain("Route");

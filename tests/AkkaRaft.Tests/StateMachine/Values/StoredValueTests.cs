@@ -100,5 +100,20 @@ public sealed class StoredValueTests() : CodecTest(DigitSerializer.Bindings)
         Should.Throw<PayloadUnwritableException>(() => Codec.Rewrite(first, Formats.Tables));
     }
 
+    [Theory, InlineData(Formats.Tables, true), InlineData(Formats.Containment, false)]
+    public void From_format_6_a_list_with_members_of_its_own_is_refused(int format, bool isStored)
+    {
+        var lists = new BareMachine<IList<int>>(Types) { Format = format };
+        var baskets = new BareMachine<Basket>(Types) { Format = format };
+
+        (lists.Run(() => lists.Table[0] = new OwnedList()) is null).ShouldBe(isStored);
+        (baskets.Run(() => baskets.Table[0] = new Basket(new OwnedList())) is null).ShouldBe(isStored);
+    }
+
+    public sealed class OwnedList : List<int>
+    {
+        public string Owner { get; set; } = "ann";
+    }
+
     public record Basket(List<int> Items);
 }
