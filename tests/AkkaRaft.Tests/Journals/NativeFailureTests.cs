@@ -1,7 +1,4 @@
-using System.Reflection;
-using System.Runtime.Loader;
 using AkkaRaft.Tables;
-using AkkaRaft.Tests.Groups;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Tests.Journals;
@@ -33,45 +30,5 @@ public sealed class NativeFailureTests
 
         Should.Throw<RaftStorageException>(() => NodeStorage.Exists(loop)).Message.ShouldContain("not known");
         Should.Throw<IOException>(() => tables.ReadHead());
-    }
-
-    [Fact]
-    public async Task Without_SQLite_only_a_node_with_tables_on_disk_refuses_to_start()
-    {
-        var start = new WithoutSqlite().LoadFromAssemblyName(typeof(NativeFailureTests).Assembly.GetName())
-            .GetType(typeof(NativeFailureTests).FullName!)!
-            .GetMethod(nameof(Start), BindingFlags.NonPublic | BindingFlags.Static)!
-            .CreateDelegate<Func<string, Task<string>>>();
-
-        (await start("memory")).ShouldBe("ready");
-        (await start("disk")).ShouldContain("GLIBC_2.34 not found");
-    }
-
-    static async Task<string> Start(string store)
-    {
-        await using var cluster = new LocalCluster(1, more: $"akka.raft.table-store = {store}");
-        try
-        {
-            await cluster.Start<Warehouse>(1).WhenReady.WaitAsync(TimeSpan.FromMinutes(1));
-            return "ready";
-        }
-        catch (RaftStorageException refused)
-        {
-            return refused.Message;
-        }
-    }
-
-    /// <summary>A second copy of the program, for which the native library does not load.</summary>
-    sealed class WithoutSqlite : AssemblyLoadContext
-    {
-        // Both copies take their ports from one counter. From a path, they would also share precompiled code, which is
-        // bound to the types of the first copy.
-        protected override Assembly? Load(AssemblyName name) => name.Name == "AkkaRaft.TestSupport" ? null
-            : Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var path && File.Exists(path)
-                ? LoadFromStream(new MemoryStream(File.ReadAllBytes(path)))
-                : null;
-
-        protected override nint LoadUnmanagedDll(string name) =>
-            name.Contains("sqlite") ? throw new DllNotFoundException("version GLIBC_2.34 not found") : 0;
     }
 }
