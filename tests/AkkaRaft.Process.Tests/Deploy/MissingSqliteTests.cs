@@ -16,7 +16,7 @@ public sealed class MissingSqliteTests(ITestOutputHelper output) : ClusterTest(o
         await using var inMemory = Start(folder, "memory");
         await using var onDisk = Start(folder, "disk");
 
-        await inMemory.Output.WaitFor("the node", line => line == "ready", Patience);
+        await inMemory.Errors.WaitFor("the node", line => line == "ready", Patience);
         (await onDisk.Exited.WaitAsync(Patience)).ShouldNotBe(0);
         string.Join('\n', onDisk.Errors.Lines).ShouldContain("need SQLite, which cannot be loaded: Unable to load");
     });
