@@ -117,11 +117,9 @@ internal static class GroupReport
             ? members.Find(node)?.Role is RaftMemberRole.Voter or RaftMemberRole.Leaving
             : null;
 
-    // A new leader knows nothing of a peer's log until the peer accepts an append.
     static long? LagOf(NodeId node, RaftStatus? leader) => leader is null ? null
         : leader.Node == node ? 0
-        : leader.Peers.FirstOrDefault(peer => peer.Node == node) is { } peer
-            && peer is not { State: RaftPeerState.Probe, Match.Value: 0 }
+        : leader.Peers.FirstOrDefault(peer => peer.Node == node) is { IsLagKnown: true } peer
             ? Math.Max(0, leader.CommitIndex - peer.Match)
             : null;
 

@@ -18,7 +18,7 @@ internal sealed class PluginSerializer
     readonly ConcurrentDictionary<Type, bool> _checked = [];
 
     /// <summary>
-    /// Akka caches the first choice for each type, whoever asked. With the system's cache, an event that was once sent
+    /// Akka caches one serializer per type for all of its callers. With the system's cache, an event that was once sent
     /// to another node would ignore the setting. The key changes when an extension adds configuration.
     /// </summary>
     readonly ConditionalWeakTable<AkkaSerialization, AkkaSerialization> _private = [];

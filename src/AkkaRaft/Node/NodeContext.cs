@@ -80,7 +80,7 @@ internal sealed class NodeContext
 
     public LeaderSubscribers Askers { get; } = new();
 
-    /// <summary>Outbox attempts that ended with a leadership, not with a crash. The next leader is told.</summary>
+    /// <summary>Outbox attempts canceled by a loss of leadership, not a crash; reported to the next leader.</summary>
     public SortedSet<ActionPlace> SurvivedAttempts { get; } = [];
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>

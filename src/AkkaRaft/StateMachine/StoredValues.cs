@@ -15,7 +15,7 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     IPayloadCodec Codec => IsStrict ? codec.Under(state.Agreed) : codec;
 
     /// <param name="value">Not null.</param>
-    /// <param name="borrows">See <see cref="IPayloadCodec.EncodeBorrowed"/>.</param>
+    /// <param name="borrows">See <see cref="IPayloadCodec.EncodeStored"/>.</param>
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
     public Payload Write(object value, bool borrows)
     {

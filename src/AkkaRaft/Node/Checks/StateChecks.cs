@@ -37,9 +37,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
 
     /// <summary>Whether more members share another state than share this replica's.</summary>
     public bool IsInMinority => Status.Divergence is { Replicas: var sets }
-        && context.Settings.StateCheck != RaftStateCheckMode.Off
-        && sets.Any(nodes => nodes.Count < sets[0].Count && nodes.Contains(context.Id))
-        && sets[0].Any(id => node.State.Configuration.Find(id) is not null);
+        && context.Settings.StateCheck != RaftStateCheckMode.Off && IsOutnumberedIn(sets);
 
     /// <summary>Null unless this leader's checks have been blind to a member for long.</summary>
     public string? Trouble => _uncompared is var (replica, since) && Now - since >= LongestDeployment
@@ -193,6 +191,11 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, MachineS
         node.Propose(new Proposal { Note = new CheckEnded(StatusAfter(result)) });
         _endedAt = node.State.Log.Last.Index;
     }
+
+    // Not inline: IsInMinority runs after every message, and would allocate this closure each time.
+    bool IsOutnumberedIn(IReadOnlyList<IReadOnlyList<NodeId>> sets) =>
+        sets.Any(nodes => nodes.Count < sets[0].Count && nodes.Contains(context.Id))
+        && sets[0].Any(id => node.State.Configuration.Find(id) is not null);
 
     // A member that is down, or catching up, is reported as that.
     static bool IsLasting(RaftSkippedReplica skipped) => skipped.Reason == Comparison.NotComparable

@@ -36,12 +36,12 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node)
     {
         // It can answer after its replay. An abstention would let the leader decide alone.
         if (node.Doubt is { IsOn: true, IsLasting: false }) return answered;
+        var abstains = node.State.IsStateSuspect;
+        if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;
         // After an unconfirmed failure this state proves nothing, unless the asking leader has that failure too: it
         // decides in log order. A leader vouches only for what it has decided.
         var leads = node.State.Role == RaftRole.Leader;
         var unsure = leads ? node.Confirmations.Open : node.Confirmations.Open.Except(request.Commands);
-        var abstains = node.State.IsStateSuspect;
-        if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;
         var end = unsure.FirstOrDefault(_applied.Next);
         List<(LogIndex, ReplicaOutcome)> outcomes = [.. request.Commands.Skip(answered)
             .TakeWhile(command => abstains || command < end)

@@ -20,12 +20,9 @@ internal interface IPayloadCodec
     Payload Encode(object value, int format);
 
     /// <summary>For a value that a handler stores. From format 6 on, no member of a sequence is dropped.</summary>
-    Payload EncodeStored(object value, int format, bool borrows) =>
-        borrows ? EncodeBorrowed(value, format) : Encode(value, format);
-
-    /// <summary>For a caller that copies the bytes at once: they may be the application's own array.</summary>
+    /// <remarks>A caller that borrows must copy the bytes at once: they may be the application's own array.</remarks>
     /// <exception cref="PayloadUnwritableException">As above.</exception>
-    Payload EncodeBorrowed(object value, int format) => Encode(value, format);
+    Payload EncodeStored(object value, int format, bool borrows) => Encode(value, format);
 
     /// <summary>Whether the value is a <c>byte[]</c> that is its own payload.</summary>
     bool PassesThrough(object value) => false;

@@ -79,7 +79,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public Payload Encode(object value, int format) => _process.Encode(value, format);
 
-    public Payload EncodeBorrowed(object value, int format) => _process.EncodeBorrowed(value, format);
+    public Payload EncodeStored(object value, int format, bool borrows) =>
+        _process.EncodeStored(value, format, borrows);
 
     public bool PassesThrough(object value) => _process.PassesThrough(value);
 

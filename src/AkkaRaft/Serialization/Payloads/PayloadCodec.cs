@@ -49,8 +49,6 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload Encode(object value, int format) => Write(value, format, readers: null);
 
-    public Payload EncodeBorrowed(object value, int format) => Write(value, format, readers: null, borrows: true);
-
     public Payload EncodeStored(object value, int format, bool borrows) =>
         Write(value, format, readers: null, borrows: borrows, isStored: true);
 

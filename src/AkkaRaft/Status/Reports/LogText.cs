@@ -139,7 +139,7 @@ internal static class LogText
     static string Of(RaftPeerStatus peer)
     {
         var text = new StringBuilder($"node {peer.Node} ");
-        var lag = peer is { State: RaftPeerState.Probe, Match.Value: 0 } ? "lag unknown" : $"{peer.Lag} entries behind";
+        var lag = peer.IsLagKnown ? $"{peer.Lag} entries behind" : "lag unknown";
         if (peer.State is { } state) text.Append($"({Words(state)}, {lag}) ");
         return text.Append(peer.HeardAgo is { } ago ? $"heard {In(ago)} ago" : "never heard").ToString();
     }
