@@ -75,11 +75,20 @@ public sealed class UnhealthyMachineTests
     public async Task An_operator_chooses_the_state_if_only_the_leader_can_apply_a_command(bool keepsWrite)
     {
         await using var cluster = new LocalCluster(3);
-        var client = await Start(cluster, node => ArgumentOutOfRangeException.ThrowIfNotEqual(node, 1));
+        var runs = new int[4];
+        var client = await Start(cluster, node =>
+        {
+            runs[node]++;
+            ArgumentOutOfRangeException.ThrowIfNotEqual(node, 1);
+        });
         await client.TransferLeadership(new NodeId("1"), Patience);
         await client.Propose(new Deposit("ann", 100), Patience);
         await Eventually.Holds("the alarm", () => cluster.Groups[1].GetStatus(),
             status => status.Machine.Condition == RaftMachineCondition.Diverged);
+        // A follower must not pass for healthy while it replays: as the leader it could finish no state check.
+        // After an early election the two confirm each other's failure, and neither replays.
+        await Eventually.Holds("a second replay", () => cluster.Groups[3].GetStatus(),
+            status => runs[3] >= 3 || status.Machine.Trouble is null);
 
         foreach (var node in keepsWrite ? "23" : "1")
             await client.Resync(new($"{node}"), new(keepsWrite ? "1" : "2"), cluster.FileNamed($"old{node}"), Patience);

@@ -125,10 +125,12 @@ internal static class Election
 
     /// <summary>
     /// A node whose state machine cannot serve leaves the others time for several elections. Then it campaigns too: its
-    /// log may be the only one that can win, and it hands over once a healthy voter has that log.
+    /// log may be the only one that can win, and it hands over once a healthy voter has that log. A diverged node
+    /// goes before the others: it applies entries, so it can lead the state check that ends their doubt and its own.
     /// </summary>
     static bool YieldsToHealthyNodes(NodeState node) => node.Machine != RaftMachineCondition.Healthy
-        && !node.IsOnlyVoter && node.Now.Monotonic - node.LeaderContact < 3 * node.Options.ElectionTimeoutMax;
+        && !node.IsOnlyVoter && node.Now.Monotonic - node.LeaderContact
+        < (node.Machine == RaftMachineCondition.Diverged ? 3 : 5) * node.Options.ElectionTimeoutMax;
 
     static void Grant(NodeState node, VoteRequest request, Effects effects)
     {

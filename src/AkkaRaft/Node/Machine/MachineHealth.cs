@@ -28,6 +28,8 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
         : _stalledFor >= context.Settings.StallTimeout ? RaftMachineCondition.Stalled
         : RaftMachineCondition.Healthy;
 
+    bool IsReplaying => node.State.Applied < context.Replays.Last;
+
     public void OnTick()
     {
         var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
@@ -51,10 +53,15 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
     /// <summary>Runs after a step, never within one.</summary>
     public void Settle()
     {
+        // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
+        // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
-        if (condition != node.State.Machine)
+        var announced = condition == RaftMachineCondition.Healthy && IsReplaying && context.Replays.IsRepeated
+            ? RaftMachineCondition.Stalled
+            : condition;
+        if (announced != node.State.Machine)
         {
-            node.Step(new MachineChanged(condition));
+            node.Step(new MachineChanged(announced));
             Report(condition);
         }
 
@@ -89,7 +96,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
                 + $"{Diagnosis.In(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
-            _ when node.State.Applied < context.Replays.Last => before.Trouble,
+            _ when IsReplaying => before.Trouble,
             _ => node.Confirmations.Trouble ?? node.Snapshots.Trouble ?? node.Checks.Trouble,
         };
         if ((condition, trouble) == (before.Condition, before.Trouble)) return;

@@ -15,6 +15,9 @@ internal sealed class ReplayHistory
     /// <summary>The command that called for the latest replay.</summary>
     public LogIndex Last { get; private set; }
 
+    /// <summary>Whether <see cref="Last"/> has thrown in a replay too.</summary>
+    public bool IsRepeated => _backoff > TimeSpan.Zero;
+
     public bool HasFailed(LogIndex command) => _failed.Contains(command);
 
     /// <param name="command">The failure that calls for a replay.</param>

@@ -53,6 +53,20 @@ public sealed class PriorityRules
         node.State.FruitlessCampaigns.ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData(RaftMachineCondition.Healthy, 1), InlineData(RaftMachineCondition.Diverged, 3)]
+    [InlineData(RaftMachineCondition.Stalled, 5), InlineData(RaftMachineCondition.InDoubt, 5)]
+    public void The_less_a_state_machine_can_do_the_later_its_node_campaigns(RaftMachineCondition machine, int timeouts)
+    {
+        var node = Core.Recovered(term: 3, log: "1");
+        node.State.Machine = machine;
+
+        while (node.State.Role == RaftRole.Follower) node.TimesOut();
+
+        ((node.State.Now.Monotonic - node.State.LeaderContact) / Options.ElectionTimeoutMax)
+            .ShouldBe(timeouts + 0.25, 0.75);
+    }
+
     [Fact]
     public void A_follower_tells_its_leader_its_priority()
     {
