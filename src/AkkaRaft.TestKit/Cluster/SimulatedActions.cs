@@ -40,6 +40,9 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
     /// <summary>After the faults: all that is due must fire, all messages arrive, and all readers catch up.</summary>
     public void Settle(TimeSpan until)
     {
+        // After a restart of all nodes, a full outbox looks empty until the log is replayed.
+        if (cluster.AllNodes.Any(node => node.Machine?.Definition.Actions.Outboxes.Count > 0))
+            cluster.RunUntil(new Condition("a leader has replayed its log", _ => HasReplayed), until - cluster.Now);
         if (cluster.AllNodes.All(node => node.View.Actions() is not { IsEmpty: false })) return;
         _isReliable = true;
         Order((client, timeout) => client.ResumeTimers(RaftSelection.Held, timeout));
@@ -63,6 +66,9 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
                 until - cluster.Now);
         }
     }
+
+    bool HasReplayed => cluster.Leader is { } leader && cluster.AllNodes[leader - 1].View.State is { } state
+        && state.Applied >= state.Leadership?.FirstIndex;
 
     ActionView? LeadersView => cluster.Leader is { } leader ? cluster.AllNodes[leader - 1].View.Actions() : null;
 

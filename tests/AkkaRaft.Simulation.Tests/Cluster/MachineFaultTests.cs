@@ -42,6 +42,20 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
+    public void A_command_that_writes_nothing_may_fail_on_the_leader_alone_and_costs_no_replay()
+    {
+        using var cluster = Serving();
+
+        cluster.FailNextHandler(cluster.Leader!.Value);
+        var refused = cluster.Propose(new Withdraw("ann", 100));
+        cluster.RunUntil(refused.Ended);
+        cluster.RunUntil(Converged);
+
+        refused.Result!.Outcome.ShouldBe(OperationOutcome.NotDone);
+        cluster.AllNodes.ShouldAllBe(node => node.View.Machines == 1);
+    }
+
+    [Fact]
     public void A_leader_waits_for_the_replay_of_its_only_witness()
     {
         using var cluster = Serving(nodes: 2);

@@ -96,6 +96,10 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
             {
                 // The group is unavailable.
             }
+            catch (CommandFailedException error) when (error.ExceptionType == typeof(IOException).FullName)
+            {
+                // An injected failure on the leader stands if the claim wrote nothing, as when the lock is busy.
+            }
         }
     }
 
