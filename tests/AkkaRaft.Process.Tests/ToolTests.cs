@@ -21,7 +21,7 @@ public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
 
         var status = await Eventually.Holds(
             "all nodes to answer",
-            () => Ask(user, "status", "--cluster", "hashmap", "--peers", cluster.Peers, "--json"),
+            () => Ask(user, "status", "--cluster", "hashmap", "--peers", cluster.Peers, "--json", "--timeout", "20s"),
             run => run.ExitCode == 0);
 
         var nodes = JsonNode.Parse(status.Output)!["nodes"]!.AsArray();

@@ -87,7 +87,13 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         await node.WhenReady(Patience);
         var leader = await Leader(client);
         var old = cluster.Nodes.First(other => other.Id != leader && other != node).Id;
-        return (old, await change.DoDespite("is a learner", _ => KillAndRestart(cluster[leader]), "replace", old, $"{node}"));
+        // Otherwise it could be promoted before the command has seen it as a learner.
+        node.Pause();
+        return (old, await change.DoDespite("is a learner", async _ =>
+        {
+            await KillAndRestart(cluster[leader]);
+            node.Resume();
+        }, "replace", old, $"{node}"));
     }
 
     static async Task Remove(HashmapCluster cluster, string id)
