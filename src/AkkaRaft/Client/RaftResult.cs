@@ -1,41 +1,8 @@
 namespace AkkaRaft;
 
-/// <summary>How current a query's answer must be.</summary>
-public enum ReadConsistency
-{
-    /// <summary>
-    /// The answer has every command that was acknowledged before the query was sent. A new heartbeat round shows that
-    /// the leader still leads (thesis 6.4). Another node asks the leader, and answers when it has applied as much.
-    /// </summary>
-    Linearizable,
-
-    /// <summary>
-    /// As <see cref="Linearizable"/>, but quicker: a leader with a lease asks no majority (thesis 6.4.1). True only
-    /// while the nodes' clocks keep what <c>akka.raft.lease-reads</c> assumes. That setting is off by default, and
-    /// then, or without a lease, the query is <see cref="Linearizable"/>.
-    /// </summary>
-    Lease,
-
-    /// <summary>
-    /// The answer is what one node has applied. It may lack commands that were acknowledged long ago; see
-    /// <see cref="ReadOptions.MinIndex"/> and <see cref="ReadOptions.MaxStaleness"/>. No other node is asked.
-    /// </summary>
-    Local,
-}
-
 /// <summary>A result, and where it comes from.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 /// <param name="Value">The state machine's result or answer.</param>
 /// <param name="Index">A command's log index, or the index that a query's answer reflects.</param>
 /// <param name="Answerer">The node that answered.</param>
 public sealed record RaftResult<T>(T Value, LogIndex Index, NodeId Answerer);
-
-/// <summary>The leader of a term.</summary>
-/// <param name="Term">The term.</param>
-/// <param name="Node">The leader.</param>
-/// <param name="Address">Its <c>host:port</c>.</param>
-public sealed record LeaderInfo(Term Term, NodeId Node, string Address)
-{
-    /// <summary>As in <c>2=127.0.0.1:4052 (term 7)</c>.</summary>
-    public override string ToString() => $"{Node}={Address} (term {Term})";
-}

@@ -183,6 +183,3 @@ internal sealed class JournalClaim
         public int Collisions { get; set; }
     }
 }
-
-/// <summary>What a node had confirmed before its database lost rows.</summary>
-internal sealed record LostRows(Term Term, LogIndex Last);

@@ -40,45 +40,6 @@ public sealed record RaftExplanation(RaftStatus Status)
     public override string ToString() => LogText.Of(this);
 }
 
-/// <summary>Why a node does not start an election.</summary>
-public enum RaftElectionObstacle
-{
-    /// <summary>No obstacle: it asks for votes, or will with its next tick.</summary>
-    None,
-
-    /// <summary>It leads.</summary>
-    Leads,
-
-    /// <summary>It hears a leader (Raft 5.2).</summary>
-    LeaderAlive,
-
-    /// <summary>
-    /// Its election timer has been running since it heard a leader, voted or started an election (Raft 5.2).
-    /// </summary>
-    TimerRunning,
-
-    /// <summary>It is no voter in the present configuration, nor in the last committed one (Raft 6).</summary>
-    NotAVoter,
-
-    /// <summary>It receives or restores a snapshot (Raft 7).</summary>
-    InstallingSnapshot,
-
-    /// <summary>Its log is not durable yet; a candidate's must be.</summary>
-    LogBeingWritten,
-
-    /// <summary>Its own vote is not durable yet (Raft 5.2).</summary>
-    VoteBeingWritten,
-
-    /// <summary>It reads its journals, stops, or has stopped.</summary>
-    TakesNoPart,
-
-    /// <summary>It may have acknowledged entries that it has lost (<see cref="RaftStatus.Repair"/>).</summary>
-    Repairing,
-
-    /// <summary>Its log is empty, and its cluster exists already (<see cref="RaftStatus.Bootstrap"/>).</summary>
-    ClusterExists,
-}
-
 /// <summary>A node's requests for votes, and the replies (Raft 5.2; pre-votes: thesis 9.6).</summary>
 /// <param name="IsRehearsal">Whether it was a pre-vote.</param>
 /// <param name="Term">The term in which it would lead.</param>

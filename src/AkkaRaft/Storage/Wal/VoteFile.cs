@@ -4,9 +4,6 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>The content of a <see cref="VoteFile"/>; <paramref name="Group"/> is its number in the log.</summary>
-internal sealed record VoteCopy(ulong Group, NodeIdentity Identity, TermChanged State);
-
 /// <summary>
 /// The second copy of a node's identity, term, vote and floor, outside the write-ahead log. No peer knows a node's
 /// vote, and a log that has lost its end may show an old term; with either copy the node still knows what it promised.

@@ -2,10 +2,6 @@ using Akka.Actor;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>Never changes. Stored before the node greets a peer, with the configuration at index 0.</summary>
-internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,
-    Configuration FirstConfiguration);
-
 /// <summary>Node to journal; answered by <see cref="Written"/>.</summary>
 internal sealed record Write(Effect Effect) : INoSerializationVerificationNeeded;
 

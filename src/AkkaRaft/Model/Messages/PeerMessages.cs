@@ -2,12 +2,6 @@ using Akka.Event;
 
 namespace AkkaRaft.Protocol;
 
-/// <summary>
-/// What RaftWireSerializer writes. Its sender repeats it, or reports the silence itself. Dead letters would report a
-/// peer that is down several times a second, so Akka publishes them as <see cref="SuppressedDeadLetter"/>.
-/// </summary>
-internal interface IRaftWireMessage : IDeadLetterSuppression;
-
 /// <summary>What every message between nodes has besides itself.</summary>
 /// <param name="Cluster">Messages of another cluster are dropped and counted.</param>
 /// <param name="Group">The sender's group.</param>

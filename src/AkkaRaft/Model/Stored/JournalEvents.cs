@@ -1,8 +1,5 @@
 namespace AkkaRaft.Journals;
 
-/// <summary>An event in a journal, in the stable format of raft.proto.</summary>
-internal abstract record JournalEvent;
-
 /// <summary>TermJournal's first event.</summary>
 internal sealed record IdentityRecorded(NodeIdentity Identity) : JournalEvent
 {
@@ -64,3 +61,6 @@ internal sealed record EntriesAppended(EntryId Previous, IReadOnlyList<LogEntry>
     /// <summary>The same entries, if the event was read from bytes.</summary>
     public PackedCommands? Packed { get; init; }
 }
+
+/// <summary>What a node had confirmed before its database lost rows.</summary>
+internal sealed record LostRows(Term Term, LogIndex Last);

@@ -1,0 +1,8 @@
+namespace AkkaRaft.Journals;
+
+/// <summary>Never changes. Stored before the node greets a peer, with the configuration at index 0.</summary>
+internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,
+    Configuration FirstConfiguration);
+
+/// <summary>The content of a <see cref="VoteFile"/>; <paramref name="Group"/> is its number in the log.</summary>
+internal sealed record VoteCopy(ulong Group, NodeIdentity Identity, TermChanged State);
