@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using AkkaRaft.Autopilot;
 using AkkaRaft.Cluster.Claims;
 using AkkaRaft.Cluster.Events;
 using AkkaRaft.Cluster.Piloting;
 using AkkaRaft.Events;
+using AkkaRaft.Node;
 using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaRaft.Cluster;

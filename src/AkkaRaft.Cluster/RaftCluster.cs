@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using AkkaRaft.Cluster.Claims;
-using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 using static AkkaRaft.Settings.SettingText;
 using AkkaCluster = Akka.Cluster.Cluster;
 

@@ -1,7 +1,7 @@
 using Akka;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
-using AkkaRaft.Node;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 

@@ -1,13 +1,15 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Journals;
+using AkkaRaft.Metrics;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
-using AkkaRaft.Sockets;
-using AkkaRaft.Tracing;
+using AkkaRaft.Storage;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 
@@ -67,7 +69,7 @@ public sealed class Raft : IExtension
     public RaftGroup Start(Props stateMachine, RaftSettings settings, OutboxHandlers outbox) =>
         StartWith(stateMachine, settings, outbox);
 
-    internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, Actions.IOutboxSender outbox)
+    internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox)
     {
         ArgumentNullException.ThrowIfNull(outbox);
         ArgumentNullException.ThrowIfNull(stateMachine);
@@ -187,7 +189,7 @@ public sealed class Raft : IExtension
 
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
-    RaftGroup Start(Props stateMachine, RaftSettings settings, Actions.IOutboxSender outbox, NodeStores stores)
+    RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores)
     {
         TraceFile? trace = null;
         var marker = OpenMarker(settings);

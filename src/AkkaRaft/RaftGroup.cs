@@ -1,6 +1,8 @@
 using Akka.Actor;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Metrics;
 using AkkaRaft.Node;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft;
 
 /// <summary>The groups that were started in one actor system, and the waits for others. Thread-safe.</summary>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit;
 
 namespace AkkaRaft.Simulator;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit;
 using AkkaRaft.TestKit.Storage;
 

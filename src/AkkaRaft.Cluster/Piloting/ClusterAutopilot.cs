@@ -1,6 +1,6 @@
 using Akka.Cluster;
-using AkkaRaft.Autopilot;
 using AkkaRaft.Cluster.Claims;
+using AkkaRaft.Node;
 
 namespace AkkaRaft.Cluster.Piloting;
 

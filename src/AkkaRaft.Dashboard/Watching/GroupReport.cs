@@ -1,3 +1,5 @@
+using AkkaRaft.Model;
+
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>Makes the page's view of a group from what its nodes say. Pure.</summary>

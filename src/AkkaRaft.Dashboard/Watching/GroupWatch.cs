@@ -1,3 +1,5 @@
+using AkkaRaft.Model;
+
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>Looks at one group, again and again, and remembers what it has heard.</summary>

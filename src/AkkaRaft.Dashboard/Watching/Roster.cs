@@ -1,3 +1,5 @@
+using AkkaRaft.Model;
+
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Hosting.Backups;
 

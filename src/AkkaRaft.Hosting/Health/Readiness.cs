@@ -1,3 +1,4 @@
+using AkkaRaft.Model;
 using AkkaRaft.Node;
 
 namespace AkkaRaft.Hosting.Health;

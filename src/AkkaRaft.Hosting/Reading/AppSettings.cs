@@ -72,7 +72,7 @@ internal static class AppSettings
         if (options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, null) is { } system)
             defaults.Set($"akka.raft.client.{OptionKeys.SystemName}", system);
         // The certificate names the node's host.
-        if (remoting.Given.HasPath(Tls.TlsSettings.Section) && remoting.PublicHost is { } host)
+        if (remoting.Given.HasPath(Transport.TlsSettings.Section) && remoting.PublicHost is { } host)
             defaults.Set(OptionKeys.Host, host);
         if (isSingle)
         {

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
 using AkkaRaft.Settings;
-using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Reading;
 

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using AkkaRaft.Settings;
 using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Reading;
 
@@ -21,7 +22,7 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
     {
         get
         {
-            if (!HasTls || Node.OpenPortWarning.IsMutual(hocon)) return _given;
+            if (!HasTls || Transport.OpenPortWarning.IsMutual(hocon)) return _given;
             var tls = new HoconBlock();
             tls.Set("akka.remote.adapters.raft-tls", $"{typeof(TlsAdapterProvider).FullName},AkkaRaft");
             tls.Set(AdaptersKey, [.. hocon.GetStringList(AdaptersKey, []), "raft-tls"]);

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Starting;
 

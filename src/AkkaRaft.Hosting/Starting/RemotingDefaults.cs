@@ -3,9 +3,8 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Reading;
-using AkkaRaft.Node;
 using AkkaRaft.Settings;
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Starting;
 

@@ -1,5 +1,4 @@
 using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 

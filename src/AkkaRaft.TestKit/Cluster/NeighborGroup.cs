@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.TestKit.Cluster;

@@ -1,4 +1,4 @@
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.TestKit.Cluster;

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using AkkaRaft.Actions;
+using AkkaRaft.Client;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.TestKit.Cluster;
 

@@ -1,4 +1,4 @@
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;

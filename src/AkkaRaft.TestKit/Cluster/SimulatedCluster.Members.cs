@@ -1,7 +1,6 @@
 using Akka.Actor;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.TestKit.Cluster;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.TestKit;
 

@@ -1,4 +1,5 @@
 using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Cluster;
 using SimulatedFolder = AkkaRaft.TestKit.Storage.SimulatedFolder;
 

@@ -1,6 +1,6 @@
 using Akka.Event;
 using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
 

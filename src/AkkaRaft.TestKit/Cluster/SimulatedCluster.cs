@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Journals;
-using AkkaRaft.Node;
-using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;

@@ -1,12 +1,11 @@
 using Akka.Actor;
 using Akka.Actor.Internal;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Storage;
-using AkkaRaft.Tracing;
 
 namespace AkkaRaft.TestKit.Cluster;
 
@@ -21,7 +20,7 @@ internal sealed class SimulatedNode : INodeObserver
     bool _rests;
 
     // While the invariants check an entry: the timers, outbox and feeds right after it.
-    AkkaRaft.Actions.ActionView? _checkedView;
+    AkkaRaft.StateMachine.ActionView? _checkedView;
 
     public SimulatedNode(SimulatedCluster cluster, int number, HostClock clock, SimulatedDisk disk)
     {

@@ -1,5 +1,3 @@
-using AkkaRaft.Journals;
-
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>The log as a replay would find it, and the snapshots.</summary>

@@ -1,5 +1,3 @@
-using AkkaRaft.Actions;
-
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>

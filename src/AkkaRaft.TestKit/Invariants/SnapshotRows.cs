@@ -1,5 +1,4 @@
-using AkkaRaft.Journals;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Invariants;
 

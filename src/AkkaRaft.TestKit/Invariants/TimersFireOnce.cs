@@ -37,7 +37,7 @@ internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
 
     // One long past, such as the default.
     static bool IsTimeOfDay(NodeView node, TimerFired fired) =>
-        node.Actions()?.Timers.ByWall.Scan().Any(row => Actions.TimerSection.FiringOf(row) == fired) == true;
+        node.Actions()?.Timers.ByWall.Scan().Any(row => StateMachine.TimerSection.FiringOf(row) == fired) == true;
 
     // A node that has left this history is judged in another one, and may have answered before.
     static bool HasReached(NodeId voter, long ticks, ClusterView cluster) =>

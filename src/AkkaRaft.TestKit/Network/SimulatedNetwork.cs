@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using AkkaSerialization = Akka.Serialization.Serialization;
-using AkkaRaft.Protocol;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
+using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.TestKit.Network;
 

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
 using AkkaRaft.TestKit.Cluster;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;

@@ -1,5 +1,5 @@
+using AkkaRaft.Diagnostics;
 using AkkaRaft.TestKit.Kernel;
-using AkkaRaft.Tracing;
 
 namespace AkkaRaft.TestKit.Reports;
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 

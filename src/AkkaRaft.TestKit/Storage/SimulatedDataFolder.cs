@@ -1,5 +1,5 @@
-using AkkaRaft.Journals;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Offline;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 

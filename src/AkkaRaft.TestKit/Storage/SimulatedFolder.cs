@@ -1,5 +1,4 @@
-using AkkaRaft.Journals;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 

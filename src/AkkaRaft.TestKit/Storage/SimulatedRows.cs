@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
-using AkkaRaft.Journals;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 

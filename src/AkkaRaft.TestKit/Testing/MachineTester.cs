@@ -1,7 +1,8 @@
 using System.Runtime.ExceptionServices;
-using AkkaRaft.Actions;
+using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Testing;
 
 namespace AkkaRaft.TestKit;

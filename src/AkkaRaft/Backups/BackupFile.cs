@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Google.Protobuf;
 
 namespace AkkaRaft.Backups;

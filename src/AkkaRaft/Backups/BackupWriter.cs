@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Backups;
 

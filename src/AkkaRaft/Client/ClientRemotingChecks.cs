@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Node;
+using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Client;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using AkkaRaft.Client;
+using AkkaRaft.Metrics;
 
-namespace AkkaRaft.Metrics;
+namespace AkkaRaft.Client;
 
 /// <summary>
 /// Measures and traces a client's commands and queries, where its actor ends them, while somebody listens.

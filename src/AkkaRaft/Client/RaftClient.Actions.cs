@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 using Akka;
 using Akka.Event;
 using Akka.Streams.Dsl;
-using AkkaRaft.Actions;
-using AkkaRaft.Protocol;
+using AkkaRaft.Client;
 using AkkaRaft.Serialization;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft;

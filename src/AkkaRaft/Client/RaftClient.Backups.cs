@@ -1,8 +1,7 @@
 using Akka.Event;
 using AkkaRaft.Backups;
-using AkkaRaft.Journals;
 using AkkaRaft.Client;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

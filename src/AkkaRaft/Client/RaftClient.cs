@@ -1,11 +1,8 @@
 using Akka.Actor;
 using AkkaRaft.Client;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Metrics;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
-using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 

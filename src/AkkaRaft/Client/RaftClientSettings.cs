@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
-using AkkaRaft.Settings;
 using AkkaRaft.Client;
+using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft;
 
 /// <summary>How new a query's answer must be, and which node gives it.</summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 

@@ -1,3 +1,5 @@
+using AkkaRaft.Storage;
+
 namespace AkkaRaft.Journals;
 
 /// <summary>

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaRaft.Settings;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 
@@ -17,7 +17,7 @@ internal sealed class NodeStores : IDisposable
         LogJournal = Journals.LogJournal.Props(settings.ClusterId, settings.GroupId, settings.NodeId, journals);
         SnapshotStore = snapshots is null
             ? null
-            : Journals.SnapshotStore.Props(settings.ClusterId, settings.GroupId, settings.NodeId, snapshots);
+            : Storage.SnapshotStore.Props(settings.ClusterId, settings.GroupId, settings.NodeId, snapshots);
         SnapshotPlace = snapshots?.Place ?? "";
         HasSnapshotFiles = snapshots?.Folder is not null;
         Place = folder is null ? $"journal plug-in {settings.JournalPluginId}" : $"data folder {folder.Folder}";
@@ -69,7 +69,7 @@ internal sealed class NodeStores : IDisposable
             var snapshots = SnapshotsOf(system, settings, folder, time, claim);
             if (snapshots is { Folder: DiskFolder files }
                 && (snapshots.TablesOnDisk || SnapshotNames.TablesIn(files).Any()))
-                Tables.SqliteLink.RequireLibrary(settings.NodeId);
+                Storage.SqliteLink.RequireLibrary(settings.NodeId);
             return new NodeStores(settings, folder, new JournalOptions
             {
                 JournalPluginId = SqlPlugins.InPlaceOf(system, plugin),

@@ -1,7 +1,7 @@
 using AkkaRaft.Events;
-using AkkaRaft.Protocol;
+using AkkaRaft.Node;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Metrics;
 
 /// <summary>Says in one sentence what happened.</summary>
 internal static class HappeningText

@@ -1,8 +1,6 @@
 using AkkaRaft.Events;
-using AkkaRaft.Metrics;
-using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Metrics;
 
 /// <summary>
 /// Remembers what a node did, in bounded memory, for whoever looks later. It outlives the node's actor.

@@ -1,7 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Metrics;
 

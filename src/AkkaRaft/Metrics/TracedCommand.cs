@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Metrics;
 

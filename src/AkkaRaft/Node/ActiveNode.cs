@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using AkkaRaft.Actions;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Diagnostics;
+using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

@@ -1,5 +1,4 @@
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

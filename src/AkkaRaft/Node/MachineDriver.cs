@@ -1,8 +1,6 @@
 using Akka.Actor;
-using AkkaRaft.Actions;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,5 +1,6 @@
 using Akka.Event;
-using AkkaRaft.Journals;
+using AkkaRaft.Settings;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

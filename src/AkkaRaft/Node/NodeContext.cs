@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Bundles;
 using AkkaRaft.Events;
 using AkkaRaft.Metrics;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 
@@ -92,7 +92,7 @@ internal sealed class NodeContext
     public ReplayHistory Replays { get; } = new();
 
     /// <summary>How the last resync ended. One that succeeds makes the node start over.</summary>
-    public Protocol.ResyncReply? LastResync { get; set; }
+    public Model.ResyncReply? LastResync { get; set; }
 
     /// <summary>Sends a message of a client's kind to another node.</summary>
     public void Tell(string? address, object message)

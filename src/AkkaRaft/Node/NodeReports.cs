@@ -1,3 +1,5 @@
+using AkkaRaft.Diagnostics;
+
 namespace AkkaRaft.Node;
 
 /// <summary>What a node says of itself, in any state. The active node is null unless it takes part.</summary>

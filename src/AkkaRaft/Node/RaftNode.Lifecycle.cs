@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Journals;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
@@ -139,7 +139,7 @@ internal sealed partial class RaftNode
         {
             if (cause is ReplayRequiredException && _active is { } node) return Replay(node, cause.Message);
             // If the file is corrupt, the next start knows it, and repairs it.
-            if (cause is Tables.TablesUnreadableException)
+            if (cause is Storage.TablesUnreadableException)
                 return StartOver(new NodeFault(JournalKind.Snapshots, FaultType.Transient, "its tables cannot be read",
                     cause.InnerException));
             if (child.Equals(_children.Machine))

@@ -1,7 +1,9 @@
 using Akka.Actor;
-using AkkaRaft.Actions;
-using AkkaRaft.Journals;
+using AkkaRaft.Metrics;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,7 +1,7 @@
-using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaRaft.Journals;
 using AkkaRaft.Node;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Offline;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Offline;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using AkkaRaft.Journals;
 
 namespace AkkaRaft;
 

@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
-using AkkaRaft.Journals;
+using AkkaRaft.Offline;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

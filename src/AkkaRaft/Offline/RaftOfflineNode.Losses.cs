@@ -1,5 +1,3 @@
-using AkkaRaft.Journals;
-
 namespace AkkaRaft;
 
 /// <content>A node whose database lost rows.</content>

@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Akka.Actor;
 using AkkaRaft.Backups;
-using AkkaRaft.Journals;
 using AkkaRaft.Offline;
 using AkkaRaft.Settings;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using AkkaRaft.Journals;
 using AkkaRaft.Node;
 using AkkaRaft.Offline;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

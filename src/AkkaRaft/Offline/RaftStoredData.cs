@@ -1,9 +1,9 @@
 using System.Runtime.Serialization;
 using AkkaRaft.Backups;
-using AkkaRaft.Journals;
+using AkkaRaft.Offline;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft;

@@ -1,8 +1,8 @@
 using System.Runtime.Serialization;
-using AkkaRaft.Journals;
 using AkkaRaft.Node;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft;
+namespace AkkaRaft.Offline;
 
 /// <summary>
 /// Verifies the data of one stopped node without writing anything, and asks <see cref="RepairPlan"/> what a start would

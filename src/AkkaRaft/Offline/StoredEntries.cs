@@ -2,7 +2,7 @@ using System.Text.Json;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
-namespace AkkaRaft;
+namespace AkkaRaft.Offline;
 
 /// <summary>Describes the entries of a log for a person.</summary>
 internal static class StoredEntries

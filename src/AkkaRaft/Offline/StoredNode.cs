@@ -1,8 +1,8 @@
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft;
+namespace AkkaRaft.Offline;
 
 /// <summary>Reads one stopped node's journals and snapshot from its files, and writes nothing.</summary>
 internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)

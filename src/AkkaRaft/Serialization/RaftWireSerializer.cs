@@ -1,4 +1,3 @@
-using AkkaRaft.Protocol;
 using Akka.Actor;
 using Akka.Serialization;
 

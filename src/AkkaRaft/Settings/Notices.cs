@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Settings;
 
 /// <summary>Texts that the nodes of an ActorSystem have logged, also before they started over.</summary>
 internal sealed class Notices : IExtension

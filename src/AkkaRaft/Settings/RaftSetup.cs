@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
-using AkkaRaft.Journals;
-using AkkaRaft.Node;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Settings;
 

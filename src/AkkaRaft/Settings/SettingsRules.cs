@@ -1,4 +1,4 @@
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 using static AkkaRaft.Settings.SettingText;
 
 namespace AkkaRaft.Settings;

@@ -1,8 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using AkkaRaft.Actions;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -29,7 +26,7 @@ internal sealed class EntryApplier(
     /// <summary>Captures the state at a check's entry.</summary>
     public required Func<EntryId, CapturedState> Capture { get; init; }
 
-    public Tables.DiskTables? Disk { get; init; }
+    public StateMachine.DiskTables? Disk { get; init; }
 
     public required MachineActivity Activity { get; init; }
 

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Node;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Observes a node on the node's thread, for the trace and the simulation. It must change nothing.</summary>
 internal interface INodeObserver

@@ -1,4 +1,3 @@
-using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -29,7 +28,7 @@ internal sealed class MachineDefinition(Type type)
     public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
 
     /// <summary>Null if no version has tables.</summary>
-    public Tables.TableStore? Tables => _states.Values.OfType<Tables.TableStore>().FirstOrDefault();
+    public StateMachine.TableStore? Tables => _states.Values.OfType<StateMachine.TableStore>().FirstOrDefault();
 
     /// <summary>Every registration passes here.</summary>
     /// <param name="what">The subject of the error's sentence.</param>

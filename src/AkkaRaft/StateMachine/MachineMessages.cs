@@ -1,9 +1,7 @@
 using System.Collections.ObjectModel;
-using AkkaRaft.Actions;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
-using AkkaRaft.Serialization;
 using Akka.Actor;
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
@@ -88,7 +86,7 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     /// <inheritdoc cref="IUserState.Bytes" />
     public long? StateBytes { get; init; }
 
-    /// <inheritdoc cref="Tables.DiskTables.HasShrunk" />
+    /// <inheritdoc cref="StateMachine.DiskTables.HasShrunk" />
     public bool HasShrunk { get; init; }
 
     public ApplyOutput? Output { get; init; }

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;

@@ -1,4 +1,4 @@
-using AkkaRaft.Actions;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 

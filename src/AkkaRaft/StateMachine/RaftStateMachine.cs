@@ -2,12 +2,10 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using AkkaRaft.Actions;
-using AkkaRaft.Dispatch;
-using AkkaRaft.Protocol;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
 using Akka.Event;
+using AkkaRaft.Dispatch;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using AkkaRaft.Actions;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.Actions;
 
 namespace AkkaRaft.StateMachine;
 

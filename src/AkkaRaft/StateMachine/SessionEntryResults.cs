@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.StateMachine;
 
 internal static class SessionEntryResults

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
@@ -19,7 +20,7 @@ internal sealed class SnapshotReader(
     bool _ended;
 
     /// <summary>Set if the tables can be read where they are. It is known once the header was read.</summary>
-    public Func<Tables.TableVersion?> OnDisk { get; init; } = () => null;
+    public Func<Storage.TableVersion?> OnDisk { get; init; } = () => null;
 
     public async Task RequireEnd()
     {

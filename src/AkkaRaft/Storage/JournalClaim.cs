@@ -1,4 +1,6 @@
-namespace AkkaRaft.Journals;
+using AkkaRaft.Journals;
+
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// How far this process's journals were confirmed, and whether they are still its own. A database has no lock: there

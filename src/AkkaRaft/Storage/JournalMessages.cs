@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Node to journal; answered by <see cref="Written"/>.</summary>
 internal sealed record Write(Effect Effect) : INoSerializationVerificationNeeded;

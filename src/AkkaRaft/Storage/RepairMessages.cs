@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Node to TermJournal, when the group uses format 5 and whenever this changes.</summary>
 internal sealed record StoreBasis(RepairBasis Basis) : INoSerializationVerificationNeeded;

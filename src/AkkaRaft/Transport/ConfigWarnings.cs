@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using AkkaRaft.Node;
+using AkkaRaft.Settings;
 using AkkaRaft.Settings.Files;
-using AkkaRaft.Tls;
 
-namespace AkkaRaft.Settings;
+namespace AkkaRaft.Transport;
 
 /// <summary>Logs probable mistakes in an actor system's configuration, each once.</summary>
 internal static class ConfigWarnings

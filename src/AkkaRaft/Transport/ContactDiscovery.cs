@@ -2,9 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Discovery;
 using Akka.Event;
-using AkkaRaft.Node;
+using AkkaRaft.Settings;
 
-namespace AkkaRaft;
+namespace AkkaRaft.Transport;
 
 /// <summary>What a lookup has found, as <c>host:port</c>.</summary>
 internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializationVerificationNeeded,

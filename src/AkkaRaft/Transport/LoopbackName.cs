@@ -3,9 +3,8 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Sockets;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Debian and Ubuntu map a machine's own name to 127.0.1.1. A node that listens at that name is then unreachable for

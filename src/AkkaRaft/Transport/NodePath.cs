@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Remote;
+using AkkaRaft.Node;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Transport;
 
 /// <summary>A node's path is the same everywhere, so an address is enough to reach it.</summary>
 internal static class NodePath

@@ -3,7 +3,7 @@ using Akka.Configuration;
 using AkkaRaft.Settings;
 using AkkaRaft.Tls;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Transport;
 
 /// <summary>Akka.Remote delivers any message to any actor, and a node takes one of its cluster for a peer's.</summary>
 internal static class OpenPortWarning

@@ -1,10 +1,9 @@
-using AkkaRaft.Settings;
-using AkkaRaft.Tls;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
+using AkkaRaft.Settings;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Refuses remoting that would fail silently: Akka.Remote drops too large frames, and messages to another spelling of

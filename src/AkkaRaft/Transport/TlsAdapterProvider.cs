@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Remote.Transport;
+using AkkaRaft.Transport;
+using AkkaTransport = Akka.Remote.Transport.Transport;
 
 namespace AkkaRaft.Tls;
 
@@ -13,6 +15,6 @@ public sealed class TlsAdapterProvider : ITransportAdapterProvider
     /// <summary>Called by Akka.Remote.</summary>
     /// <param name="wrappedTransport">The transport below.</param>
     /// <param name="system">The ActorSystem of the remoting.</param>
-    public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
+    public AkkaTransport Create(AkkaTransport wrappedTransport, ExtendedActorSystem system) =>
         new TlsTransport(wrappedTransport, system);
 }

@@ -1,8 +1,6 @@
 using Akka.Configuration;
-using AkkaRaft.Sockets;
-using AkkaRaft.Tls;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Transport;
 
 /// <summary>Certificates alone do not turn TLS on, and whoever names them believes that it is.</summary>
 internal static class UnusedTlsWarning

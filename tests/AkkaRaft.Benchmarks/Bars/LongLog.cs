@@ -4,7 +4,7 @@ using System.Text.Json;
 using Akka.Actor;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Bars;
 

@@ -6,7 +6,7 @@ using Akka.Configuration;
 using Akka.Persistence;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Floors;
 

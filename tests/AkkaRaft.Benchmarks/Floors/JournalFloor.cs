@@ -4,7 +4,6 @@ using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Benchmarks.Workers;
 using AkkaRaft.Consensus;
-using AkkaRaft.Journals;
 using AkkaRaft.Offline;
 
 namespace AkkaRaft.Benchmarks.Floors;

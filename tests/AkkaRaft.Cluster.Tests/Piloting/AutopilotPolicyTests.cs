@@ -228,7 +228,7 @@ public sealed class AutopilotPolicyTests
         scene.Run(9);
         scene.Leads = false;
         scene.Look(1).Reason.ShouldBe("node 1 does not lead");
-        scene.Memory.ShouldBe(Autopilot.AutopilotMemory.Empty);
+        scene.Memory.ShouldBe(Node.AutopilotMemory.Empty);
     }
 
     [Theory]
@@ -318,11 +318,11 @@ public sealed class AutopilotPolicyTests
     {
         var scene = new Scene().Voters(1, 2, 3).Learners(4).Dies(3);
         (scene[4].PromoteWhenCaughtUp, scene[4].Lag) = (true, 1_000_000);
-        var request = new Autopilot.NodeClaim(scene[3].Home) { Storage = new StorageId("bb") };
+        var request = new Node.NodeClaim(scene[3].Home) { Storage = new StorageId("bb") };
         var view = scene.View with { Claims = scene.View.Claims.Clear().Add(Scene.Id(3), request) };
 
-        var (first, memory) = Autopilot.AutopilotPolicy.Decide(view, scene.Memory, new());
-        var (later, _) = Autopilot.AutopilotPolicy.Decide(
+        var (first, memory) = Node.AutopilotPolicy.Decide(view, scene.Memory, new());
+        var (later, _) = Node.AutopilotPolicy.Decide(
             view with { Now = view.Now + TimeSpan.FromMinutes(2) }, memory, new());
 
         first.Reason.ShouldContain("node 3 is replaced when node 4 has caught up");

@@ -1,7 +1,7 @@
 using Akka.Cluster;
-using AkkaRaft.Autopilot;
 using AkkaRaft.Cluster.Claims;
 using AkkaRaft.Cluster.Piloting;
+using AkkaRaft.Node;
 
 namespace AkkaRaft.Cluster.Tests.Piloting;
 

@@ -1,6 +1,5 @@
 using Akka.Cluster;
 using AkkaRaft.Cluster.Events;
-using AkkaRaft.Events;
 using RoleChanged = AkkaRaft.Events.RoleChanged;
 using LeaderChanged = AkkaRaft.Events.LeaderChanged;
 

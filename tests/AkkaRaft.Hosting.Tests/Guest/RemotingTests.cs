@@ -1,7 +1,7 @@
 using Akka.Hosting;
 using AkkaRaft.Hosting.Tests.Groups;
 using AkkaRaft.Hosting.Tests.Options;
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Tests.Guest;
 

@@ -4,7 +4,6 @@ using Akka.Event;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Tests.Groups;
-using AkkaRaft.Settings;
 
 namespace AkkaRaft.Hosting.Tests.Options;
 
@@ -122,7 +121,7 @@ public sealed class OptionsTests : HostedTest
         ofClient.Select(option => option.Key).ShouldBe(client, ignoreOrder: true);
         ofClient.ShouldAllBe(option => typeof(RaftClientSettings).GetProperty(option.Name) != null);
         OptionKeys.OfNode.Select(option => option.Key).Where(key => key.StartsWith("akka.raft.tls."))
-            .ShouldBe(Tls.TlsSettings.Keys, ignoreOrder: true);
+            .ShouldBe(Transport.TlsSettings.Keys, ignoreOrder: true);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class SnapshotOnDiskTests
     public void A_slot_that_is_written_again_while_its_snapshot_counts_is_reported()
     {
         _world.StoresSnapshot(1, _world.Snapshot(2, 1)).ShouldHold();
-        _world[1].Disk.Snapshots.Store(1, 1, new Journals.StoredRow(1, new byte[4], 0));
+        _world[1].Disk.Snapshots.Store(1, 1, new Model.StoredRow(1, new byte[4], 0));
         _world.Stores(1, term: 2).ShouldBreak("a snapshot of 2/1", "checksum");
     }
 

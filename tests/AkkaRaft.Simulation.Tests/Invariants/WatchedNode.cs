@@ -1,4 +1,4 @@
-using AkkaRaft.Node;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Simulation.Tests.Invariants;
 

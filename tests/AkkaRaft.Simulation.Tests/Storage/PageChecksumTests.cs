@@ -1,6 +1,4 @@
 using System.Text;
-using AkkaRaft.Journals;
-using AkkaRaft.Tables;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Simulation.Tests.Storage;

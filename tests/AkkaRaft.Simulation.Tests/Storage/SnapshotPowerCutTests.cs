@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using AkkaRaft.Journals;
 using AkkaRaft.TestKit.Storage;
 using StoredSnapshot = AkkaRaft.Consensus.StoredSnapshot;
 
@@ -89,8 +88,8 @@ public sealed class SnapshotPowerCutTests : IDisposable
             _known = last;
             if (newest is null) return;
             Found++;
-            node.Tell((object)new ReadBackupChunk(ActorRefs.Nobody, new Protocol.BackupChunkRequest(
-                SimulatedNode.Cluster, SimulatedNode.Group, 1, Protocol.SnapshotName.Of(newest), 0,
+            node.Tell((object)new ReadBackupChunk(ActorRefs.Nobody, new Model.BackupChunkRequest(
+                SimulatedNode.Cluster, SimulatedNode.Group, 1, Model.SnapshotName.Of(newest), 0,
                 (int)newest.Length), (int)newest.Length));
             while (!node.Heard.Exists(told => told is BackupChunkRead or SnapshotUnreadable)) Step(int.MaxValue);
             node.Heard.OfType<BackupChunkRead>().ShouldHaveSingleItem($"seed {_seed}").Bytes!.Value.ToArray()

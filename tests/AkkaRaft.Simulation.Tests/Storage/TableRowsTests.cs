@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using AkkaRaft.Journals;
 using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
 using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.Simulation.Tests.Storage;

@@ -1,3 +1,5 @@
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft.TestSupport;
 
 internal sealed partial class Chaos

@@ -1,3 +1,5 @@
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft.TestSupport;
 
 /// <summary>What survives a crash.</summary>

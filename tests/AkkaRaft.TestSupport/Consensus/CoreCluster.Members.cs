@@ -1,7 +1,3 @@
-using AkkaRaft.Journals;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.TestSupport;
 
 internal sealed partial class CoreCluster

@@ -1,3 +1,5 @@
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft.TestSupport;
 
 internal sealed record SentMessage(int From, int To, RaftMessage Message)

@@ -1,6 +1,5 @@
 using Akka.Actor.Setup;
 using Akka.TestKit.Xunit2;
-using AkkaRaft.Client;
 using AkkaRaft.Tests.StateMachine;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,4 @@
 using AkkaRaft.Client;
-using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Client;
 

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.TestKit.Xunit2;
 using AkkaRaft.Tests.StateMachine;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Client;
 

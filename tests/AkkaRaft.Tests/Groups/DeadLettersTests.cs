@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Event;
 using Akka.Remote;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Tests.Groups;
 

@@ -1,5 +1,3 @@
-using AkkaRaft.Offline;
-
 namespace AkkaRaft.Tests.Groups;
 
 public sealed class GroupRecoveryTests : IAsyncLifetime

@@ -1,4 +1,3 @@
-using AkkaRaft.Tables;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Tests.Journals;

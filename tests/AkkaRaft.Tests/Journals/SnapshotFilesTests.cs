@@ -1,4 +1,3 @@
-using AkkaRaft.Serialization;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Journals;

@@ -1,4 +1,3 @@
-using AkkaRaft.Node;
 using Configuration = AkkaRaft.Consensus.Configuration;
 
 namespace AkkaRaft.Tests.Node;

@@ -1,5 +1,5 @@
 using AkkaRaft.Tests.Journals;
-using StorageFailed = AkkaRaft.Journals.StorageFailed;
+using StorageFailed = AkkaRaft.Storage.StorageFailed;
 
 namespace AkkaRaft.Tests.Node;
 

@@ -1,3 +1,5 @@
+using AkkaRaft.Diagnostics;
+
 namespace AkkaRaft.Tests.Node;
 
 public sealed class JournalLatencyTests

@@ -184,7 +184,7 @@ public sealed class NodeAccountsTests : NodeTestKit
         Of<RaftEvent>();
         var full = new IOException("disk full");
 
-        LogJournal.Send(Child("log-journal"), new AkkaRaft.Journals.StorageFailed(JournalKind.Log, "writing", full));
+        LogJournal.Send(Child("log-journal"), new AkkaRaft.Storage.StorageFailed(JournalKind.Log, "writing", full));
 
         var failed = Next<AkkaRaft.Events.JournalFailed>();
         failed.What.ShouldContain("writing");

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaRaft.Events;
+using AkkaRaft.Metrics;
 using RoleChanged = AkkaRaft.Events.RoleChanged;
 
 namespace AkkaRaft.Tests.Node;

@@ -1,5 +1,5 @@
 using AkkaRaft.Events;
-using StorageFailed = AkkaRaft.Journals.StorageFailed;
+using StorageFailed = AkkaRaft.Storage.StorageFailed;
 
 namespace AkkaRaft.Tests.Node;
 

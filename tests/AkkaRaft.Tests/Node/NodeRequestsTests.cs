@@ -1,3 +1,6 @@
+using AkkaRaft.Metrics;
+using AkkaRaft.Transport;
+
 namespace AkkaRaft.Tests.Node;
 
 public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(output)

@@ -1,5 +1,3 @@
-using AkkaRaft.Node;
-
 namespace AkkaRaft.Tests.Node;
 
 public sealed class RecoveryPolicyTests

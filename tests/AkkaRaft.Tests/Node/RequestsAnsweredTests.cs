@@ -1,4 +1,6 @@
 using System.Reflection;
+using AkkaRaft.Metrics;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Tests.Node;
 

@@ -1,9 +1,9 @@
 using Akka.Dispatch;
 using Akka.TestKit.Xunit2;
-using AkkaRaft.Bundles;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting;
 

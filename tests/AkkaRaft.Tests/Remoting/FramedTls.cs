@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Akka.Event;
 using Akka.Remote.Transport;
-using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 using Google.Protobuf;
 
 namespace AkkaRaft.Tests.Remoting;

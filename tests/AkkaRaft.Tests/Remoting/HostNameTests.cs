@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaRaft.Sockets;
 using AkkaRaft.Tests.Remoting.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting;
 

@@ -1,4 +1,5 @@
 using AkkaRaft.TestSupport;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting;
 

@@ -1,4 +1,5 @@
 using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting;
 

@@ -1,3 +1,5 @@
+using AkkaRaft.Transport;
+
 namespace AkkaRaft.Tests.Remoting;
 
 public sealed class UnusedTlsTests : IAsyncLifetime

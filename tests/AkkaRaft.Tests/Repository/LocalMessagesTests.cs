@@ -1,4 +1,5 @@
 using System.Reflection;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Tests.Repository;
 

@@ -1,4 +1,5 @@
 using Akka.Configuration.Hocon;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Repository;
 

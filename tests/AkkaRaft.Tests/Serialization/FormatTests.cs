@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization;
 using Akka.Serialization;
+using AkkaRaft.Protocol;
+using AkkaRaft.Serialization;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 

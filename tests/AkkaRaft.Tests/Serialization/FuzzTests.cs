@@ -1,3 +1,4 @@
+using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Serialization;

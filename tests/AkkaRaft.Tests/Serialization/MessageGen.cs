@@ -1,3 +1,5 @@
+using AkkaRaft.Protocol;
+
 namespace AkkaRaft.Tests.Serialization;
 
 internal static class MessageGen

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Tests.Serialization;
 

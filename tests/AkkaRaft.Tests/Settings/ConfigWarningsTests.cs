@@ -1,5 +1,5 @@
 using Akka.TestKit.Xunit2;
-using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Settings;
 

@@ -1,3 +1,5 @@
+using AkkaRaft.Transport;
+
 
 namespace AkkaRaft.Tests.Settings;
 

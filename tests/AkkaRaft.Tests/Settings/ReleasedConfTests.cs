@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Serialization;
-using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Settings;
 

@@ -135,8 +135,8 @@ public sealed class SerializerRegistrationTests : IAsyncLifetime
 
         SerializerRegistration.Register(system);
 
-        system.Serialization.FindSerializerForType(typeof(AkkaRaft.Protocol.StatusRequest)).Identifier.ShouldBe(7460);
-        system.Serialization.FindSerializerForType(typeof(AkkaRaft.Journals.TermChanged)).Identifier.ShouldBe(7461);
+        system.Serialization.FindSerializerForType(typeof(AkkaRaft.Model.StatusRequest)).Identifier.ShouldBe(7460);
+        system.Serialization.FindSerializerForType(typeof(AkkaRaft.Model.TermChanged)).Identifier.ShouldBe(7461);
         system.Settings.Config.GetTimeSpan("akka.raft.heartbeat-interval").ShouldBe(TimeSpan.FromMilliseconds(100));
     }
 

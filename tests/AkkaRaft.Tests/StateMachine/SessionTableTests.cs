@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using System.Text;
-using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
 using static AkkaRaft.Tests.StateMachine.ReplicatedStates;
 

@@ -1,4 +1,3 @@
-using AkkaRaft.Actions;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Tests.StateMachine;

@@ -1,3 +1,4 @@
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Consensus;
 
 namespace AkkaRaft.Tests.Status;

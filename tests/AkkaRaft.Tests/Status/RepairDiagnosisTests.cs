@@ -1,3 +1,4 @@
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Consensus;
 using AkkaRaft.Tool;

@@ -1,5 +1,3 @@
-using AkkaRaft.Tables;
-
 namespace AkkaRaft.Tests.Tables;
 
 public sealed class KeyTests

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using AkkaRaft.Tables;
 
 namespace AkkaRaft.Tests.Tables;
 

@@ -1,5 +1,5 @@
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Node;
-using AkkaRaft.Tracing;
 
 namespace AkkaRaft.Tests.Tracing;
 

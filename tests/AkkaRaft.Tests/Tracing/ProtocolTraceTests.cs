@@ -1,5 +1,5 @@
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Consensus;
-using AkkaRaft.Tracing;
 
 namespace AkkaRaft.Tests.Tracing;
 

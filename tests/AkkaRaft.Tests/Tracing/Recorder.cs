@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaRaft.Tracing;
+using AkkaRaft.Diagnostics;
 
 namespace AkkaRaft.Tests.Tracing;
 

@@ -1,4 +1,4 @@
-using AkkaRaft.Tracing;
+using AkkaRaft.Diagnostics;
 
 namespace AkkaRaft.Tests.Tracing;
 

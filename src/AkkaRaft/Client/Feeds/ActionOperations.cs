@@ -1,8 +1,7 @@
-using AkkaRaft.Client;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
+using AkkaRaft.Node;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Client;
 
 /// <summary>Asks the leader for a page, or gives it an order. The next leader is asked again.</summary>
 internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order, TimeSpan timeout,

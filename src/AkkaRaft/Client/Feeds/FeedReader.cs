@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.Protocol;
+using AkkaRaft.Node;
 using AkkaRaft.Serialization;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Client;
 
 /// <summary>
 /// One reader of a feed. It holds at most two batches, and asks for the next only when its consumer has come to the

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>Asks a node for a snapshot. One backup has one request id, however often a node is asked.</summary>

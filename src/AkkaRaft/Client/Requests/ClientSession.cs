@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>The client's session (thesis 6.3): none, being opened, or open. It numbers the commands.</summary>

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>Nodes of another cluster that answer at the addresses of the client's own, as after a restore.</summary>

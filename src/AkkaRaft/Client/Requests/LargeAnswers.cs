@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>Pulls an answer that is too large for one message from the node that keeps it.</summary>

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using AkkaRaft.Node;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Client;
 

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Akka.Actor;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Client;

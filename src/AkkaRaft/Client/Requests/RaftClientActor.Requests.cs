@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <content>Requests with messages of their own. Their classes have what is special to them.</content>

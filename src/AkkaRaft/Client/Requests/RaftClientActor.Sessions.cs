@@ -1,5 +1,4 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Client;
 

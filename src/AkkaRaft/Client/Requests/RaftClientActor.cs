@@ -1,10 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using AkkaRaft.Bundles;
-using AkkaRaft.Metrics;
-using AkkaRaft.Protocol;
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Client;
 

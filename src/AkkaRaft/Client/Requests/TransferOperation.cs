@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Client;
 
 /// <summary>Waits until a leader says that it leads. The search sends the message.</summary>

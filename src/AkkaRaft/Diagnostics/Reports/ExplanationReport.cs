@@ -1,4 +1,4 @@
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Makes a node's explanation from its state. Pure.</summary>
 internal static class ExplanationReport

@@ -1,6 +1,6 @@
 using AkkaRaft.Metrics;
 
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Measures the log journal's writes, from request to confirmation, in bounded memory.</summary>
 internal sealed class JournalLatency

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Node;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Makes a node's status from its state. Pure: the node adds the rest.</summary>
 internal static class StatusReport

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Takes events in order, and adds the time.</summary>
 internal interface ITraceSink

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Node;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Calls several observers in order.</summary>
 internal sealed class NodeObservers : INodeObserver

@@ -1,6 +1,6 @@
-using AkkaRaft.Node;
+using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Writes the trace of docs/trace.md, before a step's effects: no peer knows more than the trace.</summary>
 internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>The length of a trace's whole lines, and the last stamp.</summary>
 internal readonly record struct TraceEnd(long Length, long Stamp)

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>One line of the trace (docs/trace.md).</summary>
 internal abstract record TraceEvent;

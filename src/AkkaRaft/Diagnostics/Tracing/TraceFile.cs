@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>
 /// A real node's trace. Each line is one unbuffered write(2): the kernel has it before the node goes on. A failed write
@@ -48,7 +48,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
             {
                 var aside = $"{path}.{end.Stamp}";
                 file.Dispose();
-                Journals.DurableRename.Move(path, aside, overwrite: false);
+                Storage.DurableRename.Move(path, aside, overwrite: false);
                 report($"The trace {path} is of an earlier boot of this machine, and its clock began anew: the trace "
                     + $"is {aside} now, and a new one begins.");
                 file = Hold(path);

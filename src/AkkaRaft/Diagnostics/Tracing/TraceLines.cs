@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 
-namespace AkkaRaft.Tracing;
+namespace AkkaRaft.Diagnostics;
 
 /// <summary>Lines of JSON (docs/trace.md) whose stamps never fall. All nodes of the trace share the clock.</summary>
 internal sealed class TraceLines(TimeProvider time, long after = 0)

@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Finds nodes that share a cluster name and a group, but not a log.</summary>
 internal static class ClustersDiagnosis

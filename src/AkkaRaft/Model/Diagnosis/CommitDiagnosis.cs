@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Applies the rules of commitment to the evidence (Raft 5.3, 5.4.2).</summary>
 internal static class CommitDiagnosis

@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Combines the evidence of all nodes. Pure.</summary>
 internal static class Diagnosis

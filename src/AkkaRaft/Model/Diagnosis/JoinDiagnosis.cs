@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Why nodes with auto-join have no leader, where the rules of elections would mislead.</summary>
 internal static class JoinDiagnosis

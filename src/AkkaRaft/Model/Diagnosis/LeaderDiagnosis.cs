@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Applies the rules of elections to the evidence (Raft 5.2, 5.4.1; thesis 4.2.3, 6.2, 9.6).</summary>
 internal static class LeaderDiagnosis

@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Looks at each node for itself: a group hides the troubles of a minority.</summary>
 internal static class NodesDiagnosis

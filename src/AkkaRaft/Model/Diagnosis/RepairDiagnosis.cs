@@ -1,4 +1,4 @@
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Finds out whether vote floors prevent every election (<see cref="Repairing"/>).</summary>
 internal static class RepairDiagnosis

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// Client to any node: have a snapshot ready with all that was acknowledged by now. The client repeats this, with the

@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Model;
 
 /// <summary>Requests that travel together; each is answered.</summary>
 internal interface IClientBatch : IRefusable

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// Auto-join: a node without a leader tells its peers what it has, and asks to be added. The header's receiver means

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// Client to leader: change the configuration of index <paramref name="Expected"/> to these members (Raft 6).

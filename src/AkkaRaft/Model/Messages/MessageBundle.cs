@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>Messages of any groups from one process to another, in order. Since format 5.</summary>
 internal sealed record MessageBundle(IReadOnlyList<BundledMessage> Messages) : IRaftWireMessage;

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// Between a leader and a member that reads format 6, until it is answered: these committed commands, in log order,

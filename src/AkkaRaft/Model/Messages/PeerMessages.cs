@@ -1,6 +1,7 @@
 using Akka.Event;
+using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Model;
 
 /// <summary>What every message between nodes has besides itself.</summary>
 /// <param name="Cluster">Messages of another cluster are dropped and counted.</param>

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// Whoever gets a <see cref="PayloadReference"/> pulls the bytes, and so decides how many are in flight and in memory.

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// An error inside another one, without its own request's outcome: the outer error may have to tell the opposite of

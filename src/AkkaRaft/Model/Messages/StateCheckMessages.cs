@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>To the leader: compare the replicas. A node that only wants a check soon sends the id 0.</summary>
 internal sealed record VerifyRequest(ClusterId Cluster, GroupId Group, long RequestId) : IRefusable

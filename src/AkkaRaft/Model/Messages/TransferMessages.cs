@@ -1,4 +1,6 @@
-namespace AkkaRaft.Protocol;
+using AkkaRaft.Protocol;
+
+namespace AkkaRaft.Model;
 
 /// <summary>Client to leader (thesis 3.10). Without a target the most up-to-date voter is to lead.</summary>
 internal sealed record TransferRequest(ClusterId Cluster, GroupId Group, long RequestId, NodeId? To) : IRefusable

@@ -1,6 +1,6 @@
-using static AkkaRaft.Diagnosis;
+using static AkkaRaft.Model.Diagnosis;
 
-namespace AkkaRaft;
+namespace AkkaRaft.Model;
 
 /// <summary>Writes the public records in one line, without what is normal.</summary>
 internal static class LogText

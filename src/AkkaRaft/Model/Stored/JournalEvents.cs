@@ -1,4 +1,7 @@
-namespace AkkaRaft.Journals;
+using AkkaRaft.Journals;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Model;
 
 /// <summary>TermJournal's first event.</summary>
 internal sealed record IdentityRecorded(NodeIdentity Identity) : JournalEvent

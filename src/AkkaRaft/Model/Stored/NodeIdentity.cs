@@ -1,4 +1,6 @@
-namespace AkkaRaft.Journals;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Model;
 
 /// <summary>Never changes. Stored before the node greets a peer, with the configuration at index 0.</summary>
 internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,

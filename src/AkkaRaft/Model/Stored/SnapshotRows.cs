@@ -1,4 +1,6 @@
-namespace AkkaRaft.Journals;
+using AkkaRaft.Journals;
+
+namespace AkkaRaft.Model;
 
 /// <summary>
 /// The node's snapshots in one row: a snapshot appears whole or not at all (B60). The highest version counts.

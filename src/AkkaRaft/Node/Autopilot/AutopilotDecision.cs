@@ -1,4 +1,4 @@
-namespace AkkaRaft.Autopilot;
+namespace AkkaRaft.Node;
 
 /// <summary>Without a step, the reason says what the policy waits for.</summary>
 internal sealed record AutopilotDecision(AutopilotStep? Step, string Reason);

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Autopilot;
+namespace AkkaRaft.Node;
 
 /// <summary>The memory of an autopilot, since when each state holds. Each term begins with an empty one.</summary>
 internal sealed record AutopilotMemory(

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Autopilot;
+namespace AkkaRaft.Node;
 
 /// <summary>
 /// Decides the next membership change that needs no operator, from the claims of nodes: members of Akka.Cluster, or

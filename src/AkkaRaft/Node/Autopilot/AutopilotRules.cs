@@ -1,4 +1,4 @@
-namespace AkkaRaft.Autopilot;
+namespace AkkaRaft.Node;
 
 /// <summary>The limits of <see cref="AutopilotPolicy"/>. By default it only answers requests to join.</summary>
 internal sealed record AutopilotRules

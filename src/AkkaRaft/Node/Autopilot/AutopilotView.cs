@@ -1,4 +1,4 @@
-namespace AkkaRaft.Autopilot;
+namespace AkkaRaft.Node;
 
 /// <summary>What an autopilot sees when it looks.</summary>
 internal sealed record AutopilotView

@@ -1,5 +1,4 @@
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 

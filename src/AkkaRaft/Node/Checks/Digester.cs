@@ -1,9 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;

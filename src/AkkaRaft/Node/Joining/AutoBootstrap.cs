@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

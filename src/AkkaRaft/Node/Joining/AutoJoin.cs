@@ -1,6 +1,5 @@
 using Akka.Event;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,6 +1,5 @@
 using Akka.Event;
-using AkkaRaft.Autopilot;
-using AkkaRaft.Protocol;
+using AkkaRaft.Diagnostics;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Node;

@@ -20,7 +20,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node)
     LogIndex _wanted;
     LogIndex _lastRun;
     long? _bytes;
-    Actions.ActionView? _actions;
+    StateMachine.ActionView? _actions;
     TimeSpan? _askedAt;
     bool _isStopping;
 

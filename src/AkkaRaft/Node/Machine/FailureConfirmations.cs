@@ -1,4 +1,3 @@
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;

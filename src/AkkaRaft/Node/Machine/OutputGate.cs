@@ -1,5 +1,5 @@
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,6 +1,3 @@
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Node;
 
 /// <summary><c>Dropped</c> is the reason for <c>status</c>, null if accepted; <c>Why</c> is for the log.</summary>

@@ -1,9 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Bundles;
 using AkkaRaft.Events;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

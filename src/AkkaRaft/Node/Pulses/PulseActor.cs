@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

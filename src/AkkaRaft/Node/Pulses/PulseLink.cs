@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Node;
 
 /// <summary>What this process and another one tell each other.</summary>

@@ -1,4 +1,4 @@
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,4 +1,4 @@
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
@@ -37,7 +37,7 @@ internal sealed class RepairPlan
         {
             yield return (JournalKind.Term, new RewriteTerm(Floor));
             if (RewritesLog) yield return (JournalKind.Log, new RewriteLog(_storage, Log!.Base, Log.Entries));
-            if (DropsSnapshots) yield return (JournalKind.Snapshots, Journals.DropSnapshots.Instance);
+            if (DropsSnapshots) yield return (JournalKind.Snapshots, Storage.DropSnapshots.Instance);
         }
     }
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

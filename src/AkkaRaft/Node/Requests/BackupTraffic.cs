@@ -1,6 +1,5 @@
 using Akka.Actor;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaRaft.Metrics;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;

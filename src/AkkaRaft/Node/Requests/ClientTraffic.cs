@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Node;
 
 /// <summary>Large answers, kept while their clients pull them.</summary>

@@ -1,5 +1,3 @@
-using AkkaRaft.Protocol;
-
 namespace AkkaRaft.Node;
 
 /// <summary>Each kind of read becomes one input of the core.</summary>

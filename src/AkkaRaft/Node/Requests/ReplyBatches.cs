@@ -1,6 +1,5 @@
 using Akka.Actor;
-using AkkaRaft.Bundles;
-using AkkaRaft.Protocol;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

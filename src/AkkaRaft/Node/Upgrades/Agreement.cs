@@ -1,4 +1,3 @@
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Node;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

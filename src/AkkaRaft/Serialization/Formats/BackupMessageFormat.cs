@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

@@ -1,4 +1,3 @@
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 using Data = AkkaRaft.Serialization.Proto.JoinProbe.Types.Data;
 

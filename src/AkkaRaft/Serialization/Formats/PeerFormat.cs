@@ -1,4 +1,3 @@
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

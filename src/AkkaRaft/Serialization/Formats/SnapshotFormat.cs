@@ -1,6 +1,4 @@
 using System.IO.Hashing;
-using AkkaRaft.Journals;
-using AkkaRaft.Protocol;
 using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;

@@ -4,7 +4,7 @@ using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.InteropServices;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 internal static class HyperionContainers
 {

@@ -1,6 +1,6 @@
 using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 /// <summary>An enum member is stored as the enum's name and a number.</summary>
 internal sealed class HyperionEnum(Type stored, Type wanted) : HyperionTarget

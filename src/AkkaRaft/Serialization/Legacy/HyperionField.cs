@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 /// <summary>The target of a stored field; without a member or unlisted field its value is ignored.</summary>
 /// <param name="Member">Its place in the contract.</param>

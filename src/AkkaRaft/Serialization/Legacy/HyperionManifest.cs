@@ -4,7 +4,7 @@ using System.Collections.Concurrent;
 using System.Reflection.Metadata;
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 /// <summary>A type's name and fields; Hyperion writes them before the first object of the type.</summary>
 internal sealed class HyperionManifest

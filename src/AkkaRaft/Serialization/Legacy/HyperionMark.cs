@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 /// <summary>The byte before each value.</summary>
 internal static class HyperionMark

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 /// <summary>An object with fields; members get the values of their present or former names.</summary>
 internal sealed class HyperionObject : HyperionTarget

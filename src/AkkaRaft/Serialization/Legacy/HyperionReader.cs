@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 // Hyperion itself cannot do this: it skips field names, and caches the results of Type.GetType for the process.
 

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 internal abstract class HyperionTarget
 {

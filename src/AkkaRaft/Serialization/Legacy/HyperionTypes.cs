@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
 using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Stored;
+namespace AkkaRaft.Serialization.Legacy;
 
 internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet compatible, TypeContracts contracts)
 {

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaRaft.Serialization.Stored;
+using AkkaRaft.Serialization.Legacy;
 
 namespace AkkaRaft.Serialization;
 

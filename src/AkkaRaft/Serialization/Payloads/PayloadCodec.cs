@@ -2,11 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
-using AkkaRaft.Serialization.Converters;
-using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaRaft.Serialization.Converters;
+using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 

@@ -6,7 +6,7 @@ using Hyperion.ValueSerializers;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Lets Hyperion write only admitted types. <see cref="Stored.HyperionReader"/> reads.</summary>
+/// <summary>Lets Hyperion write only admitted types. <see cref="Serialization.Legacy.HyperionReader"/> reads.</summary>
 internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
 {
     public override bool CanSerialize(Hyperion.Serializer serializer, Type type) => IsOurs(type);

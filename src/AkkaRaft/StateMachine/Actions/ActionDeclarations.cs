@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The feeds and outboxes that a state machine's constructor declares.</summary>
 internal sealed class ActionDeclarations

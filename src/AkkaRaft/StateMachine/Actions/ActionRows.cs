@@ -1,10 +1,9 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Rows whose values are messages of raft.proto.</summary>
 internal static class ActionRows

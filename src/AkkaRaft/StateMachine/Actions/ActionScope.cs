@@ -1,9 +1,7 @@
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// What the running handler does to timers, outbox and feeds. It is staged, and takes effect only if the handler

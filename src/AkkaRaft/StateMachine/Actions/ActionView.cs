@@ -1,8 +1,7 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Timers, outbox and feeds at one index. Nothing changes it, so the node reads it on its own thread.

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Without it, a reader's checkpoint in JSON would silently come back as the beginning.</summary>
 internal sealed class ChangePositionConverter : JsonConverter<ChangePosition>

@@ -1,9 +1,8 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The retained changes of each feed.</summary>
 internal sealed class FeedSection : IStateSection

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Runs outbox handlers. The simulation has its own, on virtual time.</summary>
 internal interface IOutboxSender

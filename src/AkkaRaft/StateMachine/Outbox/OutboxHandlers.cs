@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using AkkaRaft.Actions;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 

@@ -1,9 +1,8 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The undelivered outbox messages, in the order in which they were sent.</summary>
 internal sealed class OutboxSection : IStateSection

@@ -1,4 +1,4 @@
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 

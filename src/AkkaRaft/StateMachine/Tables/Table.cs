@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft;
 

@@ -1,8 +1,9 @@
 using System.Buffers.Text;
 using System.Collections;
 using System.IO.Hashing;
-using AkkaRaft.Tables;
-using static AkkaRaft.Tables.KeyRange;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+using static AkkaRaft.Storage.KeyRange;
 
 namespace AkkaRaft;
 

@@ -2,11 +2,10 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
-using AkkaRaft.Tables;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The timers, by name and by the time at which they are due.</summary>
 internal sealed class TimerSection : IStateSection

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 internal enum FaultType
 {

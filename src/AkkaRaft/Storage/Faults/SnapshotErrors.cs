@@ -1,4 +1,4 @@
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Storage;
 
 internal static class SnapshotErrors
 {

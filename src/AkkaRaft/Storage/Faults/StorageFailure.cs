@@ -3,9 +3,8 @@ using System.Runtime.Serialization;
 using Akka.Configuration;
 using Akka.Pattern;
 using Microsoft.Data.Sqlite;
-using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Tells failures that may pass (a restart, a full disk) from those that need an operator. An unknown one may pass: a

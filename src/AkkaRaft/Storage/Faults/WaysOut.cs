@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>What an operator can do about a node that cannot repair itself.</summary>
 internal static class WaysOut

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A moved member; void once the log has another address than <paramref name="From"/>.</summary>
 internal sealed record MovedMember(NodeId Id, string From, string To);

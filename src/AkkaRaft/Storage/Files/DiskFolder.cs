@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Dispatch;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A folder of the operating system.</summary>
 internal sealed class DiskFolder(string path) : IDiskFolder

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Tells the causes of a file error apart by its number, and what to do.</summary>
 internal static class FileTrouble

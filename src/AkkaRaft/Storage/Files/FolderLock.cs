@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Locks a folder with an open file: the lock ends with the process, also in a crash (B94).</summary>
 internal sealed class FolderLock : IDisposable

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The locked folder of one group's node, below the data folder.</summary>
 internal sealed class GroupFolder : IDisposable

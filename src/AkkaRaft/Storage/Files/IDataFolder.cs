@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The folders below <c>akka.raft.data-dir</c>. The simulation implements it, too.</summary>
 internal interface IDataFolder

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// A folder on a disk, as the log and the snapshots use it. The simulation implements it, too: there a power cut keeps
@@ -45,8 +45,8 @@ internal interface IDiskFolder
     void Delete(string name);
 
     /// <summary>Touches the disk only at the first use.</summary>
-    Tables.IRowFile OpenRows(string name, Tables.RowFileMode mode) =>
-        new Tables.SqliteRowFile(System.IO.Path.Combine(Path, name), mode);
+    Storage.IRowFile OpenRows(string name, Storage.RowFileMode mode) =>
+        new Storage.SqliteRowFile(System.IO.Path.Combine(Path, name), mode);
 }
 
 /// <summary>A file on a disk. Only the sectors that were written change.</summary>

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Where a node keeps its data in its data folder. Dispose it after the journals have stopped.</summary>
 internal interface INodeStorage : IDisposable

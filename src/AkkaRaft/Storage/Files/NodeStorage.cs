@@ -2,7 +2,7 @@ using System.IO.Hashing;
 using Akka.Actor;
 using Akka.Configuration;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A node's data in SQLite files of its group's folder, with the plug-ins for them.</summary>
 internal sealed class NodeStorage : INodeStorage

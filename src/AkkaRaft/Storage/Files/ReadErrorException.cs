@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A file is open, and the disk fails to read a part of it. That may pass, or the sector is lost.</summary>
 internal sealed class ReadErrorException(string message, Exception? cause = null) : IOException(message, cause)

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Decides where a node keeps its data in its data folder.</summary>
 internal static class StorageChoice

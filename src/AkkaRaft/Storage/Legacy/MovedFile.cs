@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The file in which releases before format 4 look for a node's journal. Here it only says that the data is in the log:

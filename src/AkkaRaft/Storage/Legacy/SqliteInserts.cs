@@ -7,7 +7,7 @@ using LinqToDB.Internal.SqlProvider;
 using LinqToDB.Internal.SqlQuery;
 using LinqToDB.Mapping;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// linq2db's SQLite provider, but it keeps the text of a one-row INSERT instead of building it each time

@@ -1,7 +1,6 @@
 using Microsoft.Data.Sqlite;
-using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A node's SQLite file: WAL mode, synced commits, and a mark of its owner.</summary>
 internal sealed class SqliteJournalFile

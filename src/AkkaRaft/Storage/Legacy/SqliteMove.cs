@@ -3,10 +3,11 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Moves a node's journals from the SQLite file of earlier releases to the log, when the group runs a format that these

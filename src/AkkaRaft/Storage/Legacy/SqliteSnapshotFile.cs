@@ -1,6 +1,6 @@
 using Akka.Configuration;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The SQLite file of a node's snapshots, with its plug-in. It is no part of the journal's: snapshot writes would delay

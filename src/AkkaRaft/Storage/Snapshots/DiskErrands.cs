@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaRaft.Dispatch;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Does what may stand in the disk for long, and answers in its user's own turns.</summary>
 internal interface IDiskErrands

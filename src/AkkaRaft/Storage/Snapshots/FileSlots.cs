@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Keeps snapshots as files of one folder: <c>snapshots</c> is the directory, <c>snapshot-7</c> is slot 7.

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
-using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Writes a snapshot into its file while it comes, and syncs it in pieces: one sync of all would hold up the log's.

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Where a <see cref="SnapshotStore"/> keeps snapshots, each in a slot with a number: rows of a plug-in, or files. All
@@ -55,7 +55,7 @@ internal interface ISlotWriter
     /// <summary>Bytes so far.</summary>
     long Length { get; }
 
-    /// <summary>Their <see cref="StateMachine.SnapshotChecksum"/>.</summary>
+    /// <summary>Their <see cref="Storage.SnapshotChecksum"/>.</summary>
     ulong Checksum { get; }
 
     /// <summary>Bytes that the sender need not keep.</summary>

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The last pieces of a snapshot that comes, up to some bytes: a reader that keeps up needs no copy of them.

@@ -1,6 +1,6 @@
 using Akka.Persistence;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Reads rows. Keeps the last one, which holds the next chunks, and reads one ahead.</summary>
 internal sealed class RowReader(SnapshotPlugin plugin, Func<int, string> slotId)

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Keeps snapshots as rows of an Akka.Persistence snapshot-store plug-in.</summary>
 internal sealed class RowSlots : ISlots

@@ -1,7 +1,6 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Cuts a snapshot into rows, and stores them.</summary>
 internal sealed class RowWriter(SnapshotPlugin plugin, string id, int slot, int rowBytes) : ISlotWriter

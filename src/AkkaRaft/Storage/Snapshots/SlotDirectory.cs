@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Which slots hold which snapshots. A slot may be deleted when it has no reader and the stored directory does not name
@@ -105,8 +105,8 @@ internal sealed class SlotDirectory
 
     public SnapshotSlot? Find(EntryId last) => Find(slot => slot.Snapshot.Last == last);
 
-    public SnapshotSlot? Find(Protocol.SnapshotName name) =>
-        Find(slot => Protocol.SnapshotName.Of(slot.Snapshot) == name);
+    public SnapshotSlot? Find(Model.SnapshotName name) =>
+        Find(slot => Model.SnapshotName.Of(slot.Snapshot) == name);
 
     SnapshotSlot? Find(Func<SnapshotSlot, bool> fits) =>
         _named.Concat(_held).FirstOrDefault(slot => !_condemned.Contains(slot.Number) && fits(slot));

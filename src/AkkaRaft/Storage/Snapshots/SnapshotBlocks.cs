@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// How a snapshot lies in its file: groups of 1024 blocks, each group behind a page with the CRC32 of its blocks

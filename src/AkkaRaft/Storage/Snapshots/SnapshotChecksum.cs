@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using AkkaRaft.StateMachine;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.StateMachine;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The checksum of a snapshot: the xxHash 64 of its bytes. With tables it is the sum of the XXH3 of its messages

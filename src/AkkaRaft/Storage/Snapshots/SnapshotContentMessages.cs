@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace AkkaRaft.Protocol;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Node to SnapshotStore; answered by <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
@@ -9,7 +9,7 @@ internal sealed record WriteSnapshot(SnapshotMark At, IAsyncEnumerable<ReadOnlyM
     : INoSerializationVerificationNeeded
 {
     /// <summary>With tables on disk, in place of any content.</summary>
-    public Tables.TableFlush? Flush { get; init; }
+    public Storage.TableFlush? Flush { get; init; }
 }
 
 /// <summary>
@@ -23,7 +23,7 @@ internal sealed record ReadPiece(IActorRef Machine, EntryId Last, long Offset)
 internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : INoSerializationVerificationNeeded
 {
     /// <summary>Set if the machine can read the snapshot's tables where they are.</summary>
-    public Tables.TableVersion? Tables { get; init; }
+    public Storage.TableVersion? Tables { get; init; }
 }
 
 /// <summary>Machine or node to SnapshotStore; null for whatever the machine reads.</summary>

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Reads a whole snapshot from its file, and checks what it reads.</summary>
 internal sealed class SnapshotFile(IDiskFile file, string path, SnapshotSlot slot) : IDisposable

@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.StateMachine;
+namespace AkkaRaft.Storage;
 
 /// <summary>Finds the messages, each behind its length, in a snapshot that arrives in pieces.</summary>
 internal sealed class SnapshotFrames(Action<ReadOnlySpan<byte>> onMessage)

@@ -3,7 +3,7 @@ using AkkaRaft.Serialization;
 using Google.Protobuf;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Copies a node's newest snapshot from the SQLite file of released versions into files. The SQLite file stays as it

@@ -1,7 +1,7 @@
 using AkkaRaft.Serialization;
 using Google.Protobuf;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The names of a folder's snapshot files, and the file that says which of them count.</summary>
 internal static class SnapshotNames

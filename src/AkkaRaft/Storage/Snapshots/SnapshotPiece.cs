@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A piece of a snapshot in a buffer that is used again.</summary>
 internal sealed class SnapshotPiece(SnapshotOptions options)

@@ -1,8 +1,6 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <content>Snapshots that peers, clients and the state machine read.</content>
 internal sealed partial class SnapshotStore

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <content>Snapshots that a leader sends.</content>
 internal sealed partial class SnapshotStore

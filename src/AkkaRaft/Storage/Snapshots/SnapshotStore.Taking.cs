@@ -1,7 +1,6 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <content>The node's own snapshots.</content>
 internal sealed partial class SnapshotStore

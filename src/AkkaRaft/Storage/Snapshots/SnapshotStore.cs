@@ -1,9 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Keeps snapshots (Raft 7), the node's own and a leader's, as files or as rows of a plug-in. The directory names them

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Makes the bytes of the node's own snapshot, at a limited rate: the log's journal needs the same disk.

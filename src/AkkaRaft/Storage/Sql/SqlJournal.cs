@@ -8,7 +8,7 @@ using Akka.Persistence.Sql.Journal;
 using Akka.Persistence.Sql.Journal.Types;
 using LinqToDB;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>See <see cref="SqlPlugins"/>.</summary>
 internal sealed class SqlJournal : SqlWriteJournal

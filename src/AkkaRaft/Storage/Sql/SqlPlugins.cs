@@ -5,7 +5,7 @@ using Akka.Persistence.Sql.Journal;
 using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Replaces an application's Akka.Persistence.Sql plug-ins for a server by the node's own. These create only missing

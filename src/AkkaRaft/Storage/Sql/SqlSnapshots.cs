@@ -6,7 +6,7 @@ using Akka.Persistence.Sql.Db;
 using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>See <see cref="SqlPlugins"/>.</summary>
 internal sealed class SqlSnapshots : SqlSnapshotStore

@@ -4,7 +4,7 @@ using Akka.Persistence.Sql.Db;
 using LinqToDB;
 using LinqToDB.Async;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Creates only missing tables. With <c>auto-initialize</c>, Akka.Persistence.Sql runs its statements at each start.

@@ -1,6 +1,4 @@
-using AkkaRaft.Journals;
-
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>Chooses its writer by the first bytes of the snapshot.</summary>
 internal sealed class DeferredWriter(int slot, Func<ReadOnlyMemory<byte>, ISlotWriter> choose) : ISlotWriter

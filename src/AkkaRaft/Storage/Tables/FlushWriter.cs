@@ -1,7 +1,6 @@
-using AkkaRaft.Journals;
 using Google.Protobuf;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>Writes a flush, in one transaction. It takes no bytes: it begins at their end.</summary>
 internal sealed class FlushWriter(int slot, SnapshotMark at, TableFlush flush, TableFile file, TableSlots slots)

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Sorted rows of numbered tables on a disk, in versions. A row that a write replaces stays visible in older versions

@@ -1,6 +1,4 @@
-using AkkaRaft.Journals;
-
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Builds a new file of tables from the bytes of a snapshot, of which at most <paramref name="ahead"/> wait for it.

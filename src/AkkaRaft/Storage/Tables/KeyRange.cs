@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Storage;
 
 /// <summary>The encoded keys from one up to, but without, another, in the order in which they are read.</summary>
 internal readonly record struct KeyRange(byte[] From, byte[] To, bool IsDescending = false)

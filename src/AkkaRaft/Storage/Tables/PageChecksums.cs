@@ -4,7 +4,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using SQLitePCL;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>Gives each page of a SQLite file a checksum, by wrapping the reads and writes of a connection.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// An encoded row in one immutable array, as in a snapshot: the key's length, the key, the number of the value's

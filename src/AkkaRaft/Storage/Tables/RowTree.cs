@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Rows in the order of their keys: a B+ tree that copies on write. <see cref="Freeze"/> takes constant time, and the

@@ -2,7 +2,7 @@ using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>Turns the bytes of a snapshot into the rows of a file: the reverse of <see cref="TableStream"/>.</summary>
 internal sealed class SnapshotSplitter

@@ -1,9 +1,8 @@
-using AkkaRaft.Journals;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// A connection to a SQLite file, opened at its first use, with its prepared statements. It bypasses ADO.NET, whose

@@ -1,7 +1,7 @@
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Binds parameters, and checks the result. After a failed bind a statement would run with NULL: a read would find no

@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>All that changes a <see cref="SqliteRowFile"/>.</summary>
 internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable

@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>How rows lie in a SQLite file (docs/formats.md). Each has its own checksum.</summary>
 internal static class SqliteRows

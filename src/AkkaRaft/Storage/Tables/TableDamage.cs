@@ -1,6 +1,4 @@
-using AkkaRaft.Journals;
-
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Which files of tables a node has found corrupt. It outlives the node's restarts within its process: a start reads

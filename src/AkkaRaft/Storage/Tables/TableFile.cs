@@ -1,6 +1,4 @@
-using AkkaRaft.Journals;
-
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// A file of tables, which the snapshot store writes and the state machine reads. It knows which versions are in use,

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>A snapshot as the changes since the last one. The machine makes it, and the store writes it.</summary>
 /// <param name="File">Null if the tables have no file yet.</param>

@@ -1,8 +1,6 @@
 using System.IO.Hashing;
-using AkkaRaft.Journals;
-using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Slots that are versions in files of tables, beside those that are plain files. Both give the same bytes, so peers,

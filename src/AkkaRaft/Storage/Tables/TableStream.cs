@@ -1,7 +1,6 @@
 using System.Buffers;
-using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The bytes of a snapshot, made from the rows of its version. At the end of each table it verifies their number and

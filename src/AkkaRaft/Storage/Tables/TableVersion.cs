@@ -1,11 +1,10 @@
 using System.Buffers.Binary;
-using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.Storage;
 
 /// <summary>A snapshot in a file of tables. Its parts give its length and checksum without reading a row.</summary>
 /// <param name="File">Where it is.</param>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// What a batch says of itself, so that a torn write can be told from corruption (<see cref="LogTail"/>). It is stored

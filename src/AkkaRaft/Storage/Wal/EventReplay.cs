@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using AkkaRaft.Dispatch;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Reads the events of a stream for its actor. Writes may go on meanwhile.</summary>
 internal sealed class EventReplay

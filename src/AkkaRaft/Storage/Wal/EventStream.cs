@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The events of one persistent actor, and where in the log they are.</summary>
 internal sealed class EventStream

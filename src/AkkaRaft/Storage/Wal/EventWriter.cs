@@ -3,7 +3,7 @@ using Akka.Persistence;
 using AkkaRaft.Serialization;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Serializes events into the log.</summary>
 internal sealed class EventWriter(ActorSystem system)

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>What the next batch of a <see cref="SegmentLog"/> will store, and who waits for it.</summary>
 internal sealed class GatheredWrites

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>What a journal answers to <see cref="WriteMessages"/>: one word for all, then one for each event.</summary>
 internal static class JournalReplies

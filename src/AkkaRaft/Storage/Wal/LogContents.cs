@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The groups and streams of a log.</summary>
 internal sealed class LogContents

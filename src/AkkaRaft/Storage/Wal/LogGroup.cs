@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>One node of a group in a <see cref="LogStore"/>.</summary>
 /// <param name="Owner">Cluster, group and node.</param>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 internal enum LogRecordKind : byte
 {

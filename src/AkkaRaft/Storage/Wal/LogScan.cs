@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Reads a log as a crash or a power cut left it. Of what nobody was told of only the last batch can be torn: it is

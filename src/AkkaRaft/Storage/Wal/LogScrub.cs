@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>One pass over a running node's events in the write-ahead log, and over its small files.</summary>
 internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files, VoteFile vote)

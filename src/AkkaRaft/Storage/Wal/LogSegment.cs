@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A file of the log.</summary>
 internal sealed class LogSegment(int number, IDiskFile file, int bytes)

@@ -2,8 +2,9 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Journals;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>A node's data: in the log that all groups of the data folder share, and in its own folder.</summary>
 internal sealed class LogStorage : INodeStorage

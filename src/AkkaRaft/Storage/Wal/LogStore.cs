@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The log of one data folder, for all groups of one ActorSystem. The plug-in opens it for the first replay; it closes

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>The logs of an ActorSystem, by their folders.</summary>
 internal sealed class LogStores : IExtension

@@ -4,6 +4,8 @@ using Akka.Dispatch;
 using Akka.Event;
 using Akka.Persistence;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Storage;
+using EventStream = AkkaRaft.Storage.EventStream;
 
 namespace AkkaRaft.Journals;
 

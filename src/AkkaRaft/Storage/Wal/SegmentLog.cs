@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>Sizes of the log's files.</summary>
 internal sealed record SegmentLogOptions

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Frees files: when the log takes more than twice what is needed, the events of its emptiest segment are written anew

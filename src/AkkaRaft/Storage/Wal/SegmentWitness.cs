@@ -1,4 +1,4 @@
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// An empty file whose name says which segment is the newest with a stored batch, and how large it is. Without that

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization;
 
-namespace AkkaRaft.Journals;
+namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The second copy of a node's identity, term, vote and floor, outside the write-ahead log. No peer knows a node's

@@ -1,7 +1,6 @@
 using Akka.Actor;
-using AkkaRaft.Protocol;
 
-namespace AkkaRaft.Bundles;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Delivers the messages of a bundle. It has no mailbox: a message that Akka.Remote delivers after the bundle would

@@ -6,7 +6,7 @@ using AkkaRaft.Dispatch;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
 
-namespace AkkaRaft.Bundles;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Sends what the nodes and clients of a busy process have for another process as one message: Akka.Remote costs more

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
 
-namespace AkkaRaft.Bundles;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Knows whether Akka.Remote has shut down, after which it logs an error for each message. Nodes outlive it while they

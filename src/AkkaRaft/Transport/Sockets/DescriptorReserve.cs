@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// The file descriptors that incoming connections leave to the rest of the process: a quarter of its limit, at most

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>A socket can do something since the last time. <see cref="Ended"/>: nothing more will come.</summary>
 internal readonly record struct SocketChange(long Id, bool Ended);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using AkkaRaft.Dispatch;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// The sockets of a Linux process, read by the threads on which Akka.Remote's actors run: who has read does the work,

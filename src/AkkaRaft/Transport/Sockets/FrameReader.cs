@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Akka.Remote's frames, as its own transport writes them: four bytes of length, then the payload. Makes payloads of

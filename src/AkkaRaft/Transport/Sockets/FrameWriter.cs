@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>Frames that are sent with one call. While there are none it holds no memory.</summary>
 internal sealed class FrameWriter(bool bigEndian)

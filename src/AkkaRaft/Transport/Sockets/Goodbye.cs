@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Tells the peer of one connection that this ActorSystem shuts down. Akka.Remote means to, but mostly stops the actor

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>Resolves names to addresses of one family, as Akka.Remote does.</summary>
 internal static class HostNames

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>Tells connections when bytes have come, or can go.</summary>
 internal interface ISocketIo : IDisposable

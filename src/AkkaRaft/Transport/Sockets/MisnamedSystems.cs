@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// The open connections whose other end has another ActorSystem name than the one that was dialed. That end drops all

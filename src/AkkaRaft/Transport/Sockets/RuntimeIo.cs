@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Remote.Transport;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>The sockets of any system, read by the threads of .NET.</summary>
 internal sealed class RuntimeIo : ISocketIo

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Remote.Transport;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>Addresses of Akka and of sockets, each made of the other as Akka.Remote's own transport does.</summary>
 internal static class SocketAddresses

@@ -5,9 +5,10 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Settings;
+using AkkaRaft.Sockets;
 using Google.Protobuf;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// A connection. Who writes sends at once, on his own thread, unless that has much other work: then small frames are

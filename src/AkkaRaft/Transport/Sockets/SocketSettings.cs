@@ -5,7 +5,7 @@ using Akka.Configuration.Hocon;
 using Akka.Remote;
 using AkkaRaft.Settings;
 
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Reads <c>akka.remote.dot-netty.tcp</c> as Akka.Remote's own transport does. What this one cannot do is refused.

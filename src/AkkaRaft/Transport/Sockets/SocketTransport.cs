@@ -6,7 +6,8 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using AkkaRaft.Settings;
-using AkkaRaft.Tls;
+using AkkaRaft.Transport;
+using AkkaTransport = Akka.Remote.Transport.Transport;
 
 namespace AkkaRaft.Sockets;
 
@@ -15,7 +16,7 @@ namespace AkkaRaft.Sockets;
 /// systems with either understand each other.
 /// </summary>
 /// <remarks><c>akka.remote.dot-netty.tcp.transport-class = "AkkaRaft.Sockets.SocketTransport, AkkaRaft"</c></remarks>
-internal sealed class SocketTransport : Transport
+internal sealed class SocketTransport : AkkaTransport
 {
     /// <summary>Accepted in any case, so that a process short of descriptors keeps its peers.</summary>
     public const int FewConnections = 16;

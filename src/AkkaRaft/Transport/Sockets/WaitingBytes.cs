@@ -1,4 +1,4 @@
-namespace AkkaRaft.Sockets;
+namespace AkkaRaft.Transport;
 
 /// <summary>What a connection has not taken yet, in order.</summary>
 internal sealed class WaitingBytes

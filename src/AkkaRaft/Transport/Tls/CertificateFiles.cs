@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Akka.Event;
 using AkkaRaft.Settings;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>Each handshake uses the current files, without a restart.</summary>
 internal sealed class CertificateFiles

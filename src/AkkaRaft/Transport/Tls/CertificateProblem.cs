@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using AkkaRaft.Settings;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>Why a certificate is refused, in a sentence for both sides.</summary>
 internal static class CertificateProblem

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>The extended key usages that a handshake checks.</summary>
 internal static class CertificateUsage

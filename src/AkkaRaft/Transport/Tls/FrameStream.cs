@@ -1,10 +1,9 @@
 using System.Threading.Channels;
 using Akka.Event;
 using Akka.Remote.Transport;
-using AkkaRaft.Sockets;
 using Google.Protobuf;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>The stream below TLS, over the frames of an association.</summary>
 internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) : Stream, IHandleEventListener

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net.Security;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// Each side's first message: accepted, or why not. A refused peer would else only see a broken connection.

@@ -1,6 +1,6 @@
 using Akka.Event;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>Logs each refusal once a minute: Akka.Remote retries several times a second.</summary>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider time)

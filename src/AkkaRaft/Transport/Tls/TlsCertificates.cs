@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaRaft.Settings;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>This system's certificate, and the trusted authority.</summary>
 internal sealed class TlsCertificates

@@ -3,10 +3,9 @@ using System.Buffers.Binary;
 using System.Net.Security;
 using Akka.Event;
 using Akka.Remote.Transport;
-using AkkaRaft.Sockets;
 using Google.Protobuf;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>An association whose ends have accepted each other. Each payload follows its length.</summary>
 internal sealed class TlsHandle : AbstractTransportAdapterHandle

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using AkkaRaft.Settings;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>For the whole ActorSystem; hocon/tls.conf describes the keys.</summary>
 internal sealed record TlsSettings(

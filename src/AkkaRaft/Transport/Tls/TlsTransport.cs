@@ -8,9 +8,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Settings;
-using AkkaRaft.Sockets;
+using AkkaTransport = Akka.Remote.Transport.Transport;
 
-namespace AkkaRaft.Tls;
+namespace AkkaRaft.Transport;
 
 /// <summary>
 /// TLS in the frames of Akka.Remote's transport. No byte of Akka's protocol is sent or read before both ends have
@@ -37,7 +37,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     CertificateFiles? _files;
     Task<IAssociationEventListener>? _upstream;
 
-    public TlsTransport(Transport below, ExtendedActorSystem system)
+    public TlsTransport(AkkaTransport below, ExtendedActorSystem system)
         : base(below)
     {
         _system = system;

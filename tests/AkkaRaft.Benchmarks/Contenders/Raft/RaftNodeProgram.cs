@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Benchmarks.Workers;
-using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Benchmarks.Contenders.Raft;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Pattern;
-using AkkaRaft.Journals;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Contenders.Today;
 

@@ -1,5 +1,5 @@
 using Akka.Remote.Transport;
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 

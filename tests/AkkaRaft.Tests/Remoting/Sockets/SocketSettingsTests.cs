@@ -1,5 +1,6 @@
 using Akka.Remote;
 using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 

@@ -4,7 +4,7 @@ using System.Text;
 using Akka.Dispatch;
 using Akka.Remote.Transport;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 

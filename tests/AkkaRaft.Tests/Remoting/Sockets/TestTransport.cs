@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Remote.Transport;
 using AkkaRaft.Sockets;
-using AkkaRaft.Tls;
+using AkkaRaft.Transport;
 using Google.Protobuf;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;

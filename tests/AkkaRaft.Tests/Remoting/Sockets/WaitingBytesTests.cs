@@ -1,4 +1,4 @@
-using AkkaRaft.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 

@@ -1,6 +1,4 @@
-using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
-using AkkaRaft.Tables;
 
 namespace AkkaRaft.Tests.StateMachine.Values;
 

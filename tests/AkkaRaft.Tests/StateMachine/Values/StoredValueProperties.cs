@@ -1,4 +1,3 @@
-using AkkaRaft.Actions;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
 

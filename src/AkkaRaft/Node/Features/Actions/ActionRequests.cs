@@ -1,11 +1,10 @@
 using Akka.Actor;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>A leader's answers to operators: lists of timers and outbox messages, and orders.</summary>
 internal sealed class ActionRequests(NodeContext context, ActiveNode node)

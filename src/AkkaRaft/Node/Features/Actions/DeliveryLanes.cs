@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>Decides which of the messages that are ready may start. Each outbox has its own slots.</summary>
 /// <param name="slots">Of each outbox.</param>

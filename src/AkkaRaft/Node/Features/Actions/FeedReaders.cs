@@ -1,8 +1,7 @@
 using Akka.Actor;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
+using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>
 /// Serves the readers of change feeds, on any node. A request waits here until there is something to send. The node
@@ -90,7 +89,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
                 if (rows.Count == 0) return Reply(request, reader, ChangesOutcome.TooLarge);
                 if (replies++ == Window || (bytes = row.Bytes.Length + RowOverhead) > most) break;
                 Send(hasMore: true);
-                (after, rows) = (ActionPlace.Of(new Tables.Row(rows[^1]).Key), []);
+                (after, rows) = (ActionPlace.Of(new Storage.Row(rows[^1]).Key), []);
             }
 
             rows.Add(row.Bytes);

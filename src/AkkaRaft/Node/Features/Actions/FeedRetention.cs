@@ -1,6 +1,6 @@
-using AkkaRaft.Node;
+using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>Within one leadership: appends an entry that trims a feed, when that exceeds the leader's limits.</summary>
 internal sealed class FeedRetention(NodeContext context, ActiveNode node)

@@ -1,9 +1,7 @@
 using Akka.Actor;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>A node's part in timers, outbox and feeds. Any node serves readers; only a leader acts.</summary>
 internal sealed class NodeActions

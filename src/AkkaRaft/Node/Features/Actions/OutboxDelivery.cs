@@ -1,10 +1,9 @@
 using Akka.Event;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>Within one leadership: runs the outbox handlers, retries them, and appends their outcomes.</summary>
 /// <remarks>

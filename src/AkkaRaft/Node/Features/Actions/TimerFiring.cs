@@ -1,10 +1,8 @@
 using Akka.Event;
-using AkkaRaft.Consensus;
-using AkkaRaft.Node;
-using AkkaRaft.Protocol;
-using AkkaRaft.Tables;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft.Actions;
+namespace AkkaRaft.Node;
 
 /// <summary>Within one leadership: appends an entry for each timer that is due.</summary>
 /// <remarks>

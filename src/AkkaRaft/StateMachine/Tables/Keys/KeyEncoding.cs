@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// The parts of a key as bytes that sort as the values do, in any culture. Each part starts with a code for its kind,

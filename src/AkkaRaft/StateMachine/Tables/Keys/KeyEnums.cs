@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Keys have the numbers of enum members, since they sort by them. So a table stores what they mean.</summary>
 internal static class KeyEnums

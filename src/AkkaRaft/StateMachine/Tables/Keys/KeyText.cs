@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>A key as JSON, without its type: one value, an array for several parts, and null for a cell.</summary>
 internal static class KeyText

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Maps a .NET type to the parts of a key. A tuple or record is its members' parts, in their order.</summary>
 internal sealed class KeyType

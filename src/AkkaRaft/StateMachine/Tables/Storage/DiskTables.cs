@@ -1,7 +1,7 @@
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Google.Protobuf;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The state machine's side of tables on disk: their file, and the flush in flight.</summary>
 internal sealed class DiskTables(ICollection<StoredTable> tables)

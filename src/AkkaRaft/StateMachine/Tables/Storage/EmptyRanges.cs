@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tables;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Ranges of a table that are known to have no rows. Without them, a table that is used as a queue would skip the

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tables;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Picks one row of each layout. A start decodes these, so that an incompatible change of a value's type stops it, and

@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tables;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
 
 /// <summary>A table's rows at one moment: each layer overrides those after it. Any thread may read it.</summary>
 internal sealed class RowImage(long count, RowTree.Frozen recent, RowTree.Frozen? flushing,

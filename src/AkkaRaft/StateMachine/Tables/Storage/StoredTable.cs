@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tables;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The encoded rows of a table. It needs none of the application's types.</summary>
 internal sealed class StoredTable(string name, string keyShape)

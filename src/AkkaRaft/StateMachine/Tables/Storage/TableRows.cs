@@ -1,6 +1,6 @@
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// The rows of a table. In memory they are one tree. From its first flush on, that tree is a write buffer with

@@ -1,9 +1,9 @@
 using System.Buffers;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>Tables in a snapshot: by name, each a <c>SavedTable</c> and then its rows by key, with lengths.</summary>
 internal static class TableSnapshots

@@ -1,8 +1,8 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Tables;
+namespace AkkaRaft.StateMachine;
 
 /// <summary>The tables of a state machine. Each command is a transaction on them.</summary>
 /// <param name="scope">Says whether a command handler is running.</param>
@@ -279,7 +279,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         catch (PayloadUnreadableException cause)
         {
             throw new ArgumentException($"The value for \"{table.Name}\" was not stored, because it could not be read "
-                + $"back: {Protocol.QuotedError.WithoutOutcome(cause.Message)}", cause);
+                + $"back: {Model.QuotedError.WithoutOutcome(cause.Message)}", cause);
         }
     }
 
@@ -306,7 +306,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     static IncompatibleStateException Unreadable(StoredTable table, Row row, Exception cause) => new(
         $"the value of key {KeyText.Of(row.Key)} in \"{table.Name}\" cannot be read: "
-        + $"{Protocol.QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
+        + $"{Model.QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
         + "(docs/changing-types.md)", cause);
 
     // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
