@@ -23,7 +23,7 @@ public sealed class Raft : IExtension
     readonly Lock _starting = new();
     readonly RunningGroups _groups;
     readonly Lazy<GroupId> _configured;
-    readonly Lazy<PulseBook> _pulses;
+    readonly Lazy<HeartbeatCoalescer> _heartbeats;
 
     internal Raft(ExtendedActorSystem system)
     {
@@ -33,7 +33,7 @@ public sealed class Raft : IExtension
         _log = Logging.GetLogger(system, typeof(Raft));
         _groups = new RunningGroups(system.Name, system.WhenTerminated);
         _configured = new Lazy<GroupId>(() => RaftSettings.Create(system).GroupId);
-        _pulses = new Lazy<PulseBook>(BeginPulses);
+        _heartbeats = new Lazy<HeartbeatCoalescer>(BeginHeartbeats);
     }
 
     /// <summary>The extension of a system. The first call also registers the library's serializers there.</summary>
@@ -179,12 +179,12 @@ public sealed class Raft : IExtension
         }
     }
 
-    PulseBook BeginPulses()
+    HeartbeatCoalescer BeginHeartbeats()
     {
-        var pulses = new PulseBook(Address, _setup.Entropy());
-        _system.SystemActorOf(RaftDispatcher.Run(PulseActor.Props(pulses, _setup.TimeProvider,
-            address => NodePath.ResolvePulses(_system, address))), PulseActor.Name);
-        return pulses;
+        var heartbeats = new HeartbeatCoalescer(Address, _setup.Entropy());
+        _system.SystemActorOf(RaftDispatcher.Run(HeartbeatActor.Props(heartbeats, _setup.TimeProvider,
+            address => NodePath.ResolveHeartbeats(_system, address))), HeartbeatActor.Name);
+        return heartbeats;
     }
 
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
@@ -205,7 +205,7 @@ public sealed class Raft : IExtension
                 TermJournal = RaftDispatcher.Run(stores.TermJournal),
                 LogJournal = RaftDispatcher.Run(stores.LogJournal),
                 SnapshotStore = stores.SnapshotStore is { } snapshots ? RaftDispatcher.Run(snapshots) : null,
-                SnapshotPlace = stores.SnapshotPlace,
+                SnapshotPath = stores.SnapshotPath,
                 HasSnapshotFiles = stores.HasSnapshotFiles,
                 Codec = new MachineCodec(PayloadTypes.Get(_system)),
                 Outbox = outbox,
@@ -215,7 +215,7 @@ public sealed class Raft : IExtension
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
                 Observer = NodeObservers.Of(_setup.Observer, trace is null ? null : new ProtocolTrace(trace)),
-                DataPlace = stores.Place,
+                DataPath = stores.Place,
                 Addresses = stores.Addresses,
                 Activity = activity,
                 Marker = marker,
@@ -225,8 +225,8 @@ public sealed class Raft : IExtension
                 BeginScrub = stores.BeginScrub,
                 FoundAtOpen = stores.FoundAtOpen,
                 // In a database another process may go on as this node at any time, and must be looked for anyway.
-                Pulses = stores.Claim.IsWatched || _setup.Reads < Formats.OwnLog ? null : _pulses.Value,
-                Reads = _setup.Reads,
+                Heartbeats = stores.Claim.IsWatched || _setup.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
+                HighestFormat = _setup.HighestFormat,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, marker, stores));

@@ -35,7 +35,7 @@ public sealed class SerializerTests : IAsyncLifetime
 
         (await entity.TryWrite(new Ambiguous(1))).ShouldBeOfType<Rejected>().Cause.Message.ShouldContain("Ambiguous");
         (await entity.Do(puppet => puppet.SaveSnapshot(new Ambiguous(1)))).ShouldBeOfType<SaveSnapshotFailure>();
-        await entity.Write(new Greeting(entity.Actor), new Deposited(1), new Secret("word"));
+        await entity.Write(new Handshake(entity.Actor), new Deposited(1), new Secret("word"));
 
         (await warning).ShouldContain("Secret.word");
     }

@@ -12,20 +12,20 @@ public sealed class LeaderKillTests(ITestOutputHelper output) : ClusterTest(outp
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
         var book = new WriteBook();
-        var pulse = new LeaderPulse();
+        var heartbeat = new LeaderPulse();
         using var end = new CancellationTokenSource();
         var load = session.LoadInBursts(book.Next, operation =>
         {
             book.Note(operation);
-            pulse.Note(operation);
+            heartbeat.Note(operation);
         }, end.Token);
 
         for (book.Round = 1; book.Round <= Soak.KillRounds; book.Round++)
         {
-            var leader = await pulse.WhenAcknowledged(WritesBetweenKills, Patience);
+            var leader = await heartbeat.WhenAcknowledged(WritesBetweenKills, Patience);
             await cluster[leader].Kill();
-            pulse.Forget(leader);
-            var successor = await pulse.WhenAcknowledged(WritesBetweenKills, Patience);
+            heartbeat.Forget(leader);
+            var successor = await heartbeat.WhenAcknowledged(WritesBetweenKills, Patience);
             successor.ShouldNotBe(leader);
             cluster[leader].Start();
             await cluster[leader].WhenReady(Patience);

@@ -14,18 +14,18 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
         var book = new WriteBook();
-        var pulse = new LeaderPulse();
+        var heartbeat = new LeaderPulse();
         using var end = new CancellationTokenSource();
         var load = session.LoadInBursts(book.Next, operation =>
         {
             book.Note(operation);
-            pulse.Note(operation);
+            heartbeat.Note(operation);
         }, end.Token);
 
-        var leader = await pulse.WhenAcknowledged(WritesBetweenKills, Patience);
+        var leader = await heartbeat.WhenAcknowledged(WritesBetweenKills, Patience);
         await cluster[leader].Kill();
-        pulse.Forget(leader);
-        (await pulse.WhenAcknowledged(WritesBetweenKills, Patience)).ShouldNotBe(leader);
+        heartbeat.Forget(leader);
+        (await heartbeat.WhenAcknowledged(WritesBetweenKills, Patience)).ShouldNotBe(leader);
         cluster[leader].Start();
         await cluster[leader].WhenReady(Patience);
         await end.CancelAsync();

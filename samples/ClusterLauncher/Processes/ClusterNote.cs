@@ -12,10 +12,10 @@ internal static class ClusterNote
     {
         Directory.CreateDirectory(cluster.DataFolder);
         var lines = Lines(cluster.DataFolder);
-        if (lines.Length > 0 && lines[0] != cluster.Founders)
+        if (lines.Length > 0 && lines[0] != cluster.InitialMembers)
         {
             throw new InvalidOperationException(
-                $"The data in {cluster.DataFolder} is of the cluster {lines[0]}, not of {cluster.Founders}. Use the "
+                $"The data in {cluster.DataFolder} is of the cluster {lines[0]}, not of {cluster.InitialMembers}. Use the "
                 + "same --nodes and --base-port, or another --data.");
         }
 
@@ -27,7 +27,7 @@ internal static class ClusterNote
     {
         // In one step, for concurrent readers.
         var next = FileIn(cluster.DataFolder) + ".next";
-        File.WriteAllLines(next, [cluster.Founders, cluster.Peers]);
+        File.WriteAllLines(next, [cluster.InitialMembers, cluster.Peers]);
         File.Move(next, FileIn(cluster.DataFolder), overwrite: true);
     }
 

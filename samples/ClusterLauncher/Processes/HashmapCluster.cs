@@ -16,12 +16,12 @@ internal sealed class HashmapCluster : IAsyncDisposable
     public HashmapCluster(int nodes, string dataFolder, int? basePort = null, params string[] extraArguments)
         : this(Addresses(nodes, basePort), dataFolder, extraArguments) => _basePort = basePort;
 
-    public HashmapCluster(IReadOnlyList<string> founders, string dataFolder, params string[] extraArguments)
+    public HashmapCluster(IReadOnlyList<string> initialMembers, string dataFolder, params string[] extraArguments)
     {
         _extraArguments = extraArguments;
         DataFolder = Path.GetFullPath(dataFolder);
-        _nodes = [.. founders.Select((address, i) => Make($"{i + 1}", address, joins: false))];
-        Founders = Peers;
+        _nodes = [.. initialMembers.Select((address, i) => Make($"{i + 1}", address, joins: false))];
+        InitialMembers = Peers;
     }
 
     /// <summary>HOCON for nodes and clients.</summary>
@@ -30,7 +30,7 @@ internal sealed class HashmapCluster : IAsyncDisposable
     public IReadOnlyList<HashmapNode> Nodes => _nodes;
 
     /// <summary>The first configuration. Each start of a founder repeats it.</summary>
-    public string Founders { get; }
+    public string InitialMembers { get; }
 
     public string DataFolder { get; }
 
@@ -110,7 +110,7 @@ internal sealed class HashmapCluster : IAsyncDisposable
     IEnumerable<string> Arguments(HashmapNode node) =>
     [
         "server", node.Id, .. node.Joins ? [$"{node}", "--join"]
-        : Founders.Split(','), .. node.IsMoved && !node.Joins ? ["--address", node.Address] : Array.Empty<string>(),
+        : InitialMembers.Split(','), .. node.IsMoved && !node.Joins ? ["--address", node.Address] : Array.Empty<string>(),
         "--data", node.DataFolder, .. (node.ConfigFile ?? ConfigFile) is { } file
         ? (string[])["--config", file.FullName]
         : [], .. _extraArguments, .. node.MoreArguments,

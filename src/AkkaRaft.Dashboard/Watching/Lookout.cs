@@ -25,7 +25,7 @@ internal sealed class Lookout(GroupClients groups, TimeProvider time, params Raf
 
     public TimeProvider Time => time;
 
-    public bool IsResting
+    public bool IsQuiescent
     {
         get
         {

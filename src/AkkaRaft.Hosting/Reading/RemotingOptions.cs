@@ -54,7 +54,7 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
         ?? (OwnAddress
             ?? (node is { AutoJoin: true, Members: [var first, ..] } ? first.Address : null))?.Split(':')[^1];
 
-    string? OwnAddress => node is not null && OwnPlace.AddressOf(node) is var address && RaftMember.IsAddress(address)
+    string? OwnAddress => node is not null && LocalMember.AddressOf(node) is var address && RaftMember.IsAddress(address)
         ? address
         : null;
 

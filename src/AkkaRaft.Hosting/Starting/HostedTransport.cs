@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Sockets;
 using AkkaRaft.Transport;
+using AkkaTransport = Akka.Remote.Transport.Transport;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -11,9 +12,9 @@ namespace AkkaRaft.Hosting.Starting;
 /// The transport of an application that names none: AkkaRaft's sockets if they support all of its settings, otherwise
 /// DotNetty. It decides when remoting starts, since settings may still be added after <c>WithRaft</c>.
 /// </summary>
-internal sealed class HostedTransport : Transport
+internal sealed class HostedTransport : AkkaTransport
 {
-    readonly Transport _chosen;
+    readonly AkkaTransport _chosen;
 
     /// <summary>Called by Akka.Remote.</summary>
     public HostedTransport(ActorSystem system, Config config)
@@ -30,7 +31,7 @@ internal sealed class HostedTransport : Transport
                 "Akka.Remote keeps its own transport, DotNetty, because AkkaRaft's faster sockets do not support "
                 + $"these settings: {string.Join(" ", unsupported.Errors)} To keep DotNetty without this warning, set "
                 + $"{SocketSettings.TransportKey} = \"{SocketSettings.AkkasOwn}\" before WithRaft.");
-            _chosen = (Transport)Activator.CreateInstance(
+            _chosen = (AkkaTransport)Activator.CreateInstance(
                 Type.GetType(SocketSettings.AkkasOwn, throwOnError: true)!, system, config)!;
         }
     }

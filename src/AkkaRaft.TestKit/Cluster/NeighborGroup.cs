@@ -24,8 +24,8 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
     public void StartIn(ActorSystem system)
     {
         var files = node.Disk.Data.Group(Id);
-        var owner = LogMark.OwnerOf(new ClusterId("simulation"), Id, node.Id);
-        LogStorage.Open(system, node.Disk.Data, LogMark.Read(files) ?? LogMark.Begin(files, owner, random.Bits), null);
+        var owner = LogMarker.OwnerOf(new ClusterId("simulation"), Id, node.Id);
+        LogStorage.Open(system, node.Disk.Data, LogMarker.Read(files) ?? LogMarker.Begin(files, owner, random.Bits), null);
         system.ActorOf(Props.Create(() => new Writer(this, NodeJournal.PersistenceIdsOf(owner) + "log")), "neighbor");
     }
 

@@ -38,7 +38,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
         _hurt.Add(folder == Data.Log ? NodeFile.Log : name switch
         {
             VoteFile.FileName => NodeFile.Vote,
-            LogMark.FileName => NodeFile.LogGroup,
+            LogMarker.FileName => NodeFile.LogGroup,
             SnapshotNames.Directory => NodeFile.SnapshotDirectory,
             _ => NodeFile.Snapshot,
         });
@@ -107,7 +107,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
                 .Select(slot => SnapshotNames.OfSlot(slot.Number)),
             NodeFile.SnapshotDirectory => [SnapshotNames.Directory],
             NodeFile.Vote => [VoteFile.FileName],
-            _ => [LogMark.FileName],
+            _ => [LogMarker.FileName],
         };
         return (folder, [.. names.SelectMany(name => Enumerable.Range(0, UsedBlocks(name)).Select(at => (name, at)))]);
 

@@ -106,7 +106,7 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
                 var state = cluster.AllNodes.Where(node => node.Machine is not null).MaxBy(node =>
                     (node.View.State?.Term ?? Term.Zero, node.Machine!.Replicated.Applied))?.Machine!.Replicated;
                 if (state is null || _readers[feed].Client != client) return;
-                _readers[feed] = (client, new(state.History, new ActionPlace(state.Applied.Value, int.MaxValue)));
+                _readers[feed] = (client, new(state.History, new ActionOrdinal(state.Applied.Value, int.MaxValue)));
             }
             catch (ClientClosedException)
             {

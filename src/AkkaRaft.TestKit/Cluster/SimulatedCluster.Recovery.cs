@@ -152,7 +152,7 @@ public sealed partial class SimulatedCluster
     {
         var disk = node.View.Disk;
         var known = disk.Log.OfType<ConfigurationEntry>().Select(change => change.Configuration);
-        if (disk.Snapshot is { } snapshot) known = known.Append(snapshot.Mark.Configuration);
+        if (disk.Snapshot is { } snapshot) known = known.Append(snapshot.Meta.Configuration);
         var foundedAlone = _options.Nodes == 1 && !node.Joins;
         return foundedAlone || known.Any(members => members.Quorum.Holds(voter => voter == node.Id));
     }

@@ -90,7 +90,7 @@ public sealed partial class SimulatedCluster
         if (input is SnapshotStored) _counters.SnapshotsTaken++;
     }
 
-    internal void OnRests() => _counters.Rests++;
+    internal void OnQuiesced() => _counters.Rests++;
 
     internal void OnRestored(SimulatedNode node, EntryId last)
     {

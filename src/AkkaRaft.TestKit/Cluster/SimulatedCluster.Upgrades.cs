@@ -6,7 +6,7 @@ namespace AkkaRaft.TestKit;
 public sealed partial class SimulatedCluster
 {
     // What a state machine needs to apply any log.
-    Abilities _taken = Abilities.None;
+    Capabilities _taken = Capabilities.None;
     bool _isRaised;
     bool _areFaultsOver;
 
@@ -62,11 +62,11 @@ public sealed partial class SimulatedCluster
 
     internal bool IsUpgraded() => Leader is { } leading
         && NodeAt(leading).Machine is { Replicated.Agreed: { } agreed } machine
-        && AbilitiesOf(machine).IsWithin(agreed);
+        && CapabilitiesOf(machine).IsWithin(agreed);
 
-    static Abilities AbilitiesOf(RaftStateMachine machine) => new()
+    static Capabilities CapabilitiesOf(RaftStateMachine machine) => new()
     {
-        Commands = Abilities.None.Commands.Union(machine.Definition.Commands.Types.Select(TypeNames.Of)),
+        Commands = Capabilities.None.Commands.Union(machine.Definition.Commands.Types.Select(TypeNames.Of)),
         Version = machine.Definition.Versions.Newest,
     };
 
@@ -84,7 +84,7 @@ public sealed partial class SimulatedCluster
         }
     }
 
-    void OnAgreed(Abilities gained)
+    void OnAgreed(Capabilities gained)
     {
         if (gained.Version == 1 || _isRaised || _areFaultsOver) return;
         _isRaised = true;
@@ -94,7 +94,7 @@ public sealed partial class SimulatedCluster
     /// <summary>Whether the node lacks an ability that the group uses.</summary>
     bool IsTooOld(SimulatedNode node, Exception cause) => _options.NextStateMachine is not null && !node.RunsNext
         && SaysThatItIsTooOld(cause) && node.Machine is { } machine
-        && !_taken.IsWithin(AbilitiesOf(machine) with { Members = _taken.Members });
+        && !_taken.IsWithin(CapabilitiesOf(machine) with { Members = _taken.Members });
 
     static bool SaysThatItIsTooOld(Exception? cause) => cause is not null
         && (cause.Message.Contains("tart a release of the application that has", StringComparison.Ordinal)

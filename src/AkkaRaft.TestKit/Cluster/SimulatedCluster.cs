@@ -59,7 +59,7 @@ public sealed partial class SimulatedCluster : IDisposable
         _history.View.Clients.IsOfApplication = command => Application?.Proposes(command.Manifest) == true;
         foreach (var node in _nodes) node.History = _history;
         _settings = options.Settings(BaseSettings());
-        foreach (var node in _nodes) node.Disk.Owner = LogMark.OwnerOf(_settings.ClusterId, GroupId, node.Id);
+        foreach (var node in _nodes) node.Disk.Owner = LogMarker.OwnerOf(_settings.ClusterId, GroupId, node.Id);
         _clients = [.. MakeClients()];
     }
 

@@ -146,7 +146,7 @@ internal sealed class SimulatedNode : INodeObserver
             RaftSetup.Create().WithTimeProvider(Host.Time).WithEntropy(_entropy.Bits)
                 .WithObserver(NodeObservers.Of(_trace, this)!).WithOwnJournals(!_cluster.SharedDatabase)
                 .WithDataFolder(DataFolder)
-                .WithReads(_cluster.UpgradesLibrary && !RunsNext ? Formats.Upgrades : Formats.Newest),
+                .WithHighestFormat(_cluster.UpgradesLibrary && !RunsNext ? Formats.Upgrades : Formats.Newest),
                 new SimulatedDiskSetup(Disk));
         PayloadTypes.Get(system).Register([.. _cluster.KnownTypes]);
         _codec = PayloadCodec.Get(system);
@@ -237,8 +237,8 @@ internal sealed class SimulatedNode : INodeObserver
     {
         _cluster.OnInput(input);
         if (input is Applied applied) Failure.OnApplied(applied.Index);
-        if (core.State.Rest.IsResting && !_rests) _cluster.OnRests();
-        _rests = core.State.Rest.IsResting;
+        if (core.State.Quiescence.IsQuiescent && !_rests) _cluster.OnQuiesced();
+        _rests = core.State.Quiescence.IsQuiescent;
         foreach (var effect in effects)
         {
             _cluster.OnEffect(this, effect);

@@ -65,7 +65,7 @@ internal static class MessageText
         string text => text,
         LogEvent line => $"{line.LogLevel()}: {line.Message}",
         PeerMessage peer => Of(peer.Message),
-        Greeting greeting => greeting.IsReply ? "Greeting (reply)" : "Greeting",
+        Handshake handshake => handshake.IsReply ? "Greeting (reply)" : "Greeting",
         AppendEntries m => string.Create(CultureInfo.InvariantCulture,
             $"AppendEntries t{m.Term} of {m.From} round {m.Round} prev {m.Previous} +{m.Entries.Count}{Ends(m)} "
             + $"commit {m.CommitIndex}"),

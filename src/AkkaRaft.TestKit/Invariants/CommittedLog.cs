@@ -15,12 +15,12 @@ internal sealed class CommittedLog
     public Committed this[LogIndex index] => _entries[(int)index.Value - 1];
 
     /// <summary>The first configuration, by the first node with one.</summary>
-    public (NodeId Node, Configuration Configuration)? Founders { get; set; }
+    public (NodeId Node, Configuration Configuration)? InitialMembers { get; set; }
 
     /// <summary>The part that another history shares.</summary>
     public CommittedLog UpTo(LogIndex last)
     {
-        var shared = new CommittedLog { Founders = Founders };
+        var shared = new CommittedLog { InitialMembers = InitialMembers };
         shared._entries.AddRange(_entries.Take((int)last.Value));
         shared._changes.AddRange(_changes.Where(change => change.Index <= last));
         return shared;

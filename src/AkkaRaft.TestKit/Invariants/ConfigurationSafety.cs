@@ -20,7 +20,7 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         if (node.State is not { } state) return;
         committed.Follow(node);
         var past = _past[node];
-        if (!ReferenceEquals(past.State, state)) JudgeFounders(node, state, past, cluster);
+        if (!ReferenceEquals(past.State, state)) CheckInitialMembers(node, state, past, cluster);
         var before = past.Log.Base;
         var changed = past.Log.Follow(state.Log);
         if (changed is null && ReferenceEquals(past.Effective, state.Configuration)) return;
@@ -51,19 +51,19 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         if (committed.ChangeAt(index) is { } change) past.Changes.Add(change);
     }
 
-    void JudgeFounders(NodeView node, NodeState state, Past past, ClusterView cluster)
+    void CheckInitialMembers(NodeView node, NodeState state, Past past, ClusterView cluster)
     {
         (past.State, past.Snapshot) = (state, state.Snapshot?.Last.Index ?? LogIndex.Zero);
         // A snapshot hides the first configuration.
         if (state.Snapshot is not null) return;
-        var founders = state.Configurations.CommittedAt(LogIndex.Zero);
+        var initialMembers = state.Configurations.CommittedAt(LogIndex.Zero);
         // A joining node learns the members from the log.
-        past.StartedEmpty = founders.Members.IsEmpty;
+        past.StartedEmpty = initialMembers.Members.IsEmpty;
         if (past.StartedEmpty) return;
-        committed.Founders ??= (node.Id, founders);
-        var (first, expected) = committed.Founders.Value;
-        Holds(founders.Equals(expected), cluster,
-            $"{node} was bootstrapped with the voters {founders}, and node {first} with {expected}");
+        committed.InitialMembers ??= (node.Id, initialMembers);
+        var (first, expected) = committed.InitialMembers.Value;
+        Holds(initialMembers.Equals(expected), cluster,
+            $"{node} was bootstrapped with the voters {initialMembers}, and node {first} with {expected}");
     }
 
     void Read(NodeView node, NodeState state, List<(LogIndex Index, Configuration Configuration)> changes,
@@ -74,10 +74,10 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         {
             if (state.Log[index] is not ConfigurationEntry change) continue;
             if (IsBootstrap(change.Configuration) && changes.Count == 0)
-                committed.Founders ??= (node.Id, change.Configuration);
+                committed.InitialMembers ??= (node.Id, change.Configuration);
             var (before, old) = Last(changes);
             // A recovery gives up the old majorities, and its mark keeps them out.
-            Holds(change.Configuration.RecoveryMark != old.RecoveryMark || MajoritiesOverlap(old, change.Configuration),
+            Holds(change.Configuration.RecoveryEpoch != old.RecoveryEpoch || MajoritiesOverlap(old, change.Configuration),
                 cluster,
                 $"{node} has entry {change.Id}, which replaces the voters {old} by {change.Configuration}: two "
                 + $"majorities of these can exist side by side");
@@ -98,11 +98,11 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
     }
 
     (LogIndex Index, Configuration Configuration) Last(List<(LogIndex Index, Configuration Configuration)> changes) =>
-        changes.Count > 0 ? changes[^1] : (LogIndex.Zero, committed.Founders!.Value.Configuration);
+        changes.Count > 0 ? changes[^1] : (LogIndex.Zero, committed.InitialMembers!.Value.Configuration);
 
     /// <summary>With auto-join the first member has the first configuration before any log has.</summary>
     static bool IsBootstrap(Configuration configuration) =>
-        configuration.RecoveryMark != 0 && !Configuration.IsRecovery(configuration.RecoveryMark);
+        configuration.RecoveryEpoch != 0 && !Configuration.IsRecovery(configuration.RecoveryEpoch);
 
     /// <summary>A joint configuration needs all its majorities, so one overlapping pair is enough.</summary>
     static bool MajoritiesOverlap(Configuration left, Configuration right) =>

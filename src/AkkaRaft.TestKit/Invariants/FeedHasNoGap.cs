@@ -5,8 +5,8 @@ namespace AkkaRaft.TestKit.Invariants;
 /// </summary>
 internal sealed class FeedHasNoGap : ClusterInvariant
 {
-    readonly Dictionary<(string Feed, ChangePosition Change), ActionPlace> _before = [];
-    readonly Dictionary<string, ActionPlace> _trimmed = [];
+    readonly Dictionary<(string Feed, ChangePosition Change), ActionOrdinal> _before = [];
+    readonly Dictionary<string, ActionOrdinal> _trimmed = [];
     readonly HashSet<ulong> _histories = [];
 
     public override string Name => "Feed Has No Gap";
@@ -24,7 +24,7 @@ internal sealed class FeedHasNoGap : ClusterInvariant
             if (feed.Trimmed.CompareTo(_trimmed.GetValueOrDefault(name)) > 0) _trimmed[name] = feed.Trimmed;
             // From the newest change back to one that is known.
             ChangePosition? later = null;
-            foreach (var place in feed.Rows.Scan(isDescending: true).Select(row => ActionPlace.Of(row.Key))
+            foreach (var place in feed.Rows.Scan(isDescending: true).Select(row => ActionOrdinal.Of(row.Key))
                 .Append(feed.Trimmed))
             {
                 if (later is { } change && !_before.TryAdd((name, change), place))

@@ -46,7 +46,7 @@ internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvaria
         {
             switch (committed[_seen = _seen.Next].Entry)
             {
-                case ConfigurationEntry { Configuration.RecoveryMark: var mark }
+                case ConfigurationEntry { Configuration.RecoveryEpoch: var mark }
                     when mark != _mark && Configuration.IsRecovery(mark):
                     (_mark, _timersHeldBefore, _outboxHeldBefore) = (mark, _seen, _seen);
                     break;

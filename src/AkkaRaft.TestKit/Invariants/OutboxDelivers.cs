@@ -8,8 +8,8 @@ namespace AkkaRaft.TestKit.Invariants;
 /// </summary>
 internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
 {
-    readonly Dictionary<ActionPlace, string> _ids = [];
-    readonly Dictionary<ActionPlace, LogIndex> _results = [];
+    readonly Dictionary<ActionOrdinal, string> _ids = [];
+    readonly Dictionary<ActionOrdinal, LogIndex> _results = [];
 
     public override string Name => "Outbox Delivers";
 

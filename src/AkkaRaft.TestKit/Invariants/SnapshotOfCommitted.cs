@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Invariants;
 internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvariant
 {
     readonly PerNode<Past> _past = new();
-    Configuration? _founders;
+    Configuration? _initialMembers;
 
     public override string Name => "Snapshots Stand For What Is Committed";
 
@@ -17,8 +17,8 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
     {
         if (node.State is not { } state) return;
         _past[node].StartOver(state);
-        if (state.Snapshot is { } snapshot) Judge(node, "starts from", snapshot.Mark, cluster);
-        else _founders ??= state.Configurations.CommittedAt(LogIndex.Zero);
+        if (state.Snapshot is { } snapshot) Judge(node, "starts from", snapshot.Meta, cluster);
+        else _initialMembers ??= state.Configurations.CommittedAt(LogIndex.Zero);
     }
 
     public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
@@ -35,7 +35,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
                 JudgeInstalled(node, restore.Snapshot, cluster);
                 break;
             case SendSnapshotChunk send:
-                Judge(node, "sends", send.Message.Snapshot.Mark, cluster);
+                Judge(node, "sends", send.Message.Snapshot.Meta, cluster);
                 break;
         }
     }
@@ -48,7 +48,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
         if (!ReferenceEquals(past.State, state)) past.StartOver(state);
         if (state.Snapshot is { } snapshot && !ReferenceEquals(snapshot, past.Snapshot))
         {
-            Judge(node, "goes by", snapshot.Mark, cluster);
+            Judge(node, "goes by", snapshot.Meta, cluster);
             Holds(past.Snapshot is null || snapshot.Last.Index > past.Snapshot.Last.Index
                 || (past.IsCorrupt && snapshot.Last == past.Snapshot.Last), cluster,
                 $"{node} goes by a snapshot of {snapshot.Last}, and went by one of {past.Snapshot?.Last} before");
@@ -63,10 +63,10 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
         var past = _past[node];
         if (past.Directory == node.Disk.Snapshots.DirectoryVersion) return;
         past.Directory = node.Disk.Snapshots.DirectoryVersion;
-        foreach (var slot in node.Disk.Snapshots.Slots) Judge(node, "has on its disk", slot.Snapshot.Mark, cluster);
+        foreach (var slot in node.Disk.Snapshots.Slots) Judge(node, "has on its disk", slot.Snapshot.Meta, cluster);
     }
 
-    void JudgeTaken(NodeView node, SnapshotMark at, ClusterView cluster)
+    void JudgeTaken(NodeView node, SnapshotMeta at, ClusterView cluster)
     {
         Judge(node, "takes", at, cluster);
         var state = node.State!;
@@ -80,7 +80,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
 
     void JudgeInstalled(NodeView node, StoredSnapshot snapshot, ClusterView cluster)
     {
-        Judge(node, "installs", snapshot.Mark, cluster);
+        Judge(node, "installs", snapshot.Meta, cluster);
         var past = _past[node];
         past.Given = snapshot.Last.Index;
         var state = node.State!;
@@ -91,7 +91,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
             + $"{state.CommitIndex} only");
     }
 
-    void Judge(NodeView node, string does, SnapshotMark mark, ClusterView cluster)
+    void Judge(NodeView node, string does, SnapshotMeta mark, ClusterView cluster)
     {
         foreach (var each in cluster.Nodes) committed.Follow(each);
         if (!committed.Has(mark.Last) || mark.Last == EntryId.Zero)
@@ -101,7 +101,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
             return;
         }
 
-        var expected = committed.ChangeAt(mark.Last.Index)?.Configuration ?? _founders;
+        var expected = committed.ChangeAt(mark.Last.Index)?.Configuration ?? _initialMembers;
         Holds(expected is null || mark.Configuration.Equals(expected), cluster,
             $"{node} {does} a snapshot of {mark.Last} with the voters {mark.Configuration}; those that were committed "
             + $"there are {expected}");

@@ -161,7 +161,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <param name="version">Up to this one; null for the machine's newest.</param>
     /// <exception cref="StateMachineFailedException">A step threw, or the machine lacks that version.</exception>
     public void Upgrade(int? version = null) => Append(id => new AgreementEntry(id, Time,
-        Abilities.None with { Version = version ?? Machine.Definition.Versions.Newest }));
+        Capabilities.None with { Version = version ?? Machine.Definition.Versions.Newest }));
 
     /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
     /// <exception cref="InvalidOperationException">The machine takes no snapshots.</exception>
@@ -185,7 +185,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var (last, bytes) = (snapshot.Last, snapshot.Bytes);
         var next = new HostedMachine(_make, _codec);
         var reader = new SnapshotReader(
-            new StoredSnapshot(new SnapshotMark(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
+            new StoredSnapshot(new SnapshotMeta(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
             offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
         Wait(() => next.Run(replica => replica.Form is not null ? replica.Restore(reader, last)
             : throw new InvalidOperationException($"{typeof(T)} restores no snapshots. Register them with Snapshot.")));
@@ -232,19 +232,19 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 .Select(row => (TimerSection.FiringOf(row), TimerSection.DueOf(row) - _start.UtcTicks)))
             .OrderBy(next => next.Item2).ToList() is [var (firing, due), ..] ? (firing, new TimeSpan(due)) : null;
 
-    IEnumerable<(ActionPlace Place, TMessage Message)> Pending<TMessage>()
+    IEnumerable<(ActionOrdinal Place, TMessage Message)> Pending<TMessage>()
     {
         foreach (var row in View.Outbox.Rows.Scan())
         {
             if (ActionRows.MessageIn(row) is { State: Serialization.Proto.ActionState.Pending } stored
                 && _codec.Decode(ActionRows.PayloadOf(stored.Message)) is TMessage message)
-                yield return (ActionPlace.Of(row.Key), message);
+                yield return (ActionOrdinal.Of(row.Key), message);
         }
     }
 
-    bool IsBlocked(ActionPlace place) =>
+    bool IsBlocked(ActionOrdinal place) =>
         ActionRows.MessageIn(View.Outbox.Rows.Find(place.Key)) is { HasKey: true, Key: var key }
-        && View.Outbox.Rows.Scan().TakeWhile(row => ActionPlace.Of(row.Key) != place)
+        && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != place)
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
 
     object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);

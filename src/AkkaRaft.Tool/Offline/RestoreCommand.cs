@@ -34,16 +34,16 @@ public static class RestoreCommand
         async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings)
         {
             var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
-            var founders = named is null ? settings
+            var initialMembers = named is null ? settings
                 : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).WithAutoJoin(false);
             var path = result.GetRequiredValue(file).FullName;
             StderrLogger.Say($"makes the data of node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
-            await using var node = await RaftOfflineNode.Restore(system, founders, path);
+            await using var node = await RaftOfflineNode.Restore(system, initialMembers, path);
             StderrLogger.Say(named is null
-                ? $"Done. Restore each of {string.Join(", ", founders.Members.Select(member => member.Id))} from this "
+                ? $"Done. Restore each of {string.Join(", ", initialMembers.Members.Select(member => member.Id))} from this "
                     + $"file, and start the service with the cluster id {settings.ClusterId}."
-                : $"Done. When all of its nodes are restored, start each: {Start(app, founders)}");
+                : $"Done. When all of its nodes are restored, start each: {Start(app, initialMembers)}");
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "
                 + "name: nodes and clients would otherwise confuse the two clusters.");

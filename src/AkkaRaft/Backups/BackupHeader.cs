@@ -46,13 +46,13 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
 
     public RaftBackup Told(long fileBytes, string sha256) => new()
     {
-        FormatVersion = Snapshot.Mark.Moment.Format,
+        FormatVersion = Snapshot.Meta.Moment.Format,
         Cluster = Cluster,
         Group = Group,
         Node = Node,
         LastEntry = Snapshot.Last,
         LastEntryTime = LastTime,
-        Configuration = RaftConfiguration.Of(Snapshot.Last.Index, Snapshot.Mark.Configuration, Snapshot.Last.Index),
+        Configuration = RaftConfiguration.Of(Snapshot.Last.Index, Snapshot.Meta.Configuration, Snapshot.Last.Index),
         StateBytes = Snapshot.Length,
         MadeAt = MadeAt,
         LibraryVersion = Library,

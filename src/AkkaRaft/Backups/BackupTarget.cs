@@ -17,8 +17,8 @@ internal abstract class BackupTarget : IDisposable
     public abstract void Dispose();
 
     public static RaftBackupException NotWritten(string name, Exception cause) =>
-        new($"The backup could not be written to {name}: {FileTrouble.Words(cause)}. There is no new backup there. "
-            + $"{FileTrouble.KnownWayOut(cause) ?? "See to that."} Or name another place, and try again.",
+        new($"The backup could not be written to {name}: {FileErrors.Words(cause)}. There is no new backup there. "
+            + $"{FileErrors.KnownRemedy(cause) ?? "See to that."} Or name another place, and try again.",
             RaftBackupFailure.NotWritten, cause);
 }
 
@@ -103,7 +103,7 @@ internal sealed class BackupFileTarget : BackupTarget
         {
             // The older backup is gone: without this one there would be none.
             throw new RaftBackupException($"The backup {_path} is complete, but a power failure may restore the older "
-                + $"file that it replaced: {FileTrouble.Words(cause)}. Make another backup elsewhere.",
+                + $"file that it replaced: {FileErrors.Words(cause)}. Make another backup elsewhere.",
                 RaftBackupFailure.NotWritten, cause);
         }
         catch (IOException cause)

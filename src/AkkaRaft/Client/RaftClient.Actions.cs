@@ -72,7 +72,7 @@ public sealed partial class RaftClient
         CancellationToken cancellationToken = default) => List(ofOutbox: true, (row, _) =>
     {
         var message = ActionRows.MessageIn(row);
-        return new RaftOutboxMessage(OutboxSection.IdOf(ActionPlace.Of(row.Key), message),
+        return new RaftOutboxMessage(OutboxSection.IdOf(ActionOrdinal.Of(row.Key), message),
             (RaftActionState)message.State,
             TypeOf(message.Message), message.HasKey ? message.Key : null, EntryFormat.Time(message.TimeMs),
             message.Error.Length > 0 ? message.Error : null) { Json = JsonOf(message.Message) };

@@ -255,7 +255,7 @@ public sealed partial class RaftClient
             }
 
             if (_intake.Now + Settings.LeaderPollInterval >= until)
-                throw doubt ?? (Exception)ClientErrors.AnotherChangeUnderWay(now);
+                throw doubt ?? (Exception)ClientErrors.AnotherChangeInProgress(now);
             await Pause(cancellationToken).NoContext();
         }
     }

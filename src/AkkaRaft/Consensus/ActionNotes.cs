@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Consensus;
 
 /// <summary>Where an outbox message or a change was recorded: the entry, and the place in it.</summary>
-internal readonly record struct ActionPlace(long Index, int Ordinal) : IComparable<ActionPlace>
+internal readonly record struct ActionOrdinal(long Index, int Ordinal) : IComparable<ActionOrdinal>
 {
     public const int KeyBytes = 12;
 
@@ -22,10 +22,10 @@ internal readonly record struct ActionPlace(long Index, int Ordinal) : IComparab
     /// <summary>The lowest key above this place.</summary>
     public byte[] KeyAfter => [.. Key, 0];
 
-    public static ActionPlace Of(ReadOnlySpan<byte> key) =>
+    public static ActionOrdinal Of(ReadOnlySpan<byte> key) =>
         new(BinaryPrimitives.ReadInt64BigEndian(key), BinaryPrimitives.ReadInt32BigEndian(key[sizeof(long)..]));
 
-    public int CompareTo(ActionPlace other) => (Index, Ordinal).CompareTo((other.Index, other.Ordinal));
+    public int CompareTo(ActionOrdinal other) => (Index, Ordinal).CompareTo((other.Index, other.Ordinal));
 }
 
 /// <summary>
@@ -38,7 +38,7 @@ internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : Machi
 }
 
 /// <summary>An outbox message was delivered, or with an error has used up its attempts. The first one counts.</summary>
-internal sealed record DeliveryEnded(ActionPlace Message, Payload? Result, string? Error) : MachineNote
+internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, string? Error) : MachineNote
 {
     public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
 }
@@ -47,13 +47,13 @@ internal sealed record DeliveryEnded(ActionPlace Message, Payload? Result, strin
 /// From format 6: an attempt at an outbox message begins, and counts as lost; or its process has survived it, which
 /// clears the count.
 /// </summary>
-internal sealed record AttemptMarked(ActionPlace Message, bool Begins) : MachineNote
+internal sealed record AttemptMarked(ActionOrdinal Message, bool Begins) : MachineNote
 {
     public override int Size => 32;
 }
 
 /// <summary>Retention is the leader's decision, so that all replicas keep the same changes.</summary>
-internal sealed record FeedTrimmed(string Feed, ActionPlace Through) : MachineNote
+internal sealed record FeedTrimmed(string Feed, ActionOrdinal Through) : MachineNote
 {
     public override int Size => Encoding.UTF8.GetByteCount(Feed) + 32;
 }

@@ -23,11 +23,11 @@ internal sealed record CoreOptions
     /// <summary>More time between two ticks means that the process stood still (B91).</summary>
     public TimeSpan PauseThreshold => ElectionTimeoutMin / 2;
 
-    /// <summary>A leader without work for so long rests (<see cref="Resting"/>); null for never.</summary>
-    public TimeSpan? RestAfter { get; init; }
+    /// <summary>A leader without work for so long rests (<see cref="Quiescence"/>); null for never.</summary>
+    public TimeSpan? QuiesceAfter { get; init; }
 
     /// <summary>After so long without a pulse a resting node has ticks again.</summary>
-    public TimeSpan PulsePatience => ElectionTimeoutMin / 2;
+    public TimeSpan CoalescedTimeout => ElectionTimeoutMin / 2;
 
     /// <summary>Ticks come at least as often as this.</summary>
     public TimeSpan LongestTickInterval => HeartbeatInterval / 2;

@@ -41,7 +41,7 @@ internal sealed record CompactLog(EntryId UpTo) : Effect;
 /// Take a snapshot after all that the state machine was given so far, and store it (Raft 7). Then say
 /// <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
 /// </summary>
-internal sealed record TakeSnapshot(SnapshotMark At) : Effect;
+internal sealed record TakeSnapshot(SnapshotMeta At) : Effect;
 
 /// <summary>The store may delete all snapshots but those that end here.</summary>
 internal sealed record RetainSnapshots(IReadOnlyList<EntryId> Kept) : Effect;

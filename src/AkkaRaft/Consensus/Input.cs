@@ -25,7 +25,7 @@ internal readonly record struct Proposal(long ProposalId, Payload? Command)
 
     public SessionRequest? Session { get; init; }
 
-    public Abilities? Agreement { get; init; }
+    public Capabilities? Agreement { get; init; }
 
     public MachineNote? Note { get; init; }
 }
@@ -66,7 +66,7 @@ internal sealed record MachineChanged(RaftMachineCondition Condition) : Input;
 internal sealed record SnapshotStored(StoredSnapshot Snapshot) : Input;
 
 /// <summary>Answers <see cref="TakeSnapshot"/>: it could not be taken or stored.</summary>
-internal sealed record SnapshotNotStored(SnapshotMark At) : Input;
+internal sealed record SnapshotNotStored(SnapshotMeta At) : Input;
 
 /// <summary>
 /// Asks for a durable snapshot that covers this index, which is applied. Ends with <see cref="SnapshotRequestEnded"/>.
@@ -127,7 +127,7 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 /// </summary>
 internal sealed record Bootstrap(Configuration Configuration, Term Term) : Input;
 
-internal sealed record FounderSeen(NodeId Node, StorageId Storage) : Input;
+internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input;
 
 /// <summary>A node with data spoke that was not bootstrapped with this node's initial members.</summary>
 internal sealed record ClusterHeard : Input;
@@ -135,12 +135,12 @@ internal sealed record ClusterHeard : Input;
 internal sealed record ReadsFormat(NodeId Node, int Newest) : Input;
 
 /// <summary>
-/// What other processes last said of peers that rest (<see cref="Resting"/>), and when this process last worked.
+/// What other processes last said of peers that rest (<see cref="Quiescence"/>), and when this process last worked.
 /// </summary>
-internal sealed record PulsesHeard(TimeSpan RanUntil, IReadOnlyList<PeerPulse> Peers) : Input;
+internal sealed record HeartbeatsHeard(TimeSpan RanUntil, IReadOnlyList<PeerHeartbeat> Peers) : Input;
 
 /// <summary>This came, and was sent at that time by the sender's monotonic clock.</summary>
-internal readonly record struct PeerPulse(NodeId Node, Arrival Arrival, TimeSpan SentAt);
+internal readonly record struct PeerHeartbeat(NodeId Node, Arrival Arrival, TimeSpan SentAt);
 
 /// <summary>A peer sent something that is no message of Raft.</summary>
 internal sealed record PeerSpoke(NodeId Node) : Input;

@@ -52,7 +52,7 @@ internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Com
 /// All members can do this: entries may need it from here on. Nothing takes it back, or one member that is down would
 /// stop all writes.
 /// </summary>
-internal sealed record AgreementEntry(EntryId Id, DateTimeOffset Time, Abilities Gained) : LogEntry(Id, Time)
+internal sealed record AgreementEntry(EntryId Id, DateTimeOffset Time, Capabilities Gained) : LogEntry(Id, Time)
 {
     protected override int OwnSize => Gained.Size;
 }

@@ -18,7 +18,7 @@ internal sealed class NodeState
         Log = new RaftLog(recovered.Base, recovered.Entries);
         Snapshot = recovered.Snapshot;
         if (recovered.Floor is { } floor) Repair = new RepairState(floor, recovered.RepairId);
-        var mark = Snapshot?.Mark ?? new SnapshotMark(EntryId.Zero, recovered.FirstConfiguration);
+        var mark = Snapshot?.Meta ?? new SnapshotMeta(EntryId.Zero, recovered.FirstConfiguration);
         Invariant.Holds(recovered.Base.Index <= mark.Last.Index && Log.Matches(mark.Last));
         // What the snapshot covers is committed, and the state machine has it.
         CommitIndex = Applying = Applied = LastSnapshotTry = mark.Last.Index;
@@ -45,7 +45,7 @@ internal sealed class NodeState
     public StorageId? Storage { get; }
 
     /// <summary>Founders' storages that this node met before the log named any.</summary>
-    public SortedDictionary<NodeId, StorageId> MetFounders { get; } = [];
+    public SortedDictionary<NodeId, StorageId> MetInitialMembers { get; } = [];
 
     /// <summary>See <see cref="Bootstrapping"/>.</summary>
     public bool HasHeardOfCluster { get; set; }
@@ -87,7 +87,7 @@ internal sealed class NodeState
 
     /// <summary>For an entry in the log, or for the log's base if the snapshot ends there.</summary>
     public LogMoment MomentOf(LogIndex index) =>
-        index > Log.Base.Index ? Log[index].Moment : Snapshot?.Mark.Moment ?? LogMoment.First;
+        index > Log.Base.Index ? Log[index].Moment : Snapshot?.Meta.Moment ?? LogMoment.First;
 
     public Configuration Configuration => Configurations.Effective;
 
@@ -173,7 +173,7 @@ internal sealed class NodeState
     /// <summary>Set while <see cref="Snapshot"/> is corrupt on disk: when to take one in its place.</summary>
     public TimeSpan? ReplaceSnapshotAt { get; set; }
 
-    public SnapshotMark? Taking { get; set; }
+    public SnapshotMeta? Taking { get; set; }
 
     public WriteBuffers Buffers => field ??= new WriteBuffers(Options);
 
@@ -240,7 +240,7 @@ internal sealed class NodeState
     /// <summary>No rule reads it.</summary>
     public CampaignRecord? LastCampaign { get; set; }
 
-    public RestState Rest { get; } = new();
+    public QuiescenceState Quiescence { get; } = new();
 
     // ----- Leader -----
 

@@ -19,7 +19,7 @@ internal sealed class RaftCore
     public void Step(Instant now, Input input, Effects effects)
     {
         _node.Now = now;
-        if (input is not (Tick or PulsesHeard)) Timeouts.OnInput(_node, effects);
+        if (input is not (Tick or HeartbeatsHeard)) Timeouts.OnInput(_node, effects);
         switch (input)
         {
             case RaftMessage message:
@@ -88,7 +88,7 @@ internal sealed class RaftCore
             case ChangeMembership change:
                 Membership.OnRequest(_node, change, effects);
                 break;
-            case FounderSeen met:
+            case InitialMemberSeen met:
                 MemberStorages.OnMet(_node, met);
                 break;
             case ClusterHeard:
@@ -100,11 +100,11 @@ internal sealed class RaftCore
             case ReadsFormat told:
                 FormatSwitch.OnTold(_node, told, effects);
                 break;
-            case PulsesHeard heard:
-                Resting.OnPulses(_node, heard);
+            case HeartbeatsHeard heard:
+                Quiescence.OnHeartbeats(_node, heard);
                 break;
             case PeerSpoke spoke:
-                Resting.OnSpoke(_node, spoke.Node);
+                Quiescence.OnSpoke(_node, spoke.Node);
                 break;
             case AnnounceCommit:
                 if (_node.Role == RaftRole.Leader) LeaderReplication.SendReadRound(_node, effects);
@@ -116,7 +116,7 @@ internal sealed class RaftCore
         }
 
         Repairing.Settle(_node, effects);
-        Resting.Settle(_node);
+        Quiescence.Settle(_node);
         if (_node.TermAndVote.NextWrite() is { } changed) effects.Add(changed);
     }
 
@@ -124,7 +124,7 @@ internal sealed class RaftCore
     void Receive(RaftMessage message, Arrival arrival, Effects effects)
     {
         _node.Arrival = arrival;
-        if (_node.Rest.IsResting) Resting.OnSpoke(_node, message.From);
+        if (_node.Quiescence.IsQuiescent) Quiescence.OnSpoke(_node, message.From);
         // A pre-vote changes nothing at the voter, whatever its term (thesis 9.6; B17). Neither does an election under
         // a living leader (thesis 4.2.3): a node that comes back with a high term must not depose it (B23). Unless the
         // leader asked for it (thesis 3.10).

@@ -9,8 +9,8 @@ namespace AkkaRaft.Dispatch;
 internal static class DiskWait
 {
     /// <summary>Right before the call that may wait.</summary>
-    public static void Begin() => FewThreads.BeginWait();
+    public static void Begin() => WorkerPool.BeginWait();
 
     /// <summary>Right after it, whatever came of it.</summary>
-    public static void End() => FewThreads.EndWait();
+    public static void End() => WorkerPool.EndWait();
 }

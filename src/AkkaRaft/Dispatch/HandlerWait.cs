@@ -17,7 +17,7 @@ internal sealed class HandlerWait
     /// <summary>Right before the handlers.</summary>
     public void Begin()
     {
-        FewThreads.BeginWait(isShort: _quick == QuickInARow);
+        WorkerPool.BeginWait(isShort: _quick == QuickInARow);
         _begun = TimeProvider.System.GetTimestamp();
     }
 
@@ -25,6 +25,6 @@ internal sealed class HandlerWait
     public void End()
     {
         _quick = TimeProvider.System.GetElapsedTime(_begun) < Quick ? Math.Min(_quick + 1, QuickInARow) : 0;
-        FewThreads.EndWait();
+        WorkerPool.EndWait();
     }
 }

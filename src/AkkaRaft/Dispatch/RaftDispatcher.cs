@@ -13,7 +13,7 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
 {
     public const string Id = "akka.actor.raft-dispatcher";
 
-    readonly FewThreadsDispatcher _dispatcher;
+    readonly WorkerPoolDispatcher _dispatcher;
 
     public RaftDispatcher(Config config, IDispatcherPrerequisites prerequisites)
         : base(config, prerequisites)
@@ -22,9 +22,9 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
         if (threads < 1)
             throw new ConfigurationException($"{id}.threads = {threads}: without a thread none of its actors would "
                 + "ever run. At least 1; 16 by default.");
-        var factory = new FewThreadsFactory(threads, config.GetTimeSpan("patience", TimeSpan.FromMilliseconds(1)),
+        var factory = new WorkerPoolFactory(threads, config.GetTimeSpan("patience", TimeSpan.FromMilliseconds(1)),
             prerequisites.Scheduler.Advanced);
-        _dispatcher = new FewThreadsDispatcher(this, id, config.GetInt("throughput"), factory,
+        _dispatcher = new WorkerPoolDispatcher(this, id, config.GetInt("throughput"), factory,
             config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1)));
     }
 
@@ -36,25 +36,25 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
 
     /// <summary>The threads on which actors of this dispatcher run now; null if it is of another kind, or has had no
     /// actor yet.</summary>
-    public static FewThreads? ThreadsOf(MessageDispatcher dispatcher) =>
-        (dispatcher as FewThreadsDispatcher)?.Factory.Latest;
+    public static WorkerPool? ThreadsOf(MessageDispatcher dispatcher) =>
+        (dispatcher as WorkerPoolDispatcher)?.Factory.Latest;
 
-    sealed class FewThreadsDispatcher(MessageDispatcherConfigurator configurator, string id, int throughput,
-        FewThreadsFactory factory, TimeSpan shutdownTimeout)
+    sealed class WorkerPoolDispatcher(MessageDispatcherConfigurator configurator, string id, int throughput,
+        WorkerPoolFactory factory, TimeSpan shutdownTimeout)
         : Dispatcher(configurator, id, throughput, null, factory, shutdownTimeout)
     {
-        public FewThreadsFactory Factory => factory;
+        public WorkerPoolFactory Factory => factory;
     }
 
     // Akka asks for new threads after a time without actors.
-    sealed class FewThreadsFactory(int threads, TimeSpan patience, IAdvancedScheduler scheduler)
+    sealed class WorkerPoolFactory(int threads, TimeSpan patience, IAdvancedScheduler scheduler)
         : ExecutorServiceFactory
     {
-        public FewThreads? Latest { get; private set; }
+        public WorkerPool? Latest { get; private set; }
 
         public override ExecutorService Produce(string id)
         {
-            Latest = new FewThreads(id, threads, patience);
+            Latest = new WorkerPool(id, threads, patience);
             Latest.LookWith(scheduler);
             return Latest;
         }

@@ -279,7 +279,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         void Begin(TimeSpan seenAt)
         {
             _claim.Begin(_kind, seenAt, isEmpty: LastSequenceNr == 0);
-            var lookout = JournalLookout.Props(_kind, PersistenceId, JournalPluginId, _claim);
+            var lookout = JournalMonitor.Props(_kind, PersistenceId, JournalPluginId, _claim);
             Context.ActorOf(lookout.WithDispatcher(Context.Props.Dispatcher), "lookout");
             Context.Parent.Tell(found, Self);
         }

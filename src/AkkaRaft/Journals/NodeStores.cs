@@ -18,7 +18,7 @@ internal sealed class NodeStores : IDisposable
         SnapshotStore = snapshots is null
             ? null
             : Storage.SnapshotStore.Props(settings.ClusterId, settings.GroupId, settings.NodeId, snapshots);
-        SnapshotPlace = snapshots?.Place ?? "";
+        SnapshotPath = snapshots?.Place ?? "";
         HasSnapshotFiles = snapshots?.Folder is not null;
         Place = folder is null ? $"journal plug-in {settings.JournalPluginId}" : $"data folder {folder.Folder}";
     }
@@ -30,7 +30,7 @@ internal sealed class NodeStores : IDisposable
     /// <summary>Null if no snapshot store is configured.</summary>
     public Props? SnapshotStore { get; }
 
-    public string SnapshotPlace { get; }
+    public string SnapshotPath { get; }
 
     public bool HasSnapshotFiles { get; }
 
@@ -105,7 +105,7 @@ internal sealed class NodeStores : IDisposable
             Folder = files,
             TablesOnDisk = settings.TableStore == RaftTableStore.Disk,
             Place = folder is not null && plugin == folder.SnapshotPluginId
-                ? folder.SnapshotPlace
+                ? folder.SnapshotPath
                 : $"snapshot-store plug-in {plugin}",
             RowBytes = settings.SnapshotStoreChunkBytes,
             WriteRate = settings.SnapshotWriteRate,

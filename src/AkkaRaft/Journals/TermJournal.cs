@@ -111,7 +111,7 @@ internal sealed class TermJournal : NodeJournal
             if (copy is null && (_isEndMissing || _identity is null))
                 throw (Exception?)missing.Cause ?? fault?.Cause as ReadErrorException
                     ?? (Exception)new JournalRefusedException($"term and vote are lost: {missing.What}",
-                        WaysOut.OfLostEnd);
+                        Remedies.OfLostEnd);
             fault = NodeFault.Of(JournalKind.Term, missing);
         }
 
@@ -261,7 +261,7 @@ internal sealed class TermJournal : NodeJournal
     {
         if (_file is null && _basis is not null)
             throw new JournalRefusedException("it was moved out of its data folder, which has its second copy",
-                WaysOut.OfLostEnd);
+                Remedies.OfLostEnd);
         try
         {
             var copy = _file?.Read();

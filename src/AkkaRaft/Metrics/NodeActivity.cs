@@ -7,7 +7,7 @@ namespace AkkaRaft.Metrics;
 /// </summary>
 internal sealed class NodeActivity
 {
-    const int MaxHappenings = 100;
+    const int MaxEvents = 100;
     const int MaxTextLength = 400;
 
     // With all else, the answer must fit into the smallest frame.
@@ -15,7 +15,7 @@ internal sealed class NodeActivity
 
     static readonly TimeSpan Together = TimeSpan.FromSeconds(1);
 
-    readonly List<RaftHappening> _happenings = [];
+    readonly List<RaftHappening> _events = [];
 
     // By the number of what goes on and on, such as a node that nobody votes for.
     readonly Dictionary<long, (string Text, DateTimeOffset Since, int Times)> _repeated = [];
@@ -44,10 +44,10 @@ internal sealed class NodeActivity
 
     public void Note(RaftEvent happened)
     {
-        if (HappeningText.Of(happened) is not var (kind, text)) return;
+        if (EventText.Of(happened) is not var (kind, text)) return;
         text = Cut(text);
-        var place = _happenings.FindLastIndex(happening => happening.Kind == kind);
-        if (place >= 0 && TextOf(_happenings[place]) == text) Repeat(place, happened.At);
+        var place = _events.FindLastIndex(happening => happening.Kind == kind);
+        if (place >= 0 && TextOf(_events[place]) == text) Repeat(place, happened.At);
         else Add(new RaftHappening(0, happened.At, kind, text)
         {
             Leader = (happened as LeaderChanged)?.Leader,
@@ -64,11 +64,11 @@ internal sealed class NodeActivity
             ref var told = ref _told[outcome];
             if (_ended[outcome] == told.Told) continue;
             var place = now - told.Since < Together
-                ? _happenings.FindLastIndex(happening => happening.Number == _told[outcome].Number)
+                ? _events.FindLastIndex(happening => happening.Number == _told[outcome].Number)
                 : -1;
             if (place < 0) told = (_lastNumber + 1, now, told.Told, 0);
             told.Told = _ended[outcome];
-            var text = HappeningText.Of((ClientOutcome)outcome, told.Told - told.Before);
+            var text = EventText.Of((ClientOutcome)outcome, told.Told - told.Before);
             if (place < 0) Add(new RaftHappening(0, now, RaftHappeningKind.Request, text));
             else Replace(place, text);
         }
@@ -80,7 +80,7 @@ internal sealed class NodeActivity
         var started = _started ?? now;
         return new RaftActivity(node, InMilliseconds(started.Utc), now.Monotonic - started.Monotonic)
         {
-            Happenings = [.. _happenings],
+            Happenings = [.. _events],
             Traffic = new RaftTraffic
             {
                 Committed = _committed,
@@ -94,9 +94,9 @@ internal sealed class NodeActivity
     /// <summary>Gives it the next number.</summary>
     void Add(RaftHappening happening)
     {
-        _happenings.Add(happening with { Number = ++_lastNumber, At = InMilliseconds(happening.At) });
+        _events.Add(happening with { Number = ++_lastNumber, At = InMilliseconds(happening.At) });
         _textBytes += Encoding.UTF8.GetByteCount(happening.Text);
-        while (_happenings.Count > MaxHappenings || _textBytes > MaxTextBytes) Forget();
+        while (_events.Count > MaxEvents || _textBytes > MaxTextBytes) Forget();
     }
 
     string TextOf(RaftHappening happening) =>
@@ -104,15 +104,15 @@ internal sealed class NodeActivity
 
     void Repeat(int place, DateTimeOffset at)
     {
-        var happening = _happenings[place];
+        var happening = _events[place];
         var (text, since, times) = _repeated.GetValueOrDefault(happening.Number, (happening.Text, happening.At, 1));
         _repeated[happening.Number] = (text, since, ++times);
         Replace(place, string.Create(CultureInfo.InvariantCulture,
             $"{text} This has happened {times} times since {since.UtcDateTime:HH:mm:ss} UTC."));
         // It is the newest now.
-        happening = _happenings[place] with { At = InMilliseconds(at) };
-        _happenings.RemoveAt(place);
-        _happenings.Add(happening);
+        happening = _events[place] with { At = InMilliseconds(at) };
+        _events.RemoveAt(place);
+        _events.Add(happening);
     }
 
     static string Cut(string text) =>
@@ -121,17 +121,17 @@ internal sealed class NodeActivity
     // So a flood of one kind leaves the few others.
     void Forget()
     {
-        var most = _happenings.CountBy(happening => happening.Kind).MaxBy(kind => kind.Value).Key;
-        var place = _happenings.FindIndex(happening => happening.Kind == most);
-        _textBytes -= Encoding.UTF8.GetByteCount(_happenings[place].Text);
-        _repeated.Remove(_happenings[place].Number);
-        _happenings.RemoveAt(place);
+        var most = _events.CountBy(happening => happening.Kind).MaxBy(kind => kind.Value).Key;
+        var place = _events.FindIndex(happening => happening.Kind == most);
+        _textBytes -= Encoding.UTF8.GetByteCount(_events[place].Text);
+        _repeated.Remove(_events[place].Number);
+        _events.RemoveAt(place);
     }
 
     void Replace(int place, string text)
     {
-        _textBytes += Encoding.UTF8.GetByteCount(text) - Encoding.UTF8.GetByteCount(_happenings[place].Text);
-        _happenings[place] = _happenings[place] with { Text = text };
+        _textBytes += Encoding.UTF8.GetByteCount(text) - Encoding.UTF8.GetByteCount(_events[place].Text);
+        _events[place] = _events[place] with { Text = text };
     }
 
     static DateTimeOffset InMilliseconds(DateTimeOffset time) =>

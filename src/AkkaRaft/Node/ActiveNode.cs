@@ -34,8 +34,8 @@ internal sealed class ActiveNode
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
-                RestAfter = options.Pulses is null ? null : settings.RestAfter,
-                MaxFormat = Math.Min(settings.MaxFormat, options.Reads),
+                QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
+                MaxFormat = Math.Min(settings.MaxFormat, options.HighestFormat),
                 ClusterHash = System.IO.Hashing.XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(settings.ClusterId.Value)),
             },
             ready.Recovered with
@@ -47,15 +47,15 @@ internal sealed class ActiveNode
         ready = ready with { Recovered = ready.Recovered with { Entries = [] } };
         (ReadySince, OpenedWith) = (State.Now.Monotonic, State.Log.Durable);
         Agreement = new Agreement(context.Id, ready.Admitted) { Agreed = ready.Agreed };
-        Admission = new PeerAdmission(ready.Identity, options.DataPlace) { History = ready.History };
+        Admission = new PeerAdmission(ready.Identity, options.DataPath) { History = ready.History };
         Peers = new PeerLinks(ready.Identity, Admission, context.Address, context.Incarnation, settings, options.NodeAt,
             context.Log, context.Publish)
         {
             Bundler = context.Bundler,
             Hints = context.Hints,
-            Abilities = Agreement.Mine,
-            Reads = options.Reads,
-            IsNews = Notices.Of(context.System).IsNew,
+            Capabilities = Agreement.Mine,
+            HighestFormat = options.HighestFormat,
+            IsFirstNotice = Notices.Of(context.System).IsNew,
             Reconnect = options.Reconnect,
             ReconnectAfter = options.ReconnectAfter,
         };
@@ -91,7 +91,7 @@ internal sealed class ActiveNode
         Backups = new BackupTraffic(context, this);
         Transfers = new TransferRequests(context, this);
         Members = new MembershipRequests(context, this);
-        Quiescence = new Quiescence(context, this);
+        Quiescence = new QuiescenceDriver(context, this);
         AutoJoin = new AutoJoin(context, this, ready);
     }
 
@@ -128,7 +128,7 @@ internal sealed class ActiveNode
 
     public MembershipRequests Members { get; }
 
-    public Quiescence Quiescence { get; }
+    public QuiescenceDriver Quiescence { get; }
 
     public AutoJoin AutoJoin { get; }
 
@@ -167,7 +167,7 @@ internal sealed class ActiveNode
     public LeaderReply LeaderReply => new(_context.Id, Leader)
     {
         Members = [.. State.Configuration.Members.Select(member =>
-            new RaftMember(member.Id, Peers.PlaceOf(member.Id) ?? member.Address))],
+            new RaftMember(member.Id, Peers.HostAndPortOf(member.Id) ?? member.Address))],
     };
 
     TimeSpan Now => _context.Now.Monotonic;
@@ -182,9 +182,9 @@ internal sealed class ActiveNode
         if (ready.Recovered.Floor is not null) FromPeers.Keep(ready.Basis!.Value.History);
         FromPeers.FollowConfiguration();
         AutoJoin.Begin();
-        _context.News.Joined(State);
+        _context.MembershipEvents.Joined(State);
         _context.Options.Observer?.Joined(_core);
-        Peers.GreetAll(ReadySince, _context.Self);
+        Peers.SendHandshakes(ReadySince, _context.Self);
         Quiescence.Begin();
     }
 
@@ -212,7 +212,7 @@ internal sealed class ActiveNode
         AutoJoin.OnTick();
         Backups.OnTick();
         Clients.WatchClients();
-        _context.News.TellFormat(State);
+        _context.MembershipEvents.TellFormat(State);
         _context.Repairs.KeepBasis(State, Admission.OwnHistory ?? 0);
         Upgrades.Agree();
         _large.OnTick();
@@ -362,7 +362,7 @@ internal sealed class ActiveNode
         _core.Step(_context.Now, input, _effects);
         _context.Metrics.Stepped(State);
         _context.Traced.Committed(State.CommitIndex);
-        Quiescence.TellRest();
+        Quiescence.ReportQuiescence();
         _context.Options.Observer?.Stepped(_core, input, _effects.All);
         FromPeers.FollowConfiguration();
         foreach (var effect in _effects.All)
@@ -372,7 +372,7 @@ internal sealed class ActiveNode
 
         _effects.Clear();
         _context.Machine.RunQueries();
-        _context.News.TellConfiguration(State);
+        _context.MembershipEvents.TellConfiguration(State);
     }
 
     // Another process may have gone on as this node.

@@ -110,14 +110,14 @@ internal sealed class MachineDriver(NodeContext context)
         _queries.Clear();
     }
 
-    public void Capture(SnapshotMark at) => Send(new CaptureSnapshot(at));
+    public void Capture(SnapshotMeta at) => Send(new CaptureSnapshot(at));
 
     /// <param name="snapshot">What to restore.</param>
     /// <param name="coming">The transfer, if the snapshot is still being received.</param>
     public void Restore(StoredSnapshot snapshot, TransferId? coming = null)
     {
         Store.Tell(new BeginReading(snapshot, Machine, coming));
-        Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPlace));
+        Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath));
     }
 
     /// <summary>Another machine takes this one's place, and begins without entries.</summary>

@@ -32,7 +32,7 @@ internal sealed class NodeContext
         Traced = new TracedCommands(Settings, () => Now);
         Connections = new ClientConnections(Settings.MaxInflightAnswerBytes, Settings.AppendMaxBytes,
             2 * Settings.MaxPendingReads);
-        News = new MembershipNews(this);
+        MembershipEvents = new MembershipEvents(this);
         StartedAt = Now;
     }
 
@@ -74,14 +74,14 @@ internal sealed class NodeContext
 
     public PeerMemory Memory { get; } = new();
 
-    public MembershipNews News { get; }
+    public MembershipEvents MembershipEvents { get; }
 
     public ClientConnections Connections { get; }
 
     public LeaderSubscribers Askers { get; } = new();
 
     /// <summary>Outbox attempts canceled by a loss of leadership, not a crash; reported to the next leader.</summary>
-    public SortedSet<ActionPlace> SurvivedAttempts { get; } = [];
+    public SortedSet<ActionOrdinal> SurvivedAttempts { get; } = [];
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
     public string? SnapshotTrouble { get; set; }

@@ -3,7 +3,7 @@ using AkkaRaft.Diagnostics;
 namespace AkkaRaft.Node;
 
 /// <summary>What a node says of itself, in any state. The active node is null unless it takes part.</summary>
-internal sealed class NodeReports(NodeContext context, JournalTrouble trouble)
+internal sealed class NodeReports(NodeContext context, JournalOutage trouble)
 {
     public RaftStatus Status(RaftRole role, ActiveNode? node)
     {
@@ -28,7 +28,7 @@ internal sealed class NodeReports(NodeContext context, JournalTrouble trouble)
             Repair = status.Repair with
             {
                 Faults = repairs.Faults,
-                LastFault = repairs.LastFault is { } fault ? JournalTrouble.Describe($"{fault}", null) : null,
+                LastFault = repairs.LastFault is { } fault ? JournalOutage.Describe($"{fault}", null) : null,
             },
         };
     }

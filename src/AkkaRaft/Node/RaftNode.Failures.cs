@@ -31,21 +31,21 @@ internal sealed partial class RaftNode
         if (kind is FaultType.Corrupt or FaultType.ReadError && _active is { State.Log: var log })
             _repairs.Remember(log);
         var now = Now.Monotonic;
-        var told = JournalTrouble.Describe(what, cause);
+        var told = JournalOutage.Describe(what, cause);
         var failingFor = _trouble.Failed(told, now, _active?.ReadySince);
         _context.Metrics.Stall.Failed(now);
         _context.Publish(new Events.JournalFailed(what, cause, _trouble.Failures, _settings.JournalMaxRestarts));
 
         if (Decide(fault, hasState: false, _trouble.Failures - 1) == Recovery.Stop)
         {
-            if (StorageFailure.WayOut(cause) is { } way)
+            if (StorageFailure.Remedy(cause) is { } way)
                 return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
                     $"Node \"{_settings.NodeId}\" stops: {told.TrimEnd('.')}. {way}", cause));
             return BeginStopping(new RaftNodeException(RaftNodeFailure.JournalFailed,
                 $"Node \"{_settings.NodeId}\" stops: its journal failed {_trouble.Failures} times in a row ({told}). "
-                + $"What it acknowledged is in {_options.DataPlace} and at its peers. Fix the storage (disk full? "
+                + $"What it acknowledged is in {_options.DataPath} and at its peers. Fix the storage (disk full? "
                 + "database down?) and restart the node. If the stored data itself is corrupt: "
-                + SnapshotErrors.WaysOut, cause));
+                + SnapshotErrors.Remedies, cause));
         }
 
         if (failingFor == TimeSpan.Zero)

@@ -11,7 +11,7 @@ internal sealed record NodeData(Startup? Startup)
     public static readonly NodeData Idle = new(Startup: null);
 
     public static NodeData Starting(RaftNodeOptions options, RecoveredLog? remembered = null, int failures = 0) =>
-        new(new Startup(options.Settings, options.Address, options.DataPlace, options.SnapshotStore is not null,
+        new(new Startup(options.Settings, options.Address, options.DataPath, options.SnapshotStore is not null,
             options.Entropy)
             { Claim = options.Claim, Codec = options.Codec, Remembered = remembered, Failures = failures });
 }
@@ -121,8 +121,8 @@ internal sealed partial class RaftNode
         // After a failure, TellWhenJournalsWork says so.
         if (!_trouble.IsOn)
             _log.Info("ready: node {0} at {1}, {2}, last index {3}, term {4}", found.Node, found.Address,
-                _options.DataPlace, found.LastEntry.Index, found.Term);
-        _context.News.TellOfMembership(state);
+                _options.DataPath, found.LastEntry.Index, found.Term);
+        _context.MembershipEvents.TellOfMembership(state);
         if (!ready.TakesSnapshots && !_trouble.IsOn)
             _log.Info("node {0}: its state machine takes no snapshots, so that its log only grows", _settings.NodeId);
         _context.Publish(new Events.RoleChanged(RaftRole.Recovering, state.Role, found.Term, "its journals are read"));

@@ -22,7 +22,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     readonly NodeContext _context;
     readonly NodeChildren _children;
     readonly NodeRepairs _repairs;
-    readonly JournalTrouble _trouble;
+    readonly JournalOutage _trouble;
     readonly NodeReports _reports;
 
     // Null while the node recovers or stops.
@@ -33,7 +33,7 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         (_options, _settings) = (options, options.Settings);
         _context = new NodeContext(options, Context, this, _log);
         (_children, _repairs) = (_context.Children, _context.Repairs);
-        _trouble = new JournalTrouble(_settings);
+        _trouble = new JournalOutage(_settings);
         _reports = new NodeReports(_context, _trouble);
         options.Activity.Started(_context.StartedAt);
 
@@ -80,19 +80,19 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
     {
         if (_active is not { } node) throw new RaftInvariantException($"a {StateName} takes no part in its group");
         if (e.FsmEvent is Tick && node.Quiescence.SkipsTick) return Stay();
-        if (node.Quiescence.Rests || e.FsmEvent is Tick) node.Quiescence.HearPulses();
+        if (node.Quiescence.Rests || e.FsmEvent is Tick) node.Quiescence.HearHeartbeats();
         switch (e.FsmEvent)
         {
             case Tick:
                 node.OnTick();
                 TellWhenJournalsWork(node);
                 break;
-            case Greeting greeting when node.FromPeers.WhyLeftBehind(greeting.Header) is { } why:
+            case Handshake handshake when node.FromPeers.WhyLeftBehind(handshake.Header) is { } why:
                 // The sender then logs why.
-                node.Peers.TellHistory(greeting.Header, Now.Monotonic, Self);
+                node.Peers.TellHistory(handshake.Header, Now.Monotonic, Self);
                 return BeginStopping(why);
-            case Greeting greeting:
-                if (node.FromPeers.OnGreeting(greeting) is { } missing)
+            case Handshake handshake:
+                if (node.FromPeers.OnHandshake(handshake) is { } missing)
                     return StartOver(new NodeFault(JournalKind.Log, FaultType.Transient, missing));
                 break;
             case IdentityRefused refused:

@@ -25,7 +25,7 @@ internal sealed record RaftNodeOptions
 
     public bool HasSnapshotFiles { get; init; }
 
-    public string SnapshotPlace { get; init; } = "";
+    public string SnapshotPath { get; init; } = "";
 
     public required IPayloadCodec Codec { get; init; }
 
@@ -70,10 +70,10 @@ internal sealed record RaftNodeOptions
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Null for a node that never rests.</summary>
-    public PulseBook? Pulses { get; init; }
+    public HeartbeatCoalescer? Heartbeats { get; init; }
 
     /// <summary>The newest format that the node says it reads.</summary>
-    public int Reads { get; init; } = Formats.Newest;
+    public int HighestFormat { get; init; } = Formats.Newest;
 
-    public required string DataPlace { get; init; }
+    public required string DataPath { get; init; }
 }

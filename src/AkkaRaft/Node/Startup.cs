@@ -31,7 +31,7 @@ internal abstract record StartupStep
         public LogIndex Obsolete { get; init; }
 
         /// <summary>From the snapshot.</summary>
-        public Abilities? Agreed { get; init; }
+        public Capabilities? Agreed { get; init; }
 
         /// <summary>Null if the node cannot repair itself yet.</summary>
         public RepairBasis? Basis { get; init; }
@@ -59,7 +59,7 @@ internal abstract record StartupStep
 /// Decides at a start: a new node, a known one, or storage that must not be used. A node that lost its vote or its log
 /// is not the same voter: it could undo what a majority agreed on.
 /// </summary>
-internal sealed class Startup(RaftSettings settings, string address, string dataPlace, bool hasSnapshots,
+internal sealed class Startup(RaftSettings settings, string address, string dataPath, bool hasSnapshots,
     Func<ulong> entropy)
 {
     TermJournalRecovered? _term;
@@ -71,7 +71,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     LogIndex _obsolete;
     bool _logIsRight;
     bool _machineIsRight;
-    Abilities? _agreed;
+    Capabilities? _agreed;
     bool _restarting;
     bool _restoring;
     NodeIdentity? _identity;
@@ -180,7 +180,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             var last = RecoveredLog.Of(_snapshots.Newest, log.Base, log.Entries)!.Last;
             return hasPeers || term.Floor is not { } floor || floor.IsReachedBy(last) ? null
                 : throw Refuse($"its repair was interrupted: it may have acknowledged {floor}, its log ends at {last}, "
-                    + "and no other node votes", WaysOut.OfCorruption);
+                    + "and no other node votes", Remedies.OfCorruption);
         }
 
         // Without a new log, only a copy of the vote is written again.
@@ -206,9 +206,9 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             : " It cannot repair itself: no other node votes.";
         var reason = fault.Component == JournalKind.Snapshots ? RaftNodeFailure.SnapshotUnreadable
             : RaftNodeFailure.RefusedToStart;
-        throw new RaftNodeException(reason, $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} cannot be used: "
+        throw new RaftNodeException(reason, $"Node \"{settings.NodeId}\" refuses to start: {dataPath} cannot be used: "
             + $"{fault}.{why} Nothing was changed. "
-            + (term?.Basis is null || !keepsEntries ? WaysOut.OfLostEnd : WaysOut.OfCorruption), fault.Cause);
+            + (term?.Basis is null || !keepsEntries ? Remedies.OfLostEnd : Remedies.OfCorruption), fault.Cause);
     }
 
     /// <summary>Repairs what a crash left between snapshot and log; null when done.</summary>
@@ -303,16 +303,16 @@ internal sealed class Startup(RaftSettings settings, string address, string data
 
     void Check(NodeIdentity stored)
     {
-        const string WayOut = "Point akka.raft.data-dir to the right folder, or remove the node and add it again with "
+        const string Remedy = "Point akka.raft.data-dir to the right folder, or remove the node and add it again with "
             + "an empty folder.";
         if (stored.Cluster != settings.ClusterId)
             throw Refuse($"it was made for cluster \"{stored.Cluster}\" (storage id {stored.Storage}), the "
-                + $"configuration says cluster \"{settings.ClusterId}\"", WayOut);
+                + $"configuration says cluster \"{settings.ClusterId}\"", Remedy);
         if (stored.Group != settings.GroupId || stored.Node != settings.NodeId)
             throw Refuse($"it was made for node \"{stored.Node}\" of group \"{stored.Group}\", the configuration says "
-                + $"node \"{settings.NodeId}\" of group \"{settings.GroupId}\"", WayOut);
+                + $"node \"{settings.NodeId}\" of group \"{settings.GroupId}\"", Remedy);
         // The settings do not know of a recovery.
-        var configured = settings.ToFirstConfiguration(stored.FirstConfiguration.RecoveryMark);
+        var configured = settings.ToFirstConfiguration(stored.FirstConfiguration.RecoveryEpoch);
         // Join and auto-join only decide what an empty folder becomes.
         if (settings.Join || settings.AutoJoin || stored.FirstConfiguration.Equals(configured)) return;
         throw stored.FirstConfiguration.Members.IsEmpty
@@ -331,7 +331,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     {
         var last = _log!.Last;
         return new RaftNodeException(RaftNodeFailure.RefusedToStart,
-            $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} has lost data that the node had confirmed. The "
+            $"Node \"{settings.NodeId}\" refuses to start: {dataPath} has lost data that the node had confirmed. The "
             + $"node had stored term {lost.Term} and its log up to entry {lost.Last}; now it has term {_term!.Term} "
             + $"and entry {last.Index}. This happens when a database fails over to a standby without the newest rows, "
             + "or when an old copy is put back. If most of the group's nodes run, remove this one and add it again "
@@ -341,6 +341,6 @@ internal sealed class Startup(RaftSettings settings, string address, string data
 
     RaftNodeException Refuse(string why, string wayOut) =>
         new(RaftNodeFailure.RefusedToStart,
-            $"Node \"{settings.NodeId}\" refuses to start: {dataPlace} cannot be used: {why}. Nothing was changed. "
+            $"Node \"{settings.NodeId}\" refuses to start: {dataPath} cannot be used: {why}. Nothing was changed. "
             + $"{wayOut}");
 }

@@ -94,7 +94,7 @@ internal sealed class OfflineJournals : UntypedActor
                 _unreadable = newest;
                 break;
             case SnapshotUnreadable unreadable:
-                Fail(new RaftStorageException($"{unreadable.What} {SnapshotErrors.WaysOut}", unreadable.Cause));
+                Fail(new RaftStorageException($"{unreadable.What} {SnapshotErrors.Remedies}", unreadable.Cause));
                 break;
             case SnapshotTrouble { Snapshot: not null } trouble:
                 Fail(new RaftStorageException($"In {_stores.Place} "

@@ -69,7 +69,7 @@ internal sealed class OfflineStores : IAsyncDisposable
     public Task Begin(StorageId storage) =>
         Store(JournalKind.Log, new CreateLog(storage), answer => answer is LogCreated);
 
-    public async Task<StoredSnapshot> Write(SnapshotMark mark, IAsyncEnumerable<ReadOnlyMemory<byte>> content) =>
+    public async Task<StoredSnapshot> Write(SnapshotMeta mark, IAsyncEnumerable<ReadOnlyMemory<byte>> content) =>
         ((SnapshotStored)await Store(JournalKind.Snapshots, new WriteSnapshot(mark, content),
             answer => answer is SnapshotStored).NoContext()).Snapshot;
 

@@ -20,8 +20,8 @@ public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId N
                 "the node repairs itself when it next reads this, and gets what it has lost from the group's leader",
             _ => "the node cannot repair this, and does not start, or stops when it reads it. "
                 + (Outcome == RaftCheckOutcome.NeedsRecovery
-                    ? Storage.WaysOut.OfCorruption
-                    : Storage.WaysOut.OfLostEnd),
+                    ? Storage.Remedies.OfCorruption
+                    : Storage.Remedies.OfLostEnd),
         };
 }
 

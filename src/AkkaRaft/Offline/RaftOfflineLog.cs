@@ -72,8 +72,8 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             or RaftInvariantException or JournalRefusedException or SerializationException)
         {
             throw new RaftStorageException($"The write-ahead log in {place} cannot be read: "
-                + $"{FileTrouble.Words(unreadable)}. "
-                + $"Nothing was changed. {StorageFailure.WayOut(unreadable) ?? FileTrouble.KnownWayOut(unreadable)}"
+                + $"{FileErrors.Words(unreadable)}. "
+                + $"Nothing was changed. {StorageFailure.Remedy(unreadable) ?? FileErrors.KnownRemedy(unreadable)}"
                     .TrimEnd(), unreadable);
         }
     }
@@ -96,22 +96,22 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     static long LastOf(EventStream stream) => stream.Events is [.., var last] ? last.Sequence : stream.DeletedTo;
 
     static string? WithoutMark(string dataDir, GroupId group) =>
-        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMark.FileName) is var mark && File.Exists(mark)
+        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMarker.FileName) is var mark && File.Exists(mark)
             ? null
             : $"{mark} is gone";
 
     /// <summary>Nodes whose folders say that their data is in the log, and the log has none.</summary>
-    static IEnumerable<LogMark> GoneFrom(LogContents contents, string dataDir) =>
+    static IEnumerable<LogMarker> GoneFrom(LogContents contents, string dataDir) =>
         Directory.EnumerateDirectories(Path.GetFullPath(dataDir)).Order(StringComparer.Ordinal)
-            .Select(folder => MarkIn(dataDir, folder)).OfType<LogMark>()
-            .Where(mark => mark.State == LogMarkState.There && !contents.Groups.ContainsKey(mark.Number));
+            .Select(folder => MarkIn(dataDir, folder)).OfType<LogMarker>()
+            .Where(mark => mark.State == LogMarkerState.There && !contents.Groups.ContainsKey(mark.Number));
 
     /// <summary>Null for a foreign folder, such as lost+found or a copy of a group's under another name.</summary>
-    static LogMark? MarkIn(string dataDir, string folder)
+    static LogMarker? MarkIn(string dataDir, string folder)
     {
         try
         {
-            return LogMark.Read(new DiskFolder(folder)) is { } mark && mark.Owner.Split('/') is [_, var group, _]
+            return LogMarker.Read(new DiskFolder(folder)) is { } mark && mark.Owner.Split('/') is [_, var group, _]
                 && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? mark : null;
         }
         catch (RaftStorageException)

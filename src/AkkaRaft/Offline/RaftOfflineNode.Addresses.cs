@@ -33,8 +33,8 @@ public sealed partial class RaftOfflineNode
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new RaftStorageException($"The addresses cannot be stored: {FileTrouble.Words(failure)}. The earlier "
-                + $"addresses stay in force. {FileTrouble.WayOut(failure)}",
+            throw new RaftStorageException($"The addresses cannot be stored: {FileErrors.Words(failure)}. The earlier "
+                + $"addresses stay in force. {FileErrors.Remedy(failure)}",
                 failure);
         }
 

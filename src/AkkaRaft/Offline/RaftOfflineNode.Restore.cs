@@ -63,13 +63,13 @@ public sealed partial class RaftOfflineNode
                 + "snapshot-store plug-in there.");
         var last = file.Header.Snapshot.Last;
         // The mark keeps nodes from different backups apart.
-        var founders = settings.ToFirstConfiguration(MarkOf(file.Header.Snapshot));
+        var initialMembers = settings.ToFirstConfiguration(MarkOf(file.Header.Snapshot));
         var storage = new StorageId($"{entropy():x16}{entropy():x16}");
         // Identity first, term last: a start in between finds a part missing and refuses, also where no folder can be
         // marked.
         await stores.Persist(new NodeIdentity(settings.ClusterId, settings.GroupId, settings.NodeId, storage,
-            founders)).NoContext();
-        var written = await stores.Write(new SnapshotMark(last, founders) { Moment = file.Header.Snapshot.Mark.Moment },
+            initialMembers)).NoContext();
+        var written = await stores.Write(new SnapshotMeta(last, initialMembers) { Moment = file.Header.Snapshot.Meta.Moment },
             Pieces(file)).NoContext();
         if (written.Length != file.Header.Snapshot.Length || written.Checksum != file.Header.Snapshot.Checksum)
             throw new RaftStorageException(

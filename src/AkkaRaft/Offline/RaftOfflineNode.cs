@@ -118,7 +118,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         // A floor stays: the new entry reaches it, and without that entry the node must not start alone.
         if (_stores.Contents.Term.Basis is not null)
             await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
-                new RepairBasis(entry.Configuration.RecoveryMark, IsOnlyVoter: true))).NoContext();
+                new RepairBasis(entry.Configuration.RecoveryEpoch, IsOnlyVoter: true))).NoContext();
         // The term before its entry (B08).
         await _stores.Persist(new PersistTerm(entry.Term, _identity.Node)).NoContext();
         await _stores.Append(new AppendToLog(_writes++, _state.Log.Last, [entry])).NoContext();
@@ -202,7 +202,7 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
                 + $"nothing of its state{(_repair?.Fault is { } fault ? $" ({fault})" : "")}. No data was changed. "
                 + "Start it if another node has the data; otherwise recover another node, or restore a backup.");
         var mark = Math.Max(1, _setup.Entropy());
-        return ManualRecovery.Plan(_state, survivors, mark == _state.Configuration.RecoveryMark ? mark + 1 : mark,
+        return ManualRecovery.Plan(_state, survivors, mark == _state.Configuration.RecoveryEpoch ? mark + 1 : mark,
             _setup.TimeProvider.GetUtcNow());
     }
 

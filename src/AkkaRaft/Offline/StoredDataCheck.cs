@@ -24,7 +24,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         var files = data.Group(group);
         var mark = VerifyMark(files);
         // The data still counts in SQLite, and an interrupted move begins again.
-        if (mark?.State == LogMarkState.Moving) return RaftCheckOutcome.Intact;
+        if (mark?.State == LogMarkerState.Moving) return RaftCheckOutcome.Intact;
         var (term, hasVoteFile) = ReadTerm(files);
         var log = _node.ReadLog();
         var (snapshot, unreadable) = VerifySnapshot(new DiskFolder(data.SnapshotsOf(group)));
@@ -48,12 +48,12 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
     }
 
     /// <summary>Null if the node cannot find its data in the write-ahead log.</summary>
-    LogMark? VerifyMark(IDiskFolder files)
+    LogMarker? VerifyMark(IDiskFolder files)
     {
-        var path = Path.Combine(files.Path, LogMark.FileName);
+        var path = Path.Combine(files.Path, LogMarker.FileName);
         try
         {
-            var mark = LogMark.Read(files);
+            var mark = LogMarker.Read(files);
             var fault = mark is null ? $"{path} is gone"
                 : mark.Number != number ? $"{path} refers to data other than that in the write-ahead log"
                 : mark.Fault;

@@ -22,7 +22,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
         slot.Tables is null ? PlainPieces(folder, slot) : TablePieces(folder, slot);
 
     static TableFile OpenTables(IDiskFolder folder, SnapshotSlot slot) =>
-        new(slot.Tables!.Value.File, folder, RowFileMode.ReadOnly, new TableDamage(TimeProvider.System));
+        new(slot.Tables!.Value.File, folder, RowFileMode.ReadOnly, new TableCorruption(TimeProvider.System));
 
     static IEnumerable<ReadOnlyMemory<byte>> TablePieces(IDiskFolder folder, SnapshotSlot slot)
     {
@@ -52,7 +52,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
 
         return (replay.End(out var log) ?? contradiction) is { } reason
             ? throw new JournalRefusedException($"the log of group {group} contradicts itself: {reason}",
-                WaysOut.OfLostEnd)
+                Remedies.OfLostEnd)
             : log;
     }
 

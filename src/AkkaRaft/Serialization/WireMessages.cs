@@ -24,8 +24,8 @@ internal static class WireMessages
         OfCore<TimeoutNow>("TN", bytes => PeerFormat.Read(Parser<Proto.TimeoutNow>.Read(bytes))),
         OfCore<ReadIndexRequest>("RQ", bytes => PeerFormat.Read(Parser<Proto.ReadIndexRequest>.Read(bytes))),
         OfCore<ReadIndexReply>("RY", bytes => PeerFormat.Read(Parser<Proto.ReadIndexReply>.Read(bytes))),
-        Of<Greeting>("GR", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Greeting>.Read(bytes))),
-        Of<Pulse>("PU", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Pulse>.Read(bytes))),
+        Of<Handshake>("GR", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Greeting>.Read(bytes))),
+        Of<CoalescedHeartbeat>("PU", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Pulse>.Read(bytes))),
         Of<IdentityRefused>("NX", PeerFormat.Write, bytes =>
             PeerFormat.Read(Parser<Proto.IdentityRefused>.Read(bytes))),
         Of<JoinProbe>("JP", JoinFormat.Write, bytes => JoinFormat.Read(Parser<Proto.JoinProbe>.Read(bytes))),

@@ -42,7 +42,7 @@ public sealed partial class RaftSettings
     /// <summary>This node's stable name. Required; with <see cref="AutoJoin"/> the default is the host name.</summary>
     public NodeId NodeId
     {
-        get => field.Value is null && AutoJoin ? OwnPlace.NodeIdOfHost : field;
+        get => field.Value is null && AutoJoin ? LocalMember.NodeIdOfHost : field;
         private set;
     }
 
@@ -391,7 +391,7 @@ public sealed partial class RaftSettings
     };
 
     internal Configuration ToFirstConfiguration(ulong recoveryMark = 0) =>
-        new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryMark = recoveryMark };
+        new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryEpoch = recoveryMark };
 
     internal ulong ElectionSeed(Func<ulong> entropy)
     {

@@ -18,8 +18,8 @@ public sealed class RaftSetup : Setup
     }
 
     RaftSetup(RaftSetup other) : this(other.TimeProvider, other.Entropy) =>
-        (Observer, OwnsJournals, Reads, DataFolder) =
-            (other.Observer, other.OwnsJournals, other.Reads, other.DataFolder);
+        (Observer, OwnsJournals, HighestFormat, DataFolder) =
+            (other.Observer, other.OwnsJournals, other.HighestFormat, other.DataFolder);
 
     /// <summary>The clock of the system's nodes and clients. Default the machine's.</summary>
     /// <remarks>Its timestamps measure waits; its UTC time stamps entries.</remarks>
@@ -35,7 +35,7 @@ public sealed class RaftSetup : Setup
     internal bool OwnsJournals { get; private init; }
 
     /// <summary>The newest format that the nodes say they read: of an older release they have no pulses.</summary>
-    internal int Reads { get; private init; } = Formats.Newest;
+    internal int HighestFormat { get; private init; } = Formats.Newest;
 
     /// <summary>In place of <c>akka.raft.data-dir</c> and of the journal's plug-in; may be null.</summary>
     internal IDataFolder? DataFolder { get; private init; }
@@ -61,7 +61,7 @@ public sealed class RaftSetup : Setup
 
     internal RaftSetup WithOwnJournals(bool value) => new(this) { OwnsJournals = value };
 
-    internal RaftSetup WithReads(int value) => new(this) { Reads = value };
+    internal RaftSetup WithHighestFormat(int value) => new(this) { HighestFormat = value };
 
     internal RaftSetup WithDataFolder(IDataFolder? value) => new(this) { DataFolder = value };
 

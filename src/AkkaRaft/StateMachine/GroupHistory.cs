@@ -33,7 +33,7 @@ public readonly struct GroupHistory
     /// <returns>Null if the revision is not of this history, or is in the future.</returns>
     public ChangePosition? PositionAfter(long revision) => revision < FirstRevision || revision > Revision
         ? null
-        : new ChangePosition(_id, new ActionPlace(revision - _start.Offset, int.MaxValue));
+        : new ChangePosition(_id, new ActionOrdinal(revision - _start.Offset, int.MaxValue));
 }
 
 /// <summary>What the first entry of a history has fixed.</summary>

@@ -79,7 +79,7 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     /// <inheritdoc cref="Applied.HasDeadlines" />
     public bool HasDeadlines { get; init; }
 
-    public Abilities? Agreed { get; init; }
+    public Capabilities? Agreed { get; init; }
 
     public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
 
@@ -147,10 +147,10 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
 /// Node to machine, after the last applied entry. Answered by <see cref="WriteSnapshot"/>, which goes to the snapshot
 /// store, or by <see cref="SnapshotNotCaptured"/>.
 /// </summary>
-internal sealed record CaptureSnapshot(SnapshotMark At) : INoSerializationVerificationNeeded;
+internal sealed record CaptureSnapshot(SnapshotMeta At) : INoSerializationVerificationNeeded;
 
 /// <summary>Machine to node: the user's code threw.</summary>
-internal sealed record SnapshotNotCaptured(SnapshotMark At, Exception Cause) : INoSerializationVerificationNeeded;
+internal sealed record SnapshotNotCaptured(SnapshotMeta At, Exception Cause) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to machine: begin anew from this. Answered by <see cref="SnapshotRestored"/>.</summary>
 internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store, string Place)
@@ -160,7 +160,7 @@ internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerifica
 {
     public ActionView Actions { get; init; } = ActionView.Empty;
 
-    public Abilities? Agreed { get; init; }
+    public Capabilities? Agreed { get; init; }
 
     public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
 }

@@ -18,7 +18,7 @@ internal sealed class MachineVersions
     }
 
     /// <summary>Null if this machine has the version that the group runs.</summary>
-    public string? WhyTooOld(Abilities? agreed) => agreed is { Version: var version } && version > Newest
+    public string? WhyTooOld(Capabilities? agreed) => agreed is { Version: var version } && version > Newest
         ? $"the group runs version {version} of its state machine, and this node has {Newest}: start a release of the "
         + "application that has it"
         : null;

@@ -10,7 +10,7 @@ public abstract partial class RaftStateMachine
     /// </summary>
     /// <exception cref="InvalidOperationException">A command handler is running.</exception>
     protected ChangePosition FeedPosition => Scope.Entry is null
-        ? new ChangePosition(Replicated.History, new ActionPlace(Replicated.Applied.Value, int.MaxValue))
+        ? new ChangePosition(Replicated.History, new ActionOrdinal(Replicated.Applied.Value, int.MaxValue))
         : throw new InvalidOperationException("FeedPosition was read in a command handler. Read it in a query.");
 
     /// <summary>Revisions that survive a restore, and when the last restore or recovery was.</summary>

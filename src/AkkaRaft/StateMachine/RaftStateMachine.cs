@@ -322,7 +322,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     [SuppressMessage("Design", "CA1031",
         Justification = "The log has all that a snapshot has: whatever it throws costs a snapshot.")]
-    object Capture(SnapshotMark at)
+    object Capture(SnapshotMeta at)
     {
         Invariant.Holds(at.Last.Index == Replicated.Applied);
         _activity.Begin(MachineWork.Snapshot, at.Last.Index.Value);
@@ -379,7 +379,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
                 $"The snapshot at {last} in {restore.Place} cannot be restored by the state machine {GetType()}: "
-                + $"{cause.Message} {SnapshotErrors.WaysOutOf(cause)}", cause);
+                + $"{cause.Message} {SnapshotErrors.RemediesOf(cause)}", cause);
         }
 
         _activity.End();

@@ -44,7 +44,7 @@ internal sealed class Replica
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
 
     /// <summary>A flush if the tables are on disk, and else the whole state.</summary>
-    public WriteSnapshot Capture(SnapshotMark at) => (Form as TableStore)?.Flush(_state) is { } flush
+    public WriteSnapshot Capture(SnapshotMeta at) => (Form as TableStore)?.Flush(_state) is { } flush
         ? new WriteSnapshot(at, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>()) { Flush = flush }
         : new WriteSnapshot(at, Capture());
 

@@ -54,7 +54,7 @@ internal sealed class ReplicatedState
     public int Format { get; set; } = Formats.First;
 
     /// <summary>What all members can do (<see cref="AgreementEntry"/>); it only grows.</summary>
-    public Abilities? Agreed { get; set; }
+    public Capabilities? Agreed { get; set; }
 
     /// <summary>The latest <see cref="NoOpEntry.Seed"/>.</summary>
     public UInt128 Seed { get; set; }
@@ -65,7 +65,7 @@ internal sealed class ReplicatedState
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
     public int Version => Agreed?.Version ?? 1;
 
-    public void Agree(Abilities gained) => Agreed = Agreed?.With(gained) ?? gained;
+    public void Agree(Capabilities gained) => Agreed = Agreed?.With(gained) ?? gained;
 
     /// <summary>Called before an entry is applied: what expires by its time has expired before it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -74,7 +74,7 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
     bool IsFrozen(IPayloadCodec codec) => TakesCopy || codec.IsImmutable(typeof(T));
 
     // A node with an older version of the application may get the snapshot.
-    Payload Encode(T state, IPayloadCodec codec, int format, Abilities? readers) =>
+    Payload Encode(T state, IPayloadCodec codec, int format, Capabilities? readers) =>
         !_hasComparers || format >= Formats.Upgrades ? codec.EncodeState(state, format, readers)
         : throw new InvalidOperationException(
             $"the state has collections with comparers of their own, and format {format} stores none: "

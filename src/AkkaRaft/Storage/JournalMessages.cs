@@ -79,7 +79,7 @@ internal sealed record LogJournalRecovered(StorageId? Storage, IReadOnlyList<Log
 }
 
 /// <summary>
-/// Node to LogJournal: store the <see cref="Configuration.RecoveryMark"/>; answered by <see cref="HistoryKept"/>.
+/// Node to LogJournal: store the <see cref="Configuration.RecoveryEpoch"/>; answered by <see cref="HistoryKept"/>.
 /// </summary>
 internal sealed record KeepHistory(ulong History) : INoSerializationVerificationNeeded;
 

@@ -28,11 +28,11 @@ internal static class NodePath
     }
 
     /// <summary>Without a UID, so that the reference survives a restart of the other ActorSystem.</summary>
-    public static ICanTell ResolvePulses(ExtendedActorSystem system, string address) =>
+    public static ICanTell ResolveHeartbeats(ExtendedActorSystem system, string address) =>
         system.Provider.ResolveActorRef(
-            $"{ProtocolOf(system)}://{system.Name}@{address}/system/{PulseActor.Name}");
+            $"{ProtocolOf(system)}://{system.Name}@{address}/system/{HeartbeatActor.Name}");
 
-    /// <inheritdoc cref="ResolvePulses" />
+    /// <inheritdoc cref="ResolveHeartbeats" />
     public static ICanTell Resolve(ExtendedActorSystem system, string address, GroupId group) =>
         system.Provider.ResolveActorRef(Of(ProtocolOf(system), system.Name, address, group));
 }

@@ -98,10 +98,10 @@ public sealed class Clustered : IAsyncDisposable
     }
 
     /// <summary>With a node that founds the group, or waits to be added.</summary>
-    public async Task<Place> Start(int node, IEnumerable<RaftMember>? founders = null, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null, string more = "")
+    public async Task<Place> Start(int node, IEnumerable<RaftMember>? initialMembers = null, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null, string more = "")
     {
         var place = Places[node] = await Join($"raft, raft-node-{node}", more, node: node);
-        Run(node, founders, cluster);
+        Run(node, initialMembers, cluster);
         return place;
     }
 
@@ -109,16 +109,16 @@ public sealed class Clustered : IAsyncDisposable
     public async Task Found(int nodes, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null, string more = "")
     {
         for (var node = 1; node <= nodes; node++) Places[node] = await Join($"raft, raft-node-{node}", more, node: node);
-        var founders = Places.Select(place => new RaftMember(new NodeId($"{place.Key}"), place.Value.Address)).ToList();
-        foreach (var node in Places.Keys) Run(node, founders, cluster);
+        var initialMembers = Places.Select(place => new RaftMember(new NodeId($"{place.Key}"), place.Value.Address)).ToList();
+        foreach (var node in Places.Keys) Run(node, initialMembers, cluster);
         foreach (var place in Places.Values) await place.Group!.WhenReady.WaitAsync(Patience);
     }
 
-    public void Run(int node, IEnumerable<RaftMember>? founders, Func<RaftClusterSettings, RaftClusterSettings>? cluster)
+    public void Run(int node, IEnumerable<RaftMember>? initialMembers, Func<RaftClusterSettings, RaftClusterSettings>? cluster)
     {
         var place = Places[node];
         var settings = RaftSettings.Create(place.System);
-        settings = founders is null ? settings.WithMembers().WithJoin(true) : settings.WithMembers(founders);
+        settings = initialMembers is null ? settings.WithMembers().WithJoin(true) : settings.WithMembers(initialMembers);
         place.Group = Raft.Get(place.System).Start(Props.Create(() => new Tally()), settings);
         var members = RaftClusterSettings.Create(place.System);
         place.Attached = RaftCluster.Get(place.System).Attach(place.Group, cluster?.Invoke(members) ?? members);

@@ -32,7 +32,7 @@ public sealed class LookoutTests
         await Eventually.Holds("rest", () =>
         {
             time.Advance(TimeSpan.FromSeconds(1));
-            return lookout.IsResting;
+            return lookout.IsQuiescent;
         });
         (await lookout.Look(null, CancellationToken.None)).ShouldNotBeSameAs(await second[0]);
     }
@@ -55,7 +55,7 @@ public sealed class LookoutTests
 
         await Eventually.Holds("six looks", () =>
         {
-            if (lookout.IsResting) time.Advance(TimeSpan.FromSeconds(10));
+            if (lookout.IsQuiescent) time.Advance(TimeSpan.FromSeconds(10));
             return Volatile.Read(ref looks) >= 6;
         });
 

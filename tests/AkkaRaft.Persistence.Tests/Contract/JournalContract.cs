@@ -79,8 +79,8 @@ internal static class JournalContract
         ["an actor reference in an event stays valid"] = async on =>
         {
             var entity = new Entity(on.System);
-            await ShouldRecover((await entity.Write(new Greeting(entity.Actor))).Again(), 1,
-                new Greeting(entity.Actor));
+            await ShouldRecover((await entity.Write(new Handshake(entity.Actor))).Again(), 1,
+                new Handshake(entity.Actor));
         },
     };
 

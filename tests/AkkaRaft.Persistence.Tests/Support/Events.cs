@@ -7,7 +7,7 @@ public sealed record Unwritable
     public int Value => throw new InvalidOperationException($"{GetType().Name} cannot be serialized.");
 }
 
-public sealed record Greeting(IActorRef From);
+public sealed record Handshake(IActorRef From);
 
 /// <summary>The application's event, which <see cref="PairAdapter"/> stores as a <see cref="StoredPair"/>.</summary>
 public sealed record Pair(string Tag, string Left, string Right);

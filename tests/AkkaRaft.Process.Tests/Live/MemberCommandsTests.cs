@@ -27,7 +27,7 @@ public sealed class MemberCommandsTests(ITestOutputHelper output) : ClusterTest(
         (await Run("move 2")).ShouldContain(cluster["2"].Address);
         cluster["2"].Address.ShouldNotBe(before);
         Said().ShouldContain($"stops node 2, starts it at {cluster["2"].Address}, and tells the others");
-        (await Run("replace 1 4")).ShouldNotContain($"{cluster.Founders[2..]} ");
+        (await Run("replace 1 4")).ShouldNotContain($"{cluster.InitialMembers[2..]} ");
         (await Run("demote 2")).ShouldContain("learner");
         await Run("remove 2");
         Said().ShouldContain("node 2 has stopped with exit code 0");
@@ -37,7 +37,7 @@ public sealed class MemberCommandsTests(ITestOutputHelper output) : ClusterTest(
         (await Run("members")).ShouldNotContain("learner");
         (await commands.Run(["nonsense"])).ShouldBeNull();
         // As the next launcher would start it.
-        await using var next = new HashmapCluster([cluster.Founders.Split('=')[1]], cluster.DataFolder);
+        await using var next = new HashmapCluster([cluster.InitialMembers.Split('=')[1]], cluster.DataFolder);
         await ClusterNote.Claim(next);
         next.Peers.ShouldBe(cluster.Peers);
         await Patiently.Put(client, "k", "1");

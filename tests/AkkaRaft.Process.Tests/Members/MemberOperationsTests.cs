@@ -41,8 +41,8 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     public Task A_replacement_goes_on_where_it_was_though_the_command_the_newcomer_and_the_leader_are_killed() => WithCluster(3, async cluster =>
     {
         var newcomer = cluster.Add("4");
-        foreach (var founder in cluster.Nodes.SkipLast(1)) founder.Start();
-        foreach (var founder in cluster.Nodes.SkipLast(1)) await founder.WhenReady(Patience);
+        foreach (var initialMember in cluster.Nodes.SkipLast(1)) initialMember.Start();
+        foreach (var initialMember in cluster.Nodes.SkipLast(1)) await initialMember.WhenReady(Patience);
         await using var client = Statuses.Client(cluster);
         await Patiently.Put(client, "before", "1");
         var change = new Operator(cluster, Report.WriteLine);
@@ -149,7 +149,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     {
         // Its list of founders has one node more.
         await using var stranger = ChildProcess.Start(HashmapProgram.WithArguments(
-            ["server", "3", .. cluster.Founders.Split(','), $"4={cluster.FreeAddress()}", "--data", cluster["3"].DataFolder]));
+            ["server", "3", .. cluster.InitialMembers.Split(','), $"4={cluster.FreeAddress()}", "--data", cluster["3"].DataFolder]));
         foreach (var node in cluster.Nodes.Take(2)) node.Start();
         foreach (var node in cluster.Nodes.Take(2)) await node.WhenReady(Patience);
 

@@ -68,7 +68,7 @@ public sealed class TablesOnDiskTests
     public void A_read_error_counts_as_corruption_only_when_it_lasts()
     {
         var now = TimeSpan.Zero;
-        var damage = new Storage.TableDamage(new Clock(() => now));
+        var damage = new TableCorruption(new Clock(() => now));
 
         foreach (var wait in new[] { 0, 1, 1, 600_000, 600_000, 1000 }) Fail(wait).ShouldBeNull();
 
@@ -77,7 +77,7 @@ public sealed class TablesOnDiskTests
         Exception? Fail(int after)
         {
             now += after.Milliseconds();
-            damage.Note(1, new Storage.ReadErrorException("EIO"));
+            damage.Note(1, new ReadErrorException("EIO"));
             return damage.Of(1);
         }
     }

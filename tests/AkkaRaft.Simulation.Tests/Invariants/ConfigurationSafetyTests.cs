@@ -17,7 +17,7 @@ public sealed class ConfigurationSafetyTests
 
     [Fact]
     public void Nodes_that_were_founded_with_different_voters_are_reported() =>
-        _world.Start(2, term: 1, founders: Entries.Voters(5))
+        _world.Start(2, term: 1, initialMembers: Entries.Voters(5))
             .ShouldBreak("node 2", "bootstrapped with the voters 1=host:1", "node 1 with");
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class SnapshotOfCommittedTests
     {
         var state = _world[1].State!;
         state.Applying = new LogIndex(3);
-        _world.Wants(1, new ApplyCommitted([.. World.Log("1 1")])).Wants(1, new TakeSnapshot(_world.Snapshot(2, 1).Mark)).Wants(1, new ApplyCommitted([World.CommandAt(3, 2)])).ShouldHold();
+        _world.Wants(1, new ApplyCommitted([.. World.Log("1 1")])).Wants(1, new TakeSnapshot(_world.Snapshot(2, 1).Meta)).Wants(1, new ApplyCommitted([World.CommandAt(3, 2)])).ShouldHold();
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class SnapshotOfCommittedTests
     {
         _world.StoresSnapshot(2, _world.Snapshot(4, 2)).ShouldBreak("node 2", "has on its disk a snapshot of 4/2", "ends at index 3");
         var other = new World(committed => new SnapshotOfCommitted(committed)).Start(1, term: 2, log: "1 1 2").Commits(1, 2);
-        other.Hands(1, 3).Wants(1, new TakeSnapshot(other.Snapshot(3, 2).Mark)).ShouldBreak("node 1", "takes a snapshot of 3/2", "ends at index 2");
+        other.Hands(1, 3).Wants(1, new TakeSnapshot(other.Snapshot(3, 2).Meta)).ShouldBreak("node 1", "takes a snapshot of 3/2", "ends at index 2");
     }
 
     [Fact]
@@ -45,12 +45,12 @@ public sealed class SnapshotOfCommittedTests
 
     [Fact, Trait("RaftBug", "B41")]
     public void A_snapshot_of_what_the_own_disk_lacks_is_reported() =>
-        _world.Takes(1, World.Entry(3, 2), World.CommandAt(4, 2)).Commits(1, 4).Hands(1, 4).Wants(1, new TakeSnapshot(_world.Snapshot(4, 2).Mark))
+        _world.Takes(1, World.Entry(3, 2), World.CommandAt(4, 2)).Commits(1, 4).Hands(1, 4).Wants(1, new TakeSnapshot(_world.Snapshot(4, 2).Meta))
             .ShouldBreak("node 1", "takes a snapshot of 4/2", "durable up to 3", "a log up to 3/2");
 
     [Fact, Trait("RaftBug", "B58")]
     public void A_snapshot_that_does_not_stand_where_the_machine_will_be_is_reported() =>
-        _world.Hands(1, 3).Wants(1, new TakeSnapshot(_world.Snapshot(2, 1).Mark)).ShouldBreak("takes a snapshot of 2/1", "given its machine 3 entries");
+        _world.Hands(1, 3).Wants(1, new TakeSnapshot(_world.Snapshot(2, 1).Meta)).ShouldBreak("takes a snapshot of 2/1", "given its machine 3 entries");
 
     [Fact, Trait("RaftBug", "B54")]
     public void A_snapshot_of_less_than_was_committed_is_not_installed() =>

@@ -38,7 +38,7 @@ internal sealed class WatchedDisk(int node, World world, Lie lie) : Disk
     {
         base.Store(snapshot);
         Show(lie == Lie.SnapshotToldBeforeItIsStored, () => world.StoresSnapshot(
-            node, world.Snapshot(snapshot.Last, snapshot.Mark.Configuration), without: lie == Lie.ChunkNotStored ? 1 : 0));
+            node, world.Snapshot(snapshot.Last, snapshot.Meta.Configuration), without: lie == Lie.ChunkNotStored ? 1 : 0));
     }
 
     /// <summary>Shows a write at once, or only when the next one comes.</summary>

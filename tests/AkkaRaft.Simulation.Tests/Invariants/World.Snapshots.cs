@@ -11,7 +11,7 @@ internal sealed partial class World
     int _slot;
 
     public StoredSnapshot Snapshot(EntryId last, Configuration? voters = null) =>
-        new(new SnapshotMark(last, voters ?? Voters), Bytes(last).Length, XxHash64.HashToUInt64(Bytes(last)));
+        new(new SnapshotMeta(last, voters ?? Voters), Bytes(last).Length, XxHash64.HashToUInt64(Bytes(last)));
 
     public StoredSnapshot Snapshot(long index, long term, Configuration? voters = null) => Snapshot(Entry(index, term), voters);
 
@@ -77,7 +77,7 @@ internal sealed partial class World
     {
         var state = this[node].State!;
         state.Log.TryGetId(new LogIndex(index), out var last);
-        return Hands(node, index).Wants(node, new TakeSnapshot(Snapshot(last).Mark)).StoresSnapshot(node, Snapshot(last)).Changes(node, it => it.Snapshot = Snapshot(last));
+        return Hands(node, index).Wants(node, new TakeSnapshot(Snapshot(last).Meta)).StoresSnapshot(node, Snapshot(last)).Changes(node, it => it.Snapshot = Snapshot(last));
     }
 
     public World Hands(int node, long upTo)

@@ -37,12 +37,12 @@ internal sealed partial class World
     public static List<LogEntry> Log(string terms, long after = 0) =>
         [.. terms.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select((term, place) => CommandAt(after + place + 1, long.Parse(term, CultureInfo.InvariantCulture)))];
 
-    public World Start(int node, long term, int? vote = null, string log = "", IReadOnlyList<LogEntry>? entries = null, Configuration? founders = null)
+    public World Start(int node, long term, int? vote = null, string log = "", IReadOnlyList<LogEntry>? entries = null, Configuration? initialMembers = null)
     {
         Stores(node, term, vote);
         entries ??= Log(log);
         if (entries.Count > 0) Stores(node, EntryId.Zero, entries);
-        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, founders ?? Voters, entries));
+        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, initialMembers ?? Voters, entries));
     }
 
     /// <summary>Whatever its disk holds.</summary>

@@ -24,7 +24,7 @@ public sealed class PageChecksumTests : IDisposable
     [Fact]
     public void Corruption_that_only_the_cleanup_meets_is_noted()
     {
-        var (name, damage) = (SnapshotNames.OfTables(1), new TableDamage(TimeProvider.System));
+        var (name, damage) = (SnapshotNames.OfTables(1), new TableCorruption(TimeProvider.System));
         Filled(name).Dispose();
         var bytes = File.ReadAllBytes(PathOf(name));
         bytes[bytes.AsSpan().LastIndexOf("key 333"u8)] ^= 1;

@@ -108,7 +108,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
             var bytes = new byte[_random.Between(1, 7000)];
             for (var at = 0; at < bytes.Length; at += 97) bytes[at] = (byte)_random.Between(1, 255);
             _contents[++_given] = bytes;
-            var mark = new SnapshotMark(new EntryId(new LogIndex(_given), new Term(1)),
+            var mark = new SnapshotMeta(new EntryId(new LogIndex(_given), new Term(1)),
                 SimulatedNode.Identity.FirstConfiguration);
             if (_random.Chance(0.5)) node.Tell((object)new WriteSnapshot(mark, Pieces(bytes)));
             else Receive(node, new StoredSnapshot(mark, bytes.Length, XxHash64.HashToUInt64(bytes)), bytes);
@@ -135,9 +135,9 @@ public sealed class SnapshotPowerCutTests : IDisposable
             }
         }
 
-        static bool IsStored(Recorded node, SnapshotMark mark) => node.Heard.Exists(told =>
-            told is Written { Input: SnapshotStored { Snapshot: var taken } } && taken.Mark == mark
-            || told is Written { Input: SnapshotReceived { Snapshot: var received } } && received.Mark == mark);
+        static bool IsStored(Recorded node, SnapshotMeta mark) => node.Heard.Exists(told =>
+            told is Written { Input: SnapshotStored { Snapshot: var taken } } && taken.Meta == mark
+            || told is Written { Input: SnapshotReceived { Snapshot: var received } } && received.Meta == mark);
 
         // What the actors do, then something that the disk does.
         bool Step(int disk)

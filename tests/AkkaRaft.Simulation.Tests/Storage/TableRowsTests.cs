@@ -54,7 +54,7 @@ public sealed class TableRowsTests : IDisposable
     public void A_queue_does_not_skip_its_removed_rows_again_at_each_read()
     {
         var folder = new SimulatedFolder(new SimulationRandom(1, "rows"), run => run());
-        var file = _file = new TableFile(1, folder, RowFileMode.Create, new TableDamage(TimeProvider.System));
+        var file = _file = new TableFile(1, folder, RowFileMode.Create, new TableCorruption(TimeProvider.System));
         for (var key = 0; key < 2000; key++) _rows.Put(RowOf(key, 0));
         Write(file, _rows.BeginFlush(() => 1, [1]).Changes);
         _rows.EndFlush(file);
@@ -121,7 +121,7 @@ public sealed class TableRowsTests : IDisposable
 
     TableFile Open(bool isReal) => _file = new TableFile(1,
         isReal ? new DiskFolder(_temp.FullName) : new SimulatedFolder(new SimulationRandom(1, "rows"), run => run()),
-        RowFileMode.Create, new TableDamage(TimeProvider.System));
+        RowFileMode.Create, new TableCorruption(TimeProvider.System));
 
     void Write(TableFile file, RowTree.Frozen changes) =>
         file.Write(_version, changes.Scan().Select(row => (1, row)), () => null, failure => failure.ShouldBeNull());

@@ -17,21 +17,21 @@ internal sealed partial class Chaos
         int nodes, Func<INodeObserver>? observer = null, int maxEventBytes = int.MaxValue, bool leases = false,
         int spares = 0, bool snapshots = true, bool rests = false)
     {
-        var pulses = new Random(nodes);
+        var heartbeats = new Random(nodes);
         _leases = leases;
         _membersChange = spares > 0;
         Cluster = new CoreCluster(nodes, new CoreOptions
         {
             MaxInflightAppends = 3, MaxAppendEntries = 3, MaxDeferredMessages = 8, MaxApplyEntries = 4, MaxPendingProposals = 30,
-            RestAfter = rests ? TimeSpan.FromMilliseconds(1) : null, LeaseReads = leases, ClockDriftBound = Drift, TakesSnapshots = snapshots, SnapshotEntries = 6, TrailingEntries = 2, SnapshotChunkBytes = 4, SnapshotWindowBytes = 9,
+            QuiesceAfter = rests ? TimeSpan.FromMilliseconds(1) : null, LeaseReads = leases, ClockDriftBound = Drift, TakesSnapshots = snapshots, SnapshotEntries = 6, TrailingEntries = 2, SnapshotChunkBytes = 4, SnapshotWindowBytes = 9,
         }, observer, spares: spares, storages: spares > 0)
         {
             MaxEventBytes = maxEventBytes,
-            LosesPulse = (_, _) => pulses.Next(5) == 0,
+            LosesPulse = (_, _) => heartbeats.Next(5) == 0,
             OnEffect = (node, effect) =>
             {
                 if (effect is TellRole { To: RaftRole.Leader }) Elections++;
-                if (node.IsRunning && node.State.Rest.IsResting) Rested++;
+                if (node.IsRunning && node.State.Quiescence.IsQuiescent) Rested++;
                 if (effect is ReadReady ready) OnAnswered(node, ready);
                 if (effect is TakeSnapshot) SnapshotsTaken++;
                 if (effect is RestoreMachine) SnapshotsInstalled++;

@@ -25,7 +25,7 @@ internal sealed partial class CoreCluster
         if (node.Storage is not { } own || envelope.FromStorage is not { } from) return false;
         var rule = new PeerAdmission(new NodeIdentity(Name, Group, node.Id, own, node.FirstConfiguration), "memory");
         rule.Follow(node.State.Configurations.EffectiveIndex, node.State.Configuration);
-        return rule.Of(new PeerHeader(Name, Group, node.Id, this[envelope.From].Id, from, "", Incarnation: 0, Founders: 0)
+        return rule.Of(new PeerHeader(Name, Group, node.Id, this[envelope.From].Id, from, "", Incarnation: 0, InitialMembers: 0)
             { ToStorage = envelope.ToStorage, Configuration = envelope.Configuration }).Dropped is not null;
     }
 

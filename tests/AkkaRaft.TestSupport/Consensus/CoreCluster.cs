@@ -23,10 +23,10 @@ internal sealed partial class CoreCluster
     public CoreCluster(
         int nodes, CoreOptions? options = null, Func<INodeObserver>? observer = null, Func<int, int>? priority = null, int spares = 0, bool storages = false)
     {
-        var founders = Entries.Voters(nodes);
+        var initialMembers = Entries.Voters(nodes);
         CoreOptions Of(int node) => (options ?? new CoreOptions()) with { ElectionPriority = priority?.Invoke(node) ?? ElectionPriority.Default };
         Nodes = [.. Enumerable.Range(1, nodes + spares)
-            .Select(n => new ClusterNode(n, n <= nodes ? founders : Configuration.Empty, Of(n)) { Observer = observer?.Invoke(), HasStorage = storages })];
+            .Select(n => new ClusterNode(n, n <= nodes ? initialMembers : Configuration.Empty, Of(n)) { Observer = observer?.Invoke(), HasStorage = storages })];
         Oracles = new Oracles(this);
         foreach (var node in Nodes) Start(node);
     }
@@ -47,7 +47,7 @@ internal sealed partial class CoreCluster
 
     public void Step(ClusterNode node, Input input)
     {
-        HearPulses(node);
+        HearHeartbeats(node);
         Handle(node, input);
         if (!node.MachineHeld) Apply(node);
     }
@@ -147,7 +147,7 @@ internal sealed partial class CoreCluster
         }
     }
 
-    static StoredSnapshot Snapshot(SnapshotMark mark) => new(mark, 5 + (mark.Last.Index.Value % 17), (ulong)mark.Last.Index.Value);
+    static StoredSnapshot Snapshot(SnapshotMeta mark) => new(mark, 5 + (mark.Last.Index.Value % 17), (ulong)mark.Last.Index.Value);
 
     void Receive(ClusterNode node, StoreSnapshotChunk chunk)
     {
@@ -204,7 +204,7 @@ internal sealed partial class CoreCluster
         if (!node.IsRunning || IsOfStranger(node, envelope)) return;
         if (envelope.FromStorage is { } storage && node.State.Configuration.Find(this[envelope.From].Id) is { Storage: null } sender)
         {
-            if (node.State.Configurations.EffectiveIndex == LogIndex.Zero) Step(node, new FounderSeen(sender.Id, storage));
+            if (node.State.Configurations.EffectiveIndex == LogIndex.Zero) Step(node, new InitialMemberSeen(sender.Id, storage));
             Step(node, envelope.Message with { FromStorage = storage });
         }
         else

@@ -182,7 +182,7 @@ internal sealed class Oracles(CoreCluster cluster)
             if (log[index] is ConfigurationEntry entry) return (index, entry.Configuration);
         }
 
-        return node.State.Snapshot is { } snapshot ? (snapshot.Last.Index, snapshot.Mark.Configuration) : (LogIndex.Zero, node.FirstConfiguration);
+        return node.State.Snapshot is { } snapshot ? (snapshot.Last.Index, snapshot.Meta.Configuration) : (LogIndex.Zero, node.FirstConfiguration);
     }
 
     /// <summary>The voter sets that each need a majority, counted without the product's own arithmetic.</summary>

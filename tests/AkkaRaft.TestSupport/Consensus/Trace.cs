@@ -80,7 +80,7 @@ internal static class Trace
         if (node.Log.Durable != node.Log.Last.Index) text += $" (durable {node.Log.Durable})";
         text += $", commit {node.CommitIndex}";
         if (node.Applied != node.CommitIndex) text += $", applied {node.Applied}";
-        if (node.Rest.IsResting) text += ", rests";
+        if (node.Quiescence.IsQuiescent) text += ", rests";
         return text;
     }
 

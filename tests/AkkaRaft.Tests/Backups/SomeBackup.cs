@@ -12,7 +12,7 @@ internal static class SomeBackup
 
     public static BackupHeader HeaderOf(ReadOnlySpan<byte> content, Configuration? members = null) => new(
         ClusterId.Parse("orders"), GroupId.Parse("default"), NodeId.Parse("2"),
-        new StoredSnapshot(new SnapshotMark(Messages.Id(9, 6), members ?? Messages.Joint), content.Length, XxHash64.HashToUInt64(content)), Messages.Time, "1.2.3")
+        new StoredSnapshot(new SnapshotMeta(Messages.Id(9, 6), members ?? Messages.Joint), content.Length, XxHash64.HashToUInt64(content)), Messages.Time, "1.2.3")
     {
         LastTime = Messages.Time.AddMilliseconds(-1_500),
     };

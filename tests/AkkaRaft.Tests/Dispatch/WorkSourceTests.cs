@@ -9,7 +9,7 @@ public sealed class WorkSourceTests : IDisposable
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     readonly ActorSystem _system = ActorSystem.Create("source", "akka { loglevel = OFF, stdout-loglevel = OFF }");
-    readonly FewThreads _threads = new("source", threads: 4, patience: TimeSpan.FromMilliseconds(1));
+    readonly WorkerPool _threads = new("source", threads: 4, patience: TimeSpan.FromMilliseconds(1));
     readonly Source _source;
 
     public WorkSourceTests()
@@ -74,10 +74,10 @@ public sealed class WorkSourceTests : IDisposable
         await _source.Add(() =>
         {
             _threads.Execute(new ActionRunnable(() => both.Signal()));
-            FewThreads.RunLast(new ActionRunnable(() => both.Signal()));
-            FewThreads.BeginWait(isShort: true);
+            WorkerPool.RunLast(new ActionRunnable(() => both.Signal()));
+            WorkerPool.BeginWait(isShort: true);
             isDone = both.Wait(Patience);
-            FewThreads.EndWait();
+            WorkerPool.EndWait();
         });
 
         isDone.ShouldBeTrue();
@@ -86,13 +86,13 @@ public sealed class WorkSourceTests : IDisposable
     [Theory, InlineData(3_600_000, 100), InlineData(1, int.MaxValue)]
     public async Task What_is_to_run_last_waits_for_other_work_but_no_longer_than_the_patience(int patience, int others)
     {
-        var one = new FewThreads("one", threads: 1, TimeSpan.FromMilliseconds(patience));
+        var one = new WorkerPool("one", threads: 1, TimeSpan.FromMilliseconds(patience));
         var left = others;
         var last = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         one.Execute(new ActionRunnable(() =>
         {
-            FewThreads.RunLast(new ActionRunnable(() => last.SetResult(left)));
+            WorkerPool.RunLast(new ActionRunnable(() => last.SetResult(left)));
             Other();
         }));
 
@@ -156,7 +156,7 @@ public sealed class WorkSourceTests : IDisposable
         _system.Terminate();
     }
 
-    sealed class Source(FewThreads threads) : IWorkSource
+    sealed class Source(WorkerPool threads) : IWorkSource
     {
         readonly ConcurrentQueue<(Action Work, TaskCompletionSource<(Thread Brought, Thread Done)> End)> _come = new();
         readonly SemaphoreSlim _some = new(0);

@@ -51,7 +51,7 @@ public sealed class DeadLettersTests : IAsyncLifetime
     static NodeId? To(object message) => message switch
     {
         PeerMessage sent => sent.Header.To,
-        Greeting greeting => greeting.Header.To,
+        Handshake handshake => handshake.Header.To,
         _ => null,
     };
 

@@ -27,7 +27,7 @@ public sealed class LocalCluster : IAsyncDisposable
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-cluster-");
     readonly Dictionary<int, ActorSystem> _systems = [];
     readonly int[] _ports;
-    readonly string _founders;
+    readonly string _initialMembers;
     readonly string _cluster;
 
     Config _more;
@@ -36,7 +36,7 @@ public sealed class LocalCluster : IAsyncDisposable
     {
         (_cluster, _more) = (cluster, ConfigurationFactory.ParseString(more));
         _ports = [.. Enumerable.Range(0, nodes).Select(_ => FreePort.Next())];
-        _founders = string.Join(", ", Enumerable.Range(1, nodes).Select(id => $"\"{id}={AddressOf(id)}\""));
+        _initialMembers = string.Join(", ", Enumerable.Range(1, nodes).Select(id => $"\"{id}={AddressOf(id)}\""));
     }
 
     public Dictionary<int, RaftGroup> Groups { get; } = [];
@@ -55,7 +55,7 @@ public sealed class LocalCluster : IAsyncDisposable
         akka.raft {
           cluster-id = {{_cluster}}
           node-id = "{{node}}"
-          members = [{{_founders}}]
+          members = [{{_initialMembers}}]
           data-dir = "{{_folder.FullName}}/{{node}}"
         }
         """)).WithFallback(Raft.RemotingConfig());

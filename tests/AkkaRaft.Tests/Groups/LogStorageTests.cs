@@ -36,7 +36,7 @@ public sealed class LogStorageTests
         using var second = ActorSystem.Create("second", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(cluster.ConfigOf(1)));
 
         Should.Throw<RaftStorageException>(() => Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other")))).Message.ShouldContain("in use");
-        LogMark.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
+        LogMarker.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
     }
 
     /// <summary>As when a node is started while its folder is still being copied.</summary>
@@ -98,7 +98,7 @@ public sealed class LogStorageTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
         await cluster.Stop(1);
         var data = Path.GetDirectoryName(cluster.FolderOf(1))!;
-        var mark = Path.Combine(cluster.FolderOf(1), LogMark.FileName);
+        var mark = Path.Combine(cluster.FolderOf(1), LogMarker.FileName);
         File.Move(mark, $"{mark}.away");
         RaftOfflineLog.Read(data).Journals.Select(journal => journal.Damage).Distinct().ShouldBe([$"{mark} is gone"]);
         File.Move($"{mark}.away", mark);

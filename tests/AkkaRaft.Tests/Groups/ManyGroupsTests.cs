@@ -79,7 +79,7 @@ public sealed class ManyGroupsTests
         }
 
         public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects) =>
-            _rests[core] = core.State.Rest.IsResting;
+            _rests[core] = core.State.Quiescence.IsQuiescent;
 
         public void Left()
         {

@@ -60,7 +60,7 @@ public sealed class OfflineCheckTests
         }
 
         // Unreadable for root as well.
-        await File.WriteAllTextAsync(Path.Combine(locked[0].FullName, LogMark.FileName), "foreign");
+        await File.WriteAllTextAsync(Path.Combine(locked[0].FullName, LogMarker.FileName), "foreign");
         SetMode(UnixFileMode.None);
         try
         {

@@ -49,8 +49,8 @@ public sealed class SqliteMoveTests
         }
 
         var files = new DiskFolder(cluster.FolderOf(1));
-        var mark = isGivenUp ? LogMark.Read(files)! : new LogMark("test/default/1", 7, LogMarkState.New);
-        (mark with { State = LogMarkState.Moving }).Store(files);
+        var mark = isGivenUp ? LogMarker.Read(files)! : new LogMarker("test/default/1", 7, LogMarkerState.New);
+        (mark with { State = LogMarkerState.Moving }).Store(files);
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(isGivenUp ? 7 : 6);
         IsInTheLog(cluster).ShouldBeTrue();
@@ -98,7 +98,7 @@ public sealed class SqliteMoveTests
         Should.Throw<RaftStorageException>(() => cluster.Start(1)).Message.ShouldContain("two places");
 
         await cluster.Stop(1);
-        File.Delete(Path.Combine(cluster.FolderOf(1), LogMark.FileName));
+        File.Delete(Path.Combine(cluster.FolderOf(1), LogMarker.FileName));
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
     }
 
@@ -165,5 +165,5 @@ public sealed class SqliteMoveTests
     static RaftSettings Small(RaftSettings settings) => settings.WithSnapshotEntries(8).WithSnapshotTrailingEntries(2);
 
     static bool IsInTheLog(LocalCluster cluster) =>
-        LogMark.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkState.There;
+        LogMarker.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkerState.There;
 }

@@ -172,7 +172,7 @@ public sealed class JournalMarksTests : JournalTestKit
             ExpectFailure(_node, journal, kind).Cause.ShouldBeOfType<IOException>();
         }
 
-        Refused(kind).WayOut.ShouldContain("in use");
+        Refused(kind).Remedy.ShouldContain("in use");
     }
 
     [Theory]

@@ -27,7 +27,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
         {
             var (_, log, termState, logState) = host.Recover(Options(host));
             termState.ShouldBe(new TermJournalRecovered(Identity, new Term(1), One));
-            logState.Storage.ShouldBe(Storage);
+            logState.Storage.ShouldBe(JournalTestKit.Storage);
             logState.Entries.ShouldBe([Entry(1, 1, 10), Entry(2, 2, 1_000_000)]);
             log.Tell(Append(1, Id(2, 2), Entry(3, 2)));
             host.Node.ExpectWritten<EntriesPersisted>().ShouldBe(new EntriesPersisted(1, Id(3, 2)));

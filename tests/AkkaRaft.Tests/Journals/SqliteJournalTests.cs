@@ -35,7 +35,7 @@ public sealed class SqliteJournalTests : IDisposable
             storage.AddTo(host.System);
             var (_, log, termState, logState) = host.Recover(Options(storage));
             termState.ShouldBe(new TermJournalRecovered(Identity, new Term(2), null));
-            logState.Storage.ShouldBe(Storage);
+            logState.Storage.ShouldBe(JournalTestKit.Storage);
             logState.Entries.ShouldBe([Entry(1, 1, 10), Entry(2, 2, 30)]);
             log.Tell(Append(1, Id(2, 2), Entry(3, 2)));
             host.Node.ExpectWritten<EntriesPersisted>().ShouldBe(new EntriesPersisted(1, Id(3, 2)));

@@ -69,7 +69,7 @@ public sealed class BootstrapModelTests
 
     static Configuration Attempt(ulong mark, params string[] storages) =>
         new(storages.Select((storage, i) => new Member(Id(i + 1), $"n{i + 1}:1") { Storage = new StorageId(storage) }))
-            { RecoveryMark = mark };
+            { RecoveryEpoch = mark };
 
     sealed class Process(NodeId id, StorageId storage, Configuration initial)
     {
@@ -86,7 +86,7 @@ public sealed class BootstrapModelTests
 
         public JoinReport Report => Holds is null
             ? Accepted.Report(Term.Zero)
-            : new JoinReport(JoinData.Stored, Holds.RecoveryMark, 0, Term.Zero);
+            : new JoinReport(JoinData.Stored, Holds.RecoveryEpoch, 0, Term.Zero);
 
         public void Restart() => (Accepted, Rounds) = (new(id, storage, Accepted.All), new(initial));
     }
@@ -171,7 +171,7 @@ public sealed class BootstrapModelTests
         void Feed(Process process, Configuration attempt)
         {
             if (process.Holds is not null || !attempt.Names(process.Id, process.Storage)
-                || process.Accepted.Follows != attempt.RecoveryMark) return;
+                || process.Accepted.Follows != attempt.RecoveryEpoch) return;
             process.Holds = attempt;
             if (attempt.Quorum.Holds(id => _processes.Exists(other => other.Id == id && other.Holds == attempt)))
                 Committed.Add(attempt);

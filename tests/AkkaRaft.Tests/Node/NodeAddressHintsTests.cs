@@ -25,7 +25,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         IsAppendedTo(Peers[Address(2)]).ShouldBeTrue("an address book may be wrong");
         IsAppendedTo(_there).ShouldBeFalse();
 
-        node.Tell(new Greeting(FromMoved(), IsReply: true));
+        node.Tell(new Handshake(FromMoved(), IsReply: true));
         Drain();
         Ticks(5);
         IsAppendedTo(_there).ShouldBeTrue();
@@ -49,7 +49,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         node.Tell(new PeerAddressHint(Node(2), Moved));
         Drain();
         // A message from its old address shows that it is there.
-        node.Tell(new Greeting(FromMoved() with { FromAddress = Address(2) }, IsReply: true));
+        node.Tell(new Handshake(FromMoved() with { FromAddress = Address(2) }, IsReply: true));
 
         for (var second = 0; second < 3; second++)
         {
@@ -71,8 +71,8 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
         Recover(Settings(3), term: 4);
 
-        _there.ExpectMsg<Greeting>().Header.To.ShouldBe(Node(2));
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>();
+        _there.ExpectMsg<Handshake>().Header.To.ShouldBe(Node(2));
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
     }
 
     /// <summary>The first message of either side opens the connection.</summary>
@@ -86,7 +86,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
         node.Tell(new PeerAddressHint(Node(3), Address(3)));
 
-        Peers[Address(3)].ExpectMsg<Greeting>().IsReply.ShouldBeFalse();
+        Peers[Address(3)].ExpectMsg<Handshake>().IsReply.ShouldBeFalse();
         Peers[Address(2)].HasMessages.ShouldBeFalse();
         node.Tell(new PeerAddressHint(Node(9), Moved));
         _there.HasMessages.ShouldBeFalse("who is no member is not greeted");
@@ -136,7 +136,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         foreach (var probe in Peers.Values.Append(_there)) _ = All(probe);
     }
 
-    static bool Greeted(TestProbe probe) => All(probe).Any(message => message is Greeting { IsReply: false });
+    static bool Greeted(TestProbe probe) => All(probe).Any(message => message is Handshake { IsReply: false });
 
     static bool IsAppendedTo(TestProbe probe) => All(probe).Any(message => message is PeerMessage { Message: AppendEntries });
 

@@ -30,7 +30,7 @@ public sealed class NodeIdentityTests : NodeTestKit
             "of another group" => header with { Group = new GroupId("other") },
             "for another node" => header with { To = Node(9) },
             "of this node's own id" => header with { From = Node(1) },
-            "of other founders" => header with { Founders = Settings(3).ToFirstConfiguration().Mark + 1 },
+            "of other founders" => header with { InitialMembers = Settings(3).ToFirstConfiguration().Fingerprint + 1 },
             "for another storage" => header with { ToStorage = Another },
             _ => header with { FromStorage = Another },
         };
@@ -44,7 +44,7 @@ public sealed class NodeIdentityTests : NodeTestKit
         status.Term.ShouldBe(new Term(4));
         status.Dropped.ShouldBe([new RaftDroppedMessages(kind, 3)]);
         // So its operators see this cluster.
-        if (kind == "of other founders") Peers[Address(2)].ExpectMsg<Greeting>().IsReply.ShouldBeTrue();
+        if (kind == "of other founders") Peers[Address(2)].ExpectMsg<Handshake>().IsReply.ShouldBeTrue();
         while (Peers[Address(2)].HasMessages) Peers[Address(2)].ReceiveOne().ShouldBeOfType<IdentityRefused>();
     }
 
@@ -112,7 +112,7 @@ public sealed class NodeIdentityTests : NodeTestKit
     {
         StartMember(committed: false, own: storage switch { "own" => Own, "another" => Another, _ => null }, drain: false);
 
-        var header = Peers[Address(2)].ExpectMsg<Greeting>().Header;
+        var header = Peers[Address(2)].ExpectMsg<Handshake>().Header;
 
         (header.Configuration, header.ToStorage, header.FromStorage).ShouldBe((new LogIndex(vouched), Theirs, Own));
     }

@@ -43,7 +43,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
 
         TermJournal.Send(Child("term-journal"), new IdentityStored(identity));
 
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>().Header.FromStorage.ShouldBe(storage);
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>().Header.FromStorage.ShouldBe(storage);
         Group.ExpectMsg<NodeIsReady>();
     }
 
@@ -142,7 +142,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         LogJournal.Send(Child("log-journal"), new LogJournalRecovered(Identity(settings).Storage, []));
         MachineStarts();
 
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>().Header.FromAddress.ShouldBe("10.9.9.9:4001");
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>().Header.FromAddress.ShouldBe("10.9.9.9:4001");
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         TermJournal.Send(Child("term-journal"), new TermJournalRecovered(Identity(settings), new Term(7), Node(2)));
         LogJournal.Send(Child("log-journal"), new LogJournalRecovered(Identity(settings).Storage, []));
         MachineStarts();
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>();
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
         Advance(600);   // what it may have promised a leader before is over
 
         foreach (var candidate in new[] { 3, 2 })

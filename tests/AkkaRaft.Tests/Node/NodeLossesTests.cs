@@ -89,7 +89,7 @@ public sealed class NodeLossesTests(ITestOutputHelper output) : NodeTestKit(outp
         OpenChildren();
         Recover(settings, 5, Entries);
         Group.ExpectMsg<NodeIsReady>();
-        _start = Peers[Address(2)].ExpectMsg<Greeting>().Header.Incarnation;
+        _start = Peers[Address(2)].ExpectMsg<Handshake>().Header.Incarnation;
         return node;
     }
 
@@ -99,7 +99,7 @@ public sealed class NodeLossesTests(ITestOutputHelper output) : NodeTestKit(outp
         return Client.ExpectMsg<StatusReply>().Status;
     }
 
-    Greeting Reply(Confirmed? confirmed) => new(FromPeer(2, Accepted(from: 2, term: 5, upTo: 0)).Header, IsReply: true)
+    Handshake Reply(Confirmed? confirmed) => new(FromPeer(2, Accepted(from: 2, term: 5, upTo: 0)).Header, IsReply: true)
     {
         Confirmed = confirmed is null ? null : confirmed with { Incarnation = _start },
     };

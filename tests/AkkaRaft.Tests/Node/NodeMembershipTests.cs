@@ -179,7 +179,7 @@ public sealed class NodeMembershipTests : NodeTestKit
         var node = StartNode(Settings(3), NodeAt);
         OpenChildren();
         Recover(Settings(3), term: 4);
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>();
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
         VoteRequest? asked = null;
         for (var passed = 0; asked is null && passed < 5000; passed += 25)
         {
@@ -192,7 +192,7 @@ public sealed class NodeMembershipTests : NodeTestKit
         _events.ExpectMsg<NodeRemoved>();
         Drain(Peers[Address(2)]);
         for (var passed = 0; passed < 5000; passed += 25) Advance(25);
-        while (Peers[Address(2)].HasMessages) Peers[Address(2)].ReceiveOne().ShouldBeOfType<Greeting>();
+        while (Peers[Address(2)].HasMessages) Peers[Address(2)].ReceiveOne().ShouldBeOfType<Handshake>();
     }
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class NodeMembershipTests : NodeTestKit
         _others[Address(4)].FishForMessage(message => message is PeerMessage { Message: AppendEntriesReply { Match.Value: 1 } });
         _events.ExpectMsg<ConfigurationChanged>().Configuration.Find(Node(1)).ShouldNotBeNull().Role.ShouldBe(RaftMemberRole.Learner);
         Advance(1000);
-        Peers[Address(3)].ExpectMsg<Greeting>();
+        Peers[Address(3)].ExpectMsg<Handshake>();
     }
 
     /// <summary>Thesis 4.1.</summary>
@@ -248,7 +248,7 @@ public sealed class NodeMembershipTests : NodeTestKit
         Commit(node, ExpectAppend());
 
         var late = FromPeer(4, AppendEntriesReply.Accepted(Node(4), new Term(5), 0, LogIndex.Zero, LogIndex.Zero));
-        node.Tell(new Greeting(late.Header with { FromStorage = new StorageId("old") }, IsReply: true));
+        node.Tell(new Handshake(late.Header with { FromStorage = new StorageId("old") }, IsReply: true));
         node.Tell(late with { Header = late.Header with { FromStorage = new StorageId("old") } });
         Advance(25);
         LogJournal.HasMessages.ShouldBeFalse("that may come from an earlier one of the same name");

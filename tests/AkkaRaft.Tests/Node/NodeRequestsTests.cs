@@ -197,7 +197,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         var node = StartNode(Settings(3));
         OpenChildren();
         Recover(Settings(3), term: 4);
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>();
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
         var heartbeat = FromPeer(2, new AppendEntries(Node(2), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero));
 
         node.Tell(heartbeat);
@@ -232,7 +232,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         OpenChildren();
         Recover(Settings(3), term: 4);
         Group.ExpectMsg<NodeIsReady>();
-        foreach (var peer in Peers.Values) peer.ExpectMsg<Greeting>();
+        foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
 
         EventFilter.Warning(contains: "of cluster \"other\"").ExpectOne(() =>
         {
@@ -254,17 +254,17 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         OpenChildren();
         Recover(settings, term: 4);
         Group.ExpectMsg<NodeIsReady>();
-        var ours = Peers[Address(2)].ExpectMsg<Greeting>().Header.Founders;
-        ours.ShouldBe(settings.ToFirstConfiguration().Mark);
-        Settings(1).ToFirstConfiguration().Mark.ShouldNotBe(ours);
+        var ours = Peers[Address(2)].ExpectMsg<Handshake>().Header.InitialMembers;
+        ours.ShouldBe(settings.ToFirstConfiguration().Fingerprint);
+        Settings(1).ToFirstConfiguration().Fingerprint.ShouldNotBe(ours);
         var append = new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero);
 
         EventFilter.Warning(contains: "bootstrapped with a different list of members")
-            .ExpectOne(() => node.Tell(FromPeer(2, append, founders: ours + 1)));
+            .ExpectOne(() => node.Tell(FromPeer(2, append, initialMembers: ours + 1)));
         Client.Send(node, new StatusRequest(Cluster, GroupName));
         Client.ExpectMsg<StatusReply>().Status.Term.ShouldBe(new Term(4));
 
-        node.Tell(FromPeer(2, append, founders: ours));
+        node.Tell(FromPeer(2, append, initialMembers: ours));
         TermJournal.ExpectMsg<Write>().Effect.ShouldBe(new PersistTerm(new Term(9), null));
     }
 

@@ -76,7 +76,7 @@ public abstract class NodeTestKit : TestKit
             Time = new SchedulerTime((TestScheduler)Sys.Scheduler, () => _stoodStill),
             Entropy = () => ++_entropy,
             Observer = Observer,
-            DataPlace = "the test's probes",
+            DataPath = "the test's probes",
             Addresses = Addresses,
             Claim = Claim,
         };
@@ -133,8 +133,8 @@ public abstract class NodeTestKit : TestKit
     private protected static ProposeBatch Proposals(params (long Id, string Text)[] commands) =>
         new(Cluster, GroupName, [.. commands.Select(command => new ClientRequest(command.Id, TextCodec.Of(command.Text)))]);
 
-    private protected static PeerMessage FromPeer(int id, RaftMessage message, string cluster = "test", uint founders = 0) => new(
-        new PeerHeader(new ClusterId(cluster), GroupName, Node(1), Node(id), new StorageId("cc"), Address(id), 1, founders), message);
+    private protected static PeerMessage FromPeer(int id, RaftMessage message, string cluster = "test", uint initialMembers = 0) => new(
+        new PeerHeader(new ClusterId(cluster), GroupName, Node(1), Node(id), new StorageId("cc"), Address(id), 1, initialMembers), message);
 
     /// <summary>The LogJournal has not confirmed the no-op.</summary>
     private protected IActorRef StartLeader(RaftSettings settings, Func<string, ICanTell>? nodeAt = null)

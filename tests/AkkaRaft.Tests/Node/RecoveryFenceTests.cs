@@ -10,7 +10,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     {
         var settings = Settings(3);
         var node = Start(settings, Recovered());
-        var append = FromPeer(2, new AppendEntries(Node(2), new Term(2_000_000_000), 1, EntryId.Zero, [], LogIndex.Zero), founders: settings.ToFirstConfiguration().Mark);
+        var append = FromPeer(2, new AppendEntries(Node(2), new Term(2_000_000_000), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: settings.ToFirstConfiguration().Fingerprint);
         Drain(2);
 
         EventFilter.Warning(contains: "was recovered or restored").ExpectOne(() =>
@@ -20,8 +20,8 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         });
 
         TermOf(node).ShouldBe(new Term(4));
-        var told = Peers[Address(2)].ExpectMsg<Greeting>();
-        (told.IsReply, told.Header.RecoveryMark).ShouldBe((true, Mark));
+        var told = Peers[Address(2)].ExpectMsg<Handshake>();
+        (told.IsReply, told.Header.RecoveryEpoch).ShouldBe((true, Mark));
         Peers[Address(2)].HasMessages.ShouldBeFalse("told now and then, not at each message");
     }
 
@@ -31,9 +31,9 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         var node = Start(Settings(3), Recovered());
         Drain(2);
 
-        node.Tell(new Greeting(HeaderOf(2) with { RecoveryMark = 0, Founders = 0 }, IsReply: false));
+        node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = 0, InitialMembers = 0 }, IsReply: false));
 
-        Peers[Address(2)].ExpectMsg<Greeting>().IsReply.ShouldBeTrue();
+        Peers[Address(2)].ExpectMsg<Handshake>().IsReply.ShouldBeTrue();
         StatusOf(node).Dropped.ShouldBeEmpty("who is told of the recovery gets a greeting too");
     }
 
@@ -47,7 +47,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         Group.ExpectMsg<NodeIsReady>();
         var append = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
 
-        node.Tell(append with { Header = append.Header with { RecoveryMark = Mark, Configuration = new LogIndex(1) } });
+        node.Tell(append with { Header = append.Header with { RecoveryEpoch = Mark, Configuration = new LogIndex(1) } });
 
         TermJournal.ExpectMsg<Write>().Effect.ShouldBe(new PersistTerm(new Term(9), null));
     }
@@ -86,8 +86,8 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
         StatusOf(node).Dropped.ShouldHaveSingleItem().Reason.ShouldContain("another history");
         TermJournal.HasMessages.ShouldBeFalse();
-        var told = Peers[Address(2)].ExpectMsg<Greeting>().Header;
-        (told.RecoveryMark, told.HasData, told.IsNewcomer).ShouldBe((0ul, true, false));
+        var told = Peers[Address(2)].ExpectMsg<Handshake>().Header;
+        (told.RecoveryEpoch, told.HasData, told.IsNewcomer).ShouldBe((0ul, true, false));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         var node = Start(Settings(3), Recovered());
 
         EventFilter.Warning(contains: "Node \"2\" must not go on with its data").ExpectOne(() =>
-            node.Tell(new Greeting(HeaderOf(2) with { HasData = true }, IsReply: true)));
+            node.Tell(new Handshake(HeaderOf(2) with { HasData = true }, IsReply: true)));
 
         StatusOf(node).Dropped.ShouldHaveSingleItem().Reason.ShouldBe("of node 2, whose data is of another history since a recovery");
     }
@@ -108,7 +108,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         var configuration = new Configuration(
             [new Member(Node(1), Address(1)) { Storage = Storage }], [new Member(Node(2), Address(2))])
         {
-            RecoveryMark = 0xbeef,
+            RecoveryEpoch = 0xbeef,
         };
         var first = new EntryId(new LogIndex(1), new Term(1));
         var recovered = new ConfigurationEntry(first, DateTimeOffset.UnixEpoch, configuration);
@@ -123,7 +123,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_node_of_a_recovered_group_does_not_stop_because_a_lost_one_knows_its_name_for_another_storage()
     {
         var node = StartJoining(new LogJournalRecovered(Storage, [OldEntry]) { History = Mark });
-        var lost = HeaderOf(2) with { ToStorage = Storage, Founders = Settings(3).ToFirstConfiguration().Mark };
+        var lost = HeaderOf(2) with { ToStorage = Storage, InitialMembers = Settings(3).ToFirstConfiguration().Fingerprint };
 
         node.Tell(new IdentityRefused(lost, new StorageId("ee"), new LogIndex(45)));
 
@@ -136,7 +136,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_snapshot_waits_until_it_is_stored_whose_it_is()
     {
         var node = StartJoining(new LogJournalRecovered(Storage, []));
-        var snapshot = new StoredSnapshot(new SnapshotMark(new EntryId(new LogIndex(9), new Term(1)), Configuration.Empty), 3, 0);
+        var snapshot = new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(9), new Term(1)), Configuration.Empty), 3, 0);
         var piece = Feeds(Mark, new InstallSnapshot(Node(2), new Term(1), new TransferId(new Term(1), 1), snapshot, 0, new byte[] { 1 }));
 
         node.Tell(piece);
@@ -155,7 +155,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         var node = Start(settings, Recovered());
         for (var i = 0; i < 200; i++) Advance(25);   // no leader was heard for so long that one without a part in it would stop
 
-        node.Tell(new Greeting(HeaderOf(2) with { Founders = settings.ToFirstConfiguration().Mark }, IsReply: false));
+        node.Tell(new Handshake(HeaderOf(2) with { InitialMembers = settings.ToFirstConfiguration().Fingerprint }, IsReply: false));
 
         TermOf(node).ShouldBe(new Term(4));
         LogJournal.HasMessages.ShouldBeFalse("its journals are not closed");
@@ -169,7 +169,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         var node = Start(settings, null);
         for (var i = 0; i < 200; i++) Advance(25);   // in which a leader of before would have been heard, elections and all
 
-        node.Tell(new Greeting(HeaderOf(2) with { RecoveryMark = Mark, Founders = settings.ToFirstConfiguration().Mark }, IsReply: true));
+        node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = Mark, InitialMembers = settings.ToFirstConfiguration().Fingerprint }, IsReply: true));
 
         var why = Group.FishForMessage<NodeFailed>(_ => true).Cause.ShouldBeOfType<RaftNodeException>().Message;
         why.ShouldContain("was recovered without it");
@@ -181,12 +181,12 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_node_that_follows_a_leader_of_before_goes_on()
     {
         var settings = Settings(3);
-        var founders = settings.ToFirstConfiguration().Mark;
+        var initialMembers = settings.ToFirstConfiguration().Fingerprint;
         var node = Start(settings, null);
-        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), founders: founders));
+        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: initialMembers));
 
         EventFilter.Warning(contains: "was recovered or restored").ExpectOne(() =>
-            node.Tell(new Greeting(HeaderOf(2) with { RecoveryMark = Mark, Founders = founders }, IsReply: true)));
+            node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = Mark, InitialMembers = initialMembers }, IsReply: true)));
 
         TermOf(node).ShouldBe(new Term(4));
     }
@@ -196,17 +196,17 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_recovery_by_mistake_does_not_stop_a_node_in_the_middle_of_an_ordinary_election()
     {
         var settings = Settings(3);
-        var founders = settings.ToFirstConfiguration().Mark;
+        var initialMembers = settings.ToFirstConfiguration().Fingerprint;
         var node = StartNode(settings);
         OpenChildren();
         Recover(settings, term: 4);
         Group.ExpectMsg<NodeIsReady>();
-        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), founders: founders));
+        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: initialMembers));
         for (var i = 0; i < 100 && RoleOf(node) == RaftRole.Follower; i++) Advance(25);
         RoleOf(node).ShouldBe(RaftRole.PreCandidate);
 
         var header = FromPeer(2, new TimeoutNow(Node(2), new Term(1), EntryId.Zero)).Header;
-        node.Tell(new Greeting(header with { RecoveryMark = 0xfeed, Founders = founders }, IsReply: false));
+        node.Tell(new Handshake(header with { RecoveryEpoch = 0xfeed, InitialMembers = initialMembers }, IsReply: false));
 
         Group.HasMessages.ShouldBeFalse("it did not fail: the next leader is on its way");
     }
@@ -220,7 +220,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     static PeerMessage Feeds(ulong history, RaftMessage message)
     {
         var sent = FromPeer(2, message);
-        return sent with { Header = sent.Header with { RecoveryMark = history, Configuration = new LogIndex(1), HasData = true } };
+        return sent with { Header = sent.Header with { RecoveryEpoch = history, Configuration = new LogIndex(1), HasData = true } };
     }
 
     IActorRef StartJoining(LogJournalRecovered log)
@@ -246,7 +246,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
     /// <summary>Not the only voter, so that it does not lead by itself.</summary>
     static ConfigurationEntry Recovered() => new(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch, new Configuration(
-        [new Member(Node(1), Address(1)) { Storage = new StorageId("00000000000000aa00000000000000bb") }, new Member(Node(2), Address(2))]) { RecoveryMark = Mark });
+        [new Member(Node(1), Address(1)) { Storage = new StorageId("00000000000000aa00000000000000bb") }, new Member(Node(2), Address(2))]) { RecoveryEpoch = Mark });
 
     static PeerHeader HeaderOf(int peer) => FromPeer(peer, new TimeoutNow(Node(peer), new Term(1), EntryId.Zero)).Header;
 

@@ -49,7 +49,7 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         if (state is nameof(RaftRole.PreCandidate) or nameof(RaftRole.Candidate)) StandsForElection(node, state);
         if (state == nameof(RaftRole.InstallingSnapshot))
         {
-            var snapshot = new StoredSnapshot(new SnapshotMark(new EntryId(new LogIndex(9), new Term(4)), Identity(Settings(3)).FirstConfiguration), 1000, 1);
+            var snapshot = new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(9), new Term(4)), Identity(Settings(3)).FirstConfiguration), 1000, 1);
             node.Tell(FromPeer(2, new InstallSnapshot(Node(2), new Term(4), new TransferId(new Term(4), 1), snapshot, 0, new byte[100])));
         }
 

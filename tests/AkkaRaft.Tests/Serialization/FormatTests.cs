@@ -122,7 +122,7 @@ public sealed class FormatTests : IDisposable
     public void Snapshot_bytes_are_copied_neither_on_the_way_in_nor_to_and_from_the_store()
     {
         const int length = 1_000_000;
-        var snapshot = new StoredSnapshot(new SnapshotMark(Messages.Id(5, 2), new Configuration([new Member(NodeId.Parse("1"), "h:1")])), length, 1);
+        var snapshot = new StoredSnapshot(new SnapshotMeta(Messages.Id(5, 2), new Configuration([new Member(NodeId.Parse("1"), "h:1")])), length, 1);
         var piece = _wire.ToBinary(Messages.Peer(new InstallSnapshot(Messages.Header.From, new Term(7), new TransferId(new Term(7), 1), snapshot, 0, new byte[length])));
         var row = new SnapshotRow(1, length).Finish(length);
         var stored = _journal.ToBinary(row);

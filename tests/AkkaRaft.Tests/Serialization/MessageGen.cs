@@ -34,7 +34,7 @@ internal static class MessageGen
         var learners = members.Where(m => m.Item2 is 2 or 3 && !leaving.Contains(m)).ToList();
         var voters = members.Except(leaving).Except(learners).Select(m => m.Item1);
         return new Configuration(voters, learners.Select(m => m.Item1), leaving.Select(m => m.Item1),
-            joint ? members.Where(m => m.Item2 is 1 or 3 or 4).Select(m => m.Item1.Id) : []) { StaysJoint = joint, RecoveryMark = (ulong)voters.Count() % 3 };
+            joint ? members.Where(m => m.Item2 is 1 or 3 or 4).Select(m => m.Item1.Id) : []) { StaysJoint = joint, RecoveryEpoch = (ulong)voters.Count() % 3 };
     });
 
     static readonly Gen<LeaderHint> Hint = Gen.Select(Term, MaybeNode, MaybeAddress, (t, n, a) => new LeaderHint(t, n, a));
@@ -42,7 +42,7 @@ internal static class MessageGen
     static readonly Gen<PeerHeader> Header = Gen.Select(Name, Name, Node, Node, Storage, Address, Gen.ULong, (c, g, to, from, s, a, i) =>
         new PeerHeader(ClusterId.Parse(c), GroupId.Parse(g), to, from, s, a, i, (uint)(i >> 7))
         {
-            ToStorage = i % 2 == 0 ? s : null, Configuration = new LogIndex((long)(i >> 9)), RecoveryMark = i % 3 == 0 ? i : 0, Reads = 1 + (int)(i % 3),
+            ToStorage = i % 2 == 0 ? s : null, Configuration = new LogIndex((long)(i >> 9)), RecoveryEpoch = i % 3 == 0 ? i : 0, HighestFormat = 1 + (int)(i % 3),
         });
 
     static readonly Gen<(int k, long t, DateTimeOffset at, Payload p, Configuration c)> EntryParts =
@@ -89,7 +89,7 @@ internal static class MessageGen
         });
 
     static readonly Gen<StoredSnapshot> Stored = Gen.Select(Id, Configuration, Gen.Long[1, 1L << 40], Gen.ULong, (last, c, length, checksum) =>
-        new StoredSnapshot(new SnapshotMark(last, c), length, checksum));
+        new StoredSnapshot(new SnapshotMeta(last, c), length, checksum));
 
     static readonly Gen<RaftMessage> Raft = Gen.OneOf(
         Gen.Select(Node, Term, Gen.Enum<ElectionKind>(), Round, Id, (n, t, k, r, i) => (RaftMessage)new VoteRequest(n, t, k, r, i)
@@ -120,7 +120,7 @@ internal static class MessageGen
     public static readonly Gen<IRaftWireMessage> Wire = Gen.OneOf(
         Gen.Select(Header, Raft, (h, m) => (IRaftWireMessage)new PeerMessage(h with { From = m.From }, m)),
         Gen.Select(Header, Gen.Bool, Gen.Bool, Term, Index, (h, r, known, t, i) =>
-            (IRaftWireMessage)new Greeting(h, r) { Abilities = r ? Messages.TwoCommands : null, Confirmed = known ? new Confirmed(t) { IsVote = r, Stored = i, Incarnation = h.Incarnation } : null }),
+            (IRaftWireMessage)new Handshake(h, r) { Capabilities = r ? Messages.TwoCommands : null, Confirmed = known ? new Confirmed(t) { IsVote = r, Stored = i, Incarnation = h.Incarnation } : null }),
         Gen.Select(Name, Name, Requests, (c, g, r) => (IRaftWireMessage)new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g), r)),
         Gen.Select(Name, Name, Requests, Gen.Long[1, Max], Gen.Enum<SessionAct>(), (c, g, r, s, act) => (IRaftWireMessage)(act == SessionAct.Open
             ? new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g), r) { Call = new SessionCall(s, act) }
@@ -137,7 +137,7 @@ internal static class MessageGen
         Gen.Select(Node, Hint, Gen.Long, Gen.Enum<TransferOutcome>(), Gen.String[0, 30], (n, h, r, o, w) =>
             (IRaftWireMessage)new TransferReply(n, h, r, o, WellFormed(w))),
         Gen.Select(Header, Storage, Index, (h, s, i) => (IRaftWireMessage)new IdentityRefused(h, s, i)),
-        Gen.Select(Header, Micros, Gen.ULong.Array[0, 5], (h, at, r) => (IRaftWireMessage)new Pulse(h.FromAddress, h.Incarnation, at, r)),
+        Gen.Select(Header, Micros, Gen.ULong.Array[0, 5], (h, at, r) => (IRaftWireMessage)new CoalescedHeartbeat(h.FromAddress, h.Incarnation, at, r)),
         Gen.Select(Name, Name, Gen.Long, Member.Array[0, 4], Member.Array[0, 4], Index, Gen.Enum<JointUse>(), (c, g, r, v, l, i, j) =>
             (IRaftWireMessage)new MembershipRequest(ClusterId.Parse(c), GroupId.Parse(g), r, v, l, i) { Joint = j, Force = r % 2 == 0 }),
         Gen.Select(Node, Hint, Gen.Long, Gen.Enum<MembershipOutcome>(), Index, Gen.String[0, 30], (n, h, r, o, i, w) =>
@@ -171,7 +171,7 @@ internal static class MessageGen
         Id.Select(i => (JournalEvent)new LogRestarted(i)),
         Gen.Select(Gen.Int[1, 1000], Gen.Byte.Array, (n, b) => (JournalEvent)StoredRow.Of(n, b)),
         Gen.Select(Gen.Long[0, 1L << 40], Gen.Select(Gen.Int[0, 99], Id, Configuration, Gen.Long[1, 1L << 40], Gen.Int[4096, 1 << 20], (n, i, c, l, r) =>
-            new SnapshotSlot(n, new StoredSnapshot(new SnapshotMark(i, c), l, 77), (int)((l - 1) / r) + 1, r)).List[0, 3], Gen.Int[0, 99].List[0, 3], (v, s, o) =>
+            new SnapshotSlot(n, new StoredSnapshot(new SnapshotMeta(i, c), l, 77), (int)((l - 1) / r) + 1, r)).List[0, 3], Gen.Int[0, 99].List[0, 3], (v, s, o) =>
             (JournalEvent)new SnapshotDirectory(v, s) { Open = o, LastSlot = 99 }),
         Entries.Select(e => (JournalEvent)new EntriesAppended(e.Previous, e.Entries)));
 

@@ -21,7 +21,7 @@ internal static class Messages
         [new Member(NodeId.Parse("3"), "[::1]:4053") { Storage = new StorageId("ffeeddccbbaa99887766554433221100") }],
         [NodeId.Parse("1"), NodeId.Parse("2"), NodeId.Parse("3")]) { StaysJoint = true };
 
-    public static readonly Configuration Recovered = new(Joint.Voters, Joint.Learners) { RecoveryMark = 0xfedcba9876543210 };
+    public static readonly Configuration Recovered = new(Joint.Voters, Joint.Learners) { RecoveryEpoch = 0xfedcba9876543210 };
 
     public static readonly PeerHeader KnownHeader = Header with { ToStorage = Storage, Configuration = new LogIndex(57) };
 
@@ -31,7 +31,7 @@ internal static class Messages
         ActivityTraceId.CreateFromString("0af7651916cd43dd8448eb211c80319c"), ActivitySpanId.CreateFromString("b7ad6b7169203331"),
         ActivityTraceFlags.Recorded, isRemote: true);
 
-    public static readonly StoredSnapshot Snapshot = new(new SnapshotMark(Id(9, 6), Voters), 1000, 0x0123456789abcdef);
+    public static readonly StoredSnapshot Snapshot = new(new SnapshotMeta(Id(9, 6), Voters), 1000, 0x0123456789abcdef);
 
     /// <summary>The node could not take its last snapshot.</summary>
     public static RaftStatus WithoutSnapshots => FullStatus with { Snapshot = FullStatus.Snapshot with { Trouble = "the disk is full" } };
@@ -97,10 +97,10 @@ internal static class Messages
         new ConfigurationEntry(Id(10, 4), Time, Voters) { Moment = Later },
     ];
 
-    public static Abilities TwoCommands { get; } = new()
+    public static Capabilities TwoCommands { get; } = new()
     {
         Commands = ["Shop.Order, Shop", "Shop.Refund, Shop"],
-        Members = Abilities.None.Members.Add("Shop.Order, Shop", ["Amount", "Amount!", "Note"]),
+        Members = Capabilities.None.Members.Add("Shop.Order, Shop", ["Amount", "Amount!", "Note"]),
         Version = 2,
     };
 
@@ -111,7 +111,7 @@ internal static class Messages
         new AgreementEntry(Id(7, 3), Time, TwoCommands) { Moment = Later with { Format = 3 } },
     ];
 
-    static StoredSnapshot SnapshotOfFormat2 => Snapshot with { Mark = Snapshot.Mark with { Moment = Later } };
+    static StoredSnapshot SnapshotOfFormat2 => Snapshot with { Meta = Snapshot.Meta with { Moment = Later } };
 
     public static IReadOnlyDictionary<string, IRaftWireMessage> Wire { get; } = new SortedDictionary<string, IRaftWireMessage>(StringComparer.Ordinal)
     {
@@ -135,10 +135,10 @@ internal static class Messages
         ["vote-request-known"] = new PeerMessage(KnownHeader, new VoteRequest(Header.From, new Term(7), ElectionKind.Vote, 3, Id(5, 2)) { VoterStorage = Storage }),
         ["vote-reply-removed"] = Peer(new VoteReply(Header.From, new Term(7), ElectionKind.PreVote, 3, VoteRefusal.NotAdmitted) { CandidateIsRemoved = true }),
         ["append-entries-joint"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [new ConfigurationEntry(Id(6, 3), Time, Joint)], new LogIndex(4))),
-        ["append-entries-recovered"] = new PeerMessage(KnownHeader with { RecoveryMark = Recovered.RecoveryMark },
+        ["append-entries-recovered"] = new PeerMessage(KnownHeader with { RecoveryEpoch = Recovered.RecoveryEpoch },
             new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [new ConfigurationEntry(Id(6, 3), Time, Recovered)], new LogIndex(4))),
         ["append-entries-heartbeat-sent-at"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4)) { Clock = Micros(3_600_000_001), SentAt = Micros(7_200_000_002) }),
-        ["pulse"] = new Pulse("127.0.0.1:4051", 0x0123456789abcdef, Micros(7_200_000_002), [3, 0xfedcba9876543210]),
+        ["pulse"] = new CoalescedHeartbeat("127.0.0.1:4051", 0x0123456789abcdef, Micros(7_200_000_002), [3, 0xfedcba9876543210]),
         ["message-bundle"] = new MessageBundle(
         [
             new("/system/raft-orders/node", "akka.tcp://shop@127.0.0.1:4051/system/raft-orders/node#7",
@@ -150,7 +150,7 @@ internal static class Messages
         ["join-probe"] = new JoinProbe(KnownHeader, IsReply: true,
             new JoinReport(JoinData.Empty, 0xb007570123456789, 2, new Term(7)))
         {
-            Offer = new BootstrapOffer(new(Joint.Voters) { RecoveryMark = 0xb00757ba98765432, Removed = [5, 6] },
+            Offer = new BootstrapOffer(new(Joint.Voters) { RecoveryEpoch = 0xb00757ba98765432, Removed = [5, 6] },
                 After: 2),
             Leader = "127.0.0.1:4052",
             Verdict = "its storage was removed",
@@ -170,7 +170,7 @@ internal static class Messages
         ["append-entries"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), Entries, new LogIndex(4))),
         ["append-entries-session"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), SessionEntries, new LogIndex(4))),
         ["append-entries-format-2"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), EntriesOfFormat2, new LogIndex(4))),
-        ["append-entries-heartbeat-format-2"] = new PeerMessage(Header with { Reads = 2 },
+        ["append-entries-heartbeat-format-2"] = new PeerMessage(Header with { HighestFormat = 2 },
             new AppendEntries(Header.From, new Term(1), 0, EntryId.Zero, [], LogIndex.Zero) { Clock = Later.Clock }),
         ["install-snapshot-format-2"] =
             Peer(new InstallSnapshot(Header.From, new Term(7), new TransferId(new Term(7), 3), SnapshotOfFormat2, 4, new byte[] { 1, 2, 3 })),
@@ -187,10 +187,10 @@ internal static class Messages
             Peer(new InstallSnapshotReply(Header.From, new Term(7), new TransferId(new Term(7), 3), InstallOutcome.Installed, 0, new LogIndex(9))),
         ["install-snapshot-reply-stale-term"] =
             Peer(new InstallSnapshotReply(Header.From, new Term(8), new TransferId(new Term(7), 3), InstallOutcome.StaleTerm, 0, LogIndex.Zero)),
-        ["greeting"] = new Greeting(Header, IsReply: true),
-        ["greeting-with-data"] = new Greeting(Header with { RecoveryMark = 0x0123456789abcdef, HasData = true }, IsReply: false),
-        ["greeting-abilities"] = new Greeting(Header, IsReply: false) { Abilities = TwoCommands, Release = "0.2.0" },
-        ["greeting-confirmed"] = new Greeting(Header, IsReply: true)
+        ["greeting"] = new Handshake(Header, IsReply: true),
+        ["greeting-with-data"] = new Handshake(Header with { RecoveryEpoch = 0x0123456789abcdef, HasData = true }, IsReply: false),
+        ["greeting-abilities"] = new Handshake(Header, IsReply: false) { Capabilities = TwoCommands, Release = "0.2.0" },
+        ["greeting-confirmed"] = new Handshake(Header, IsReply: true)
         {
             Confirmed = new Confirmed(new Term(7)) { IsVote = true, Stored = new LogIndex(300), Incarnation = Header.Incarnation },
         },
@@ -283,10 +283,10 @@ internal static class Messages
             { Order = new ActionOrder(true, true, RaftSelection.Failed) },
         ["actions-reply"] = new ActionsReply(Header.From, Hint, 8)
             { Rows = [[1, 0, 7, 0, 0, 9]], Clock = TimeSpan.FromSeconds(3), UtcTicks = 5, Changed = 2 },
-        ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionPlace(9, 1)),
-        ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionPlace(9, 1), ChangesOutcome.Read)
+        ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionOrdinal(9, 1)),
+        ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionOrdinal(9, 1), ChangesOutcome.Read)
             { History = 77, Rows = [[1, 0, 7, 0, 0, 9]], HasMore = true },
-        ["attempt-survived"] = new AttemptSurvived(Header.Cluster, Header.Group, new ActionPlace(7, 1)),
+        ["attempt-survived"] = new AttemptSurvived(Header.Cluster, Header.Group, new ActionOrdinal(7, 1)),
         ["readers-waiting"] = new ReadersWaiting(Header.Cluster, Header.Group),
         ["clock-request"] = new ClockRequest(Header.Cluster, Header.Group),
         ["clock-reply"] = new ClockReply(Header.From, 638_000_000_000_000_000),
@@ -326,7 +326,7 @@ internal static class Messages
         ["log-compacted-history-never-recovered"] = new LogCompacted(Storage, EntryId.Zero) { History = 0 },
         ["log-compacted-start"] = new LogCompacted(Storage, Id(9, 6)) { Start = 0x1122334455667788 },
         ["log-restarted"] = new LogRestarted(Id(9, 6)),
-        ["snapshot-directory"] = new SnapshotDirectory(1048577, [new SnapshotSlot(4, new StoredSnapshot(new SnapshotMark(Id(9, 6), Voters), 700, 0x0123456789abcdef), 3, 256)])
+        ["snapshot-directory"] = new SnapshotDirectory(1048577, [new SnapshotSlot(4, new StoredSnapshot(new SnapshotMeta(Id(9, 6), Voters), 700, 0x0123456789abcdef), 3, 256)])
         {
             Open = [5, 7],
             LastSlot = 7,
@@ -431,9 +431,9 @@ internal static class Messages
                 foreach (var (one, other) in a.Messages.Zip(b.Messages))
                     one.Message.ShouldBeTheSameAs(other.Message);
                 break;
-            case (Pulse a, Pulse b):
-                a.Resting.ShouldBe(b.Resting);
-                (a with { Resting = b.Resting }).ShouldBe(b);
+            case (CoalescedHeartbeat a, CoalescedHeartbeat b):
+                a.Quiescent.ShouldBe(b.Quiescent);
+                (a with { Quiescent = b.Quiescent }).ShouldBe(b);
                 break;
             case (MembershipRequest a, MembershipRequest b):
                 a.Voters.ShouldBe(b.Voters);

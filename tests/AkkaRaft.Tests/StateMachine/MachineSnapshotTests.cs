@@ -128,7 +128,7 @@ public sealed class MachineSnapshotTests : TestKit
         Apply(machine, 2, "b");
 
         var simple = Started(typeof(Simple));
-        simple.Tell(new CaptureSnapshot(new SnapshotMark(EntryId.Zero, Configuration.Empty)), _node);
+        simple.Tell(new CaptureSnapshot(new SnapshotMeta(EntryId.Zero, Configuration.Empty)), _node);
         var (snapshot, bytes) = await Read(_node.ExpectMsg<WriteSnapshot>());
         Fails(machine, snapshot, bytes).ShouldContain(nameof(Unable));
     }
@@ -149,7 +149,7 @@ public sealed class MachineSnapshotTests : TestKit
         }
     }
 
-    static SnapshotMark Mark(long index) => new(Id(index, 1), Configuration.Empty);
+    static SnapshotMeta Mark(long index) => new(Id(index, 1), Configuration.Empty);
 
     IActorRef Started(Type kind)
     {
@@ -186,7 +186,7 @@ public sealed class MachineSnapshotTests : TestKit
     public void A_state_machine_that_stops_in_the_middle_of_a_restore_waits_for_nothing_more()
     {
         var machine = Started(typeof(Simple));
-        machine.Tell(new RestoreSnapshot(new StoredSnapshot(new SnapshotMark(Id(3, 1), Identity.FirstConfiguration), 10, 1), _store, "a file"), _node);
+        machine.Tell(new RestoreSnapshot(new StoredSnapshot(new SnapshotMeta(Id(3, 1), Identity.FirstConfiguration), 10, 1), _store, "a file"), _node);
         _store.ExpectMsg<ReadPiece>();
         var question = _store.LastSender.Path;
         Asked().ShouldNotBeOfType<EmptyLocalActorRef>();

@@ -21,7 +21,7 @@ internal static class ReplicatedStates
     }
 
     public static SnapshotReader ReaderOf(byte[] bytes) => new(
-        new StoredSnapshot(new SnapshotMark(new EntryId(new LogIndex(1), new Term(1)), Configuration.Empty),
+        new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(1), new Term(1)), Configuration.Empty),
             bytes.Length, XxHash64.HashToUInt64(bytes)),
         offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
 }

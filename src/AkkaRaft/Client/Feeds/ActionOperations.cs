@@ -49,7 +49,7 @@ internal sealed class ChangesOperation(RaftMember node, NodeAddress? address, lo
 {
     readonly List<byte[]> _rows = [];
     ulong _history = after.History;
-    ActionPlace _last = after.Place;
+    ActionOrdinal _last = after.Place;
 
     public override TimeSpan? AskAgainAfter => 2.5 * FeedReaders.LongestWait;
 
@@ -63,7 +63,7 @@ internal sealed class ChangesOperation(RaftMember node, NodeAddress? address, lo
         if (changes.Rows is [.., var last])
         {
             _rows.AddRange(changes.Rows);
-            (_history, _last) = (changes.History, ActionPlace.Of(new Row(last).Key));
+            (_history, _last) = (changes.History, ActionOrdinal.Of(new Row(last).Key));
         }
 
         return changes.HasMore ? null

@@ -44,7 +44,7 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
         }
     }
 
-    static ChangePosition PositionOf(ulong history, byte[] row) => new(history, ActionPlace.Of(new Row(row).Key));
+    static ChangePosition PositionOf(ulong history, byte[] row) => new(history, ActionOrdinal.Of(new Row(row).Key));
 
     /// <summary>A batch with at least one change.</summary>
     async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         var (operations, requests) = Take(waiting, settings, _ => true,
             operation => RequestOf(operation, numbers.NextRequestId(), settings, format));
         object message = commands
-            ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests) { Reads = Formats.Newest }
+            ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests) { HighestFormat = Formats.Newest }
             : Queries(settings, requests, operations[0].Operation.Terms);
         return new ClientBatch(message, operations);
     }
@@ -18,7 +18,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
     /// <summary>The message for queries, to the leader or to any other node.</summary>
     public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
         QueryTerms terms) =>
-        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, Reads = Formats.Newest };
+        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, HighestFormat = Formats.Newest };
 
     /// <summary>As many commands as fit and the session has room for; perhaps none.</summary>
     public static ClientBatch TakeInSession(IEnumerable<CommandOrQuery> waiting, OperationTable numbers,
@@ -45,7 +45,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
     static ClientBatch InSession((List<(CommandOrQuery, long)> Operations, List<ClientRequest> Requests) taken,
         ClientSession session, RaftClientSettings settings) =>
         new(new ProposeBatch(settings.ClusterId, settings.GroupId, taken.Requests)
-            { Session = session.InBatch, Reads = Formats.Newest }, taken.Operations);
+            { Session = session.InBatch, HighestFormat = Formats.Newest }, taken.Operations);
 
     static (List<(CommandOrQuery Operation, long RequestId)> Operations, List<ClientRequest> Requests) Take(
         IEnumerable<CommandOrQuery> waiting, RaftClientSettings settings, Func<CommandOrQuery, bool> mayGo,

@@ -147,7 +147,7 @@ internal static class ClientErrors
         $"Node {by} was added, and whether it has taken the place of node {old} is not known: "
         + $"{QuotedError.WithoutOutcome(cause.Message)} Ask for the same again: it goes on where it was.", cause);
 
-    public static MembershipChangeException AnotherChangeUnderWay(RaftConfiguration now) => new(
+    public static MembershipChangeException AnotherChangeInProgress(RaftConfiguration now) => new(
         $"The members were not changed: another change is in progress, at index {now.Index} ({now}). Nothing was "
         + "changed. Retry when it has finished.", MembershipChangeFailure.Busy);
 

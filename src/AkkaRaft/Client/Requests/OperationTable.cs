@@ -23,7 +23,7 @@ internal sealed class OperationTable
     public WaitingOperations Waiting(bool commands) => commands ? _waitingCommands : _waitingQueries;
 
     /// <summary>Messages sent after <paramref name="since"/> that are not fully answered.</summary>
-    public int MessagesUnderWay(bool commands, TimeSpan since)
+    public int MessagesInFlight(bool commands, TimeSpan since)
     {
         var count = 0;
         foreach (var (_, sentAt) in Messages(commands).Values)

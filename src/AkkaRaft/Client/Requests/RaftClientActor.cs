@@ -246,7 +246,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
 
     // Older messages may be lost and hold nothing up. Half of the bytes are enough, for the next operation may not fit.
     bool MaySend(bool commands) =>
-        _table.MessagesUnderWay(commands, since: _intake.Now - _settings.SilenceBeforeProbe)
+        _table.MessagesInFlight(commands, since: _intake.Now - _settings.SilenceBeforeProbe)
             < _partial.Limit(_intake.HasLarge)
         || _table.Waiting(commands).Count >= _settings.MaxBatchRequests
         || _table.Waiting(commands).Bytes >= _settings.MaxBatchBytes / 2;

@@ -117,7 +117,7 @@ internal static class RoleChanges
         node.Verified = LogIndex.Zero;
         node.LeaderCommit = LogIndex.Zero;
         node.LastRound = 0;
-        node.Rest.LeaderClock = null;
+        node.Quiescence.LeaderClock = null;
     }
 
     static void ChangeRole(NodeState node, RaftRole to, string reason, Effects effects)

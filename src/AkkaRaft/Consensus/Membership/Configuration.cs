@@ -68,7 +68,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     /// The fence between histories: 0 since the founding, another number since a recovery without a majority, a restore
     /// from a backup or a bootstrap by auto-join. Later configurations keep it; nodes with another mark are ignored.
     /// </summary>
-    public ulong RecoveryMark { get; init; }
+    public ulong RecoveryEpoch { get; init; }
 
     /// <summary>
     /// From format 5 on: hashes of the storages that were members, oldest first. Auto-join does not add them again.
@@ -81,7 +81,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     public int Size => Members.Sum(member => member.Size) + Outgoing.Sum(id => id.Value.Length + 2) + 13
         + (Removed.IsEmpty ? 0 : 3 + (Removed.Length * sizeof(ulong)));
 
-    public static ulong BootstrapMark(ulong random) =>
+    public static ulong BootstrapEpoch(ulong random) =>
         (BootstrapPrefix << BootstrapBits) | (random >> (64 - BootstrapBits));
 
     /// <summary>
@@ -109,19 +109,19 @@ internal sealed class Configuration : IEquatable<Configuration>
         return new Configuration(target.Voters, target.Learners, Voters.Where(voter => target.Find(voter.Id) is null),
             Voters.Select(voter => voter.Id))
         {
-            StaysJoint = stay, RecoveryMark = RecoveryMark,
+            StaysJoint = stay, RecoveryEpoch = RecoveryEpoch,
         };
     }
 
     public Configuration Leave()
     {
         Invariant.Holds(IsJoint);
-        return new Configuration(Voters, Learners) { RecoveryMark = RecoveryMark };
+        return new Configuration(Voters, Learners) { RecoveryEpoch = RecoveryEpoch };
     }
 
     public Configuration With(Func<Member, Member> changed) =>
         new(Voters.Select(changed), Learners.Select(changed), Leaving.Select(changed), Outgoing)
-            { StaysJoint = StaysJoint, RecoveryMark = RecoveryMark, Removed = Removed };
+            { StaysJoint = StaysJoint, RecoveryEpoch = RecoveryEpoch, Removed = Removed };
 
     public bool Names(NodeId node, StorageId? storage) => storage is not null && Find(node)?.Storage == storage;
 
@@ -131,7 +131,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     public Configuration After(Configuration before) => new(Voters, Learners, Leaving, Outgoing)
     {
         StaysJoint = StaysJoint,
-        RecoveryMark = RecoveryMark,
+        RecoveryEpoch = RecoveryEpoch,
         Removed = [.. before.Removed.Concat(before.Hashes).Except(Hashes).TakeLast(MaxRemoved)],
     };
 
@@ -144,7 +144,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     public bool Equals(Configuration? other) =>
         other is not null && Voters.SequenceEqual(other.Voters) && Learners.SequenceEqual(other.Learners)
         && Leaving.SequenceEqual(other.Leaving) && Outgoing.SequenceEqual(other.Outgoing)
-        && StaysJoint == other.StaysJoint && RecoveryMark == other.RecoveryMark;
+        && StaysJoint == other.StaysJoint && RecoveryEpoch == other.RecoveryEpoch;
 
     public override bool Equals(object? obj) => Equals(obj as Configuration);
 
@@ -153,12 +153,12 @@ internal sealed class Configuration : IEquatable<Configuration>
             (hash, member) => HashCode.Combine(hash, member));
 
     /// <summary>Tells different first configurations apart; never 0.</summary>
-    public uint Mark => Math.Max(1, Crc32.HashToUInt32(Encoding.UTF8.GetBytes(ToString())));
+    public uint Fingerprint => Math.Max(1, Crc32.HashToUInt32(Encoding.UTF8.GetBytes(ToString())));
 
     public override string ToString() =>
         string.Join(",", Voters) + (Learners.IsEmpty ? "" : $" learners {string.Join(",", Learners)}")
         + (IsJoint ? $" joint with voters {string.Join(",", Outgoing.Select(Find))}" : "")
-        + (RecoveryMark == 0 ? "" : $" recovery {RecoveryMark:x16}");
+        + (RecoveryEpoch == 0 ? "" : $" recovery {RecoveryEpoch:x16}");
 
     IEnumerable<ulong> Hashes => Members.Select(member => member.Storage).OfType<StorageId>().Select(HashOf);
 

@@ -7,9 +7,9 @@ namespace AkkaRaft.Consensus;
 internal sealed class ConfigurationHistory
 {
     readonly List<(LogIndex Index, Configuration Configuration)> _history = [];
-    readonly HashSet<NodeId> _founders = [];
+    readonly HashSet<NodeId> _initialMembers = [];
     readonly HashSet<(NodeId Node, StorageId? Storage)> _everMembers = [];
-    readonly bool _isFounder;
+    readonly bool _isInitialMember;
 
     /// <summary>
     /// The <paramref name="first"/> one is where the log begins; the disk was <paramref name="founded"/> with the
@@ -18,8 +18,8 @@ internal sealed class ConfigurationHistory
     public ConfigurationHistory(LogIndex index, Configuration first, Configuration founded)
     {
         Add(index, first);
-        _isFounder = !founded.Members.IsEmpty;
-        foreach (var member in founded.Members) _founders.Add(member.Id);
+        _isInitialMember = !founded.Members.IsEmpty;
+        foreach (var member in founded.Members) _initialMembers.Add(member.Id);
     }
 
     public Configuration Effective => _history[^1].Configuration;
@@ -37,7 +37,7 @@ internal sealed class ConfigurationHistory
     /// one, whatever its configuration says.
     /// </summary>
     public bool WasEverMember(NodeId node, StorageId? storage) =>
-        _founders.Contains(node) || _everMembers.Contains((node, storage));
+        _initialMembers.Contains(node) || _everMembers.Contains((node, storage));
 
     /// <summary>Whether the node votes in the newest configuration known to be committed, or in a later one.</summary>
     public bool MayVote(NodeId node, StorageId? storage, LogIndex commitIndex)
@@ -54,7 +54,7 @@ internal sealed class ConfigurationHistory
     public bool IsVoter(Configuration configuration, NodeId node, StorageId? storage) =>
         configuration.IsVoter(node) && (storage is null || (configuration.Find(node)!.Storage is { } named
             ? named == storage
-            : _isFounder || configuration.Members.Any(member => member.Storage is not null)));
+            : _isInitialMember || configuration.Members.Any(member => member.Storage is not null)));
 
     /// <summary>Keeps the newest configuration at or below <paramref name="index"/>: a cut may bring it back.</summary>
     public void CompactTo(LogIndex index)
@@ -67,7 +67,7 @@ internal sealed class ConfigurationHistory
     public void Restart(LogIndex index, Configuration first)
     {
         _history.Clear();
-        _founders.Clear();
+        _initialMembers.Clear();
         _everMembers.Clear();
         Add(index, first);
     }

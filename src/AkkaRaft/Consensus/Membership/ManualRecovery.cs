@@ -18,7 +18,7 @@ internal static class ManualRecovery
     public static ConfigurationEntry Plan(NodeState state, IReadOnlyCollection<NodeId> survivors, ulong mark,
         DateTimeOffset now)
     {
-        Invariant.Holds(mark != 0 && mark != state.Configuration.RecoveryMark && state.Storage is not null);
+        Invariant.Holds(mark != 0 && mark != state.Configuration.RecoveryEpoch && state.Storage is not null);
         if (!survivors.Contains(state.Self))
             throw new ArgumentException($"Node {state.Self}, whose data this is, is not among the survivors "
                 + $"({string.Join(", ", survivors)}). Nothing was changed. Name it too.", nameof(survivors));
@@ -46,7 +46,7 @@ internal static class ManualRecovery
             stamp = state.Log[last.Index].Time;
         var term = new Term(state.Term.Value + TermsAhead);
         return new ConfigurationEntry(new EntryId(last.Index.Next, term), stamp,
-            new Configuration([self], others) { RecoveryMark = mark, Removed = state.Configuration.Removed })
+            new Configuration([self], others) { RecoveryEpoch = mark, Removed = state.Configuration.Removed })
             { Moment = state.LastMoment };
     }
 }

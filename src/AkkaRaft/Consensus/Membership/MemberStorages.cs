@@ -10,10 +10,10 @@ internal static class MemberStorages
     /// Only while the first configuration is in force, which names no storage: for a member that was added later, an
     /// old message of other storage might come first (B93).
     /// </summary>
-    public static void OnMet(NodeState node, FounderSeen met)
+    public static void OnMet(NodeState node, InitialMemberSeen met)
     {
-        if (IsFounding(node) && node.Configuration.Find(met.Node) is { Storage: null })
-            node.MetFounders.TryAdd(met.Node, met.Storage);
+        if (IsBootstrapping(node) && node.Configuration.Find(met.Node) is { Storage: null })
+            node.MetInitialMembers.TryAdd(met.Node, met.Storage);
     }
 
     /// <summary>
@@ -21,13 +21,13 @@ internal static class MemberStorages
     /// yet may have committed what the first storage acknowledged (B71).
     /// </summary>
     public static bool IsOfAnother(NodeState node, RaftMessage message) =>
-        message.FromStorage is { } storage && IsFounding(node)
-        && node.MetFounders.TryGetValue(message.From, out var met) && met != storage;
+        message.FromStorage is { } storage && IsBootstrapping(node)
+        && node.MetInitialMembers.TryGetValue(message.From, out var met) && met != storage;
 
     /// <summary>
     /// The first configuration, founded or restored, is in force: the first leader names at least its own storage.
     /// </summary>
-    public static bool IsFounding(NodeState node) =>
+    public static bool IsBootstrapping(NodeState node) =>
         !node.Configuration.Members.IsEmpty && node.Configuration.Members.All(member => member.Storage is null);
 
     /// <summary>
@@ -96,6 +96,6 @@ internal static class MemberStorages
     {
         if (member == node.Self) return node.Storage;
         if (node.Leadership is { } leader && leader.MetStorages.TryGetValue(member, out var storage)) return storage;
-        return IsFounding(node) && node.MetFounders.TryGetValue(member, out var founder) ? founder : null;
+        return IsBootstrapping(node) && node.MetInitialMembers.TryGetValue(member, out var initialMember) ? initialMember : null;
     }
 }

@@ -158,21 +158,21 @@ internal static class Membership
     /// </summary>
     static Configuration TargetOf(Configuration current, ChangeMembership request) =>
         new Configuration(request.Voters.Select(voter => voter with { PromoteWhenCaughtUp = false }), request.Learners)
-            { RecoveryMark = current.RecoveryMark }
+            { RecoveryEpoch = current.RecoveryEpoch }
             .With(member => member with { Storage = current.Find(member.Id)?.Storage ?? request.StorageOf(member.Id) });
 
     static Configuration Promote(Configuration current, NodeId learner)
     {
         var promoted = current.Find(learner)! with { PromoteWhenCaughtUp = false };
         return new Configuration([.. current.Voters, promoted], current.Learners.Where(other => other.Id != learner))
-            { RecoveryMark = current.RecoveryMark };
+            { RecoveryEpoch = current.RecoveryEpoch };
     }
 
     static void Append(NodeState node, Configuration configuration, Effects effects)
     {
         var leader = node.Leadership!;
         Invariant.Holds(MayChange(node, leader));   // one at a time (thesis 4.1)
-        Invariant.Holds(configuration.RecoveryMark == node.Configuration.RecoveryMark);
+        Invariant.Holds(configuration.RecoveryEpoch == node.Configuration.RecoveryEpoch);
         var id = new EntryId(node.Log.Last.Index.Next, node.Term);
         var next = MemberStorages.Bind(node, configuration);
         if (node.LastMoment.Format >= Formats.AutoJoin) next = next.After(node.Configuration);

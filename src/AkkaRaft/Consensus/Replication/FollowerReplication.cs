@@ -35,7 +35,7 @@ internal static class FollowerReplication
         node.Verified = LogIndex.Max(node.Verified, request.LastIndex);
         node.LeaderCommit = LogIndex.Max(node.LeaderCommit, request.CommitIndex);
         GroupClock.OnHeard(node, request.Clock);
-        if (request.Entries.Count == 0) node.Rest.LeaderClock = (request.Clock, request.SentAt);
+        if (request.Entries.Count == 0) node.Quiescence.LeaderClock = (request.Clock, request.SentAt);
 
         if (appended is null)
         {

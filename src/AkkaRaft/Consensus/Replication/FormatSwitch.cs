@@ -40,7 +40,7 @@ internal static class FormatSwitch
     // A restore has another cluster id, and a forced recovery another mark. Both, and a start that accepts lost rows,
     // also skip a million terms. Half as many elections would only hold the timers and messages without need.
     static ulong OriginOf(NodeState node) => node.Options.ClusterHash
-        ^ (Configuration.IsRecovery(node.Configuration.RecoveryMark) ? node.Configuration.RecoveryMark : 0)
+        ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
     /// <summary>

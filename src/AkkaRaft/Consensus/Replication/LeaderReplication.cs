@@ -52,7 +52,7 @@ internal static class LeaderReplication
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
         // Pulses stand for the heartbeats of a group that rests, but for those who are away: no majority answers such a
         // round.
-        if (node.Rest.IsResting) BeginRound(node, peer => Resting.IsAway(node, peer), effects, isForLease: false);
+        if (node.Quiescence.IsQuiescent) BeginRound(node, peer => Quiescence.IsAway(node, peer), effects, isForLease: false);
         else BeginRound(node, _ => true, effects);
     }
 

@@ -190,7 +190,7 @@ internal static class SnapshotReceiving
         }
         else
         {
-            node.Configurations.Restart(snapshot.Last.Index, snapshot.Mark.Configuration);
+            node.Configurations.Restart(snapshot.Last.Index, snapshot.Meta.Configuration);
             effects.Add(restart);
             effects.Add(new CompactLog(snapshot.Last));
             node.CommitIndex = snapshot.Last.Index;

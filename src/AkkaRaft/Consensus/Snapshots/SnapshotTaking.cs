@@ -31,7 +31,7 @@ internal static class SnapshotTaking
         if (node.Log.Base.Index < node.Options.Obsolete) Compact(node, effects);
         if (!IsDue(node) || node.Applying > node.Log.Durable || !node.Log.TryGetId(node.Applying, out var last)) return;
 
-        node.Taking = new SnapshotMark(last, node.Configurations.CommittedAt(node.Applying))
+        node.Taking = new SnapshotMeta(last, node.Configurations.CommittedAt(node.Applying))
             { Moment = node.MomentOf(last.Index) };
         node.LastSnapshotTry = node.Applying;
         node.BytesSinceSnapshot = 0;
@@ -68,7 +68,7 @@ internal static class SnapshotTaking
 
     public static void OnTaken(NodeState node, StoredSnapshot taken, Effects effects)
     {
-        Invariant.Holds(taken.Mark == node.Taking);
+        Invariant.Holds(taken.Meta == node.Taking);
         node.Taking = null;
         node.Buffers.OnFlushed();
         node.Backlog.Release(taken.Last.Index);
@@ -95,7 +95,7 @@ internal static class SnapshotTaking
     }
 
     /// <summary>The log still has it all. The next try comes after another interval, or on request.</summary>
-    public static void OnFailed(NodeState node, SnapshotMark at, Effects effects)
+    public static void OnFailed(NodeState node, SnapshotMeta at, Effects effects)
     {
         Invariant.Holds(at == node.Taking);
         node.Taking = null;

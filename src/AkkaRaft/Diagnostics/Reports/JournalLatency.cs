@@ -5,7 +5,7 @@ namespace AkkaRaft.Diagnostics;
 /// <summary>Measures the log journal's writes, from request to confirmation, in bounded memory.</summary>
 internal sealed class JournalLatency
 {
-    const int MaxUnderWay = 1024;
+    const int MaxInFlight = 1024;
     const double Weight = 1 / 16.0;
     const int Seconds = 60;
 
@@ -21,7 +21,7 @@ internal sealed class JournalLatency
     /// <summary>Of very many writes the newest are not measured: the oldest say more.</summary>
     public void Began(long writeId, TimeSpan now)
     {
-        if (_underWay.Count < MaxUnderWay) _underWay.Enqueue((writeId, now));
+        if (_underWay.Count < MaxInFlight) _underWay.Enqueue((writeId, now));
     }
 
     /// <summary>Confirms all earlier writes too.</summary>

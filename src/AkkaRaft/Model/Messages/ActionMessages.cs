@@ -33,7 +33,7 @@ internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long Request
 
 /// <summary>To any node. It answers as soon as it has changes after this place, and otherwise after a while.</summary>
 internal sealed record ChangesRequest(
-    ClusterId Cluster, GroupId Group, long Reader, string Feed, ulong History, ActionPlace After) : IRefusable
+    ClusterId Cluster, GroupId Group, long Reader, string Feed, ulong History, ActionOrdinal After) : IRefusable
 {
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new ChangesReply(from, Reader, After, ChangesOutcome.Unavailable);
@@ -52,7 +52,7 @@ internal enum ChangesOutcome
 }
 
 /// <summary>The changes that directly follow a place. A request can have several replies in a row.</summary>
-internal sealed record ChangesReply(NodeId From, long Reader, ActionPlace After, ChangesOutcome Outcome) : INodeReply
+internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal After, ChangesOutcome Outcome) : INodeReply
 {
     public ulong History { get; init; }
 
@@ -66,7 +66,7 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionPlace After,
 internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
 /// <summary>From format 6, former leader to leader: my attempt at this message has not crashed my process.</summary>
-internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionPlace Message) : IGroupRequest;
+internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionOrdinal Message) : IGroupRequest;
 
 /// <summary>Leader to voter, while a timer waits for a time of day.</summary>
 internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;

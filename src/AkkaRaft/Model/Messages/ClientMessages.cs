@@ -25,7 +25,7 @@ internal sealed record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyL
     public SessionCall? Call { get; init; }
 
     /// <summary>The newest format that the client reads.</summary>
-    public int Reads { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.First;
 }
 
 /// <summary>
@@ -56,7 +56,7 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
     public QueryTerms Terms { get; init; } = QueryTerms.AtLeader;
 
     /// <summary>The newest format that the client reads.</summary>
-    public int Reads { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.First;
 }
 
 /// <summary>What a query demands of its answer.</summary>

@@ -11,12 +11,12 @@ namespace AkkaRaft.Model;
 /// <param name="FromStorage">Tells a wiped node from the one that had its name.</param>
 /// <param name="FromAddress">Where replies go, <c>host:port</c>.</param>
 /// <param name="Incarnation">Drawn at each start of the sender.</param>
-/// <param name="Founders"><see cref="Configuration.Mark"/> of the configuration that the sender's cluster was founded
+/// <param name="InitialMembers"><see cref="Configuration.Fingerprint"/> of the configuration that the sender's cluster was founded
 /// with; 0 if unknown. Nodes that were started with different lists are different clusters, whatever their names:
 /// together they could undo what one of them acknowledged.</param>
 internal sealed record PeerHeader(
     ClusterId Cluster, GroupId Group, NodeId To, NodeId From, StorageId FromStorage, string FromAddress,
-    ulong Incarnation, uint Founders)
+    ulong Incarnation, uint InitialMembers)
 {
     /// <summary>
     /// The receiver's storage, by the sender's configuration or by the message that this answers; null for any.
@@ -29,11 +29,11 @@ internal sealed record PeerHeader(
     /// </summary>
     public LogIndex Configuration { get; init; }
 
-    /// <summary>That of the sender's history (<see cref="Configuration.RecoveryMark"/>).</summary>
-    public ulong RecoveryMark { get; init; }
+    /// <summary>That of the sender's history (<see cref="Configuration.RecoveryEpoch"/>).</summary>
+    public ulong RecoveryEpoch { get; init; }
 
     /// <summary>The newest format that the sender reads (docs/formats.md).</summary>
-    public int Reads { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.First;
 
     /// <summary>The sender's log holds something, and so belongs to one history, whatever the members are.</summary>
     public bool HasData { get; init; }
@@ -41,7 +41,7 @@ internal sealed record PeerHeader(
     /// <summary>
     /// The sender has no history yet: it founded none, no configuration in its log names it, and it has no data.
     /// </summary>
-    public bool IsNewcomer => Founders == 0 && Configuration == LogIndex.Zero && !HasData;
+    public bool IsNewcomer => InitialMembers == 0 && Configuration == LogIndex.Zero && !HasData;
 }
 
 internal sealed record PeerMessage(PeerHeader Header, RaftMessage Message) : IRaftWireMessage;
@@ -50,13 +50,13 @@ internal sealed record PeerMessage(PeerHeader Header, RaftMessage Message) : IRa
 /// Sent when a node starts: Akka.Remote keeps a restarted peer's side closed for seconds until that peer speaks first.
 /// A reply is not answered again.
 /// </summary>
-internal sealed record Greeting(PeerHeader Header, bool IsReply) : IRaftWireMessage
+internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMessage
 {
     /// <summary>In a reply: what the receiver had confirmed to the sender before the receiver's last start.</summary>
     public Confirmed? Confirmed { get; init; }
 
     /// <summary>Null if the sender does not say.</summary>
-    public Abilities? Abilities { get; init; }
+    public Capabilities? Capabilities { get; init; }
 
     /// <summary>Of AkkaRaft; null if the sender does not say.</summary>
     public string? Release { get; init; }
@@ -82,13 +82,13 @@ internal sealed record Confirmed(Term Term)
 
 /// <summary>
 /// Each process tells the others in every heartbeat interval which of its nodes rest, whatever their groups are: that
-/// takes the place of their heartbeats (<see cref="Resting"/>).
+/// takes the place of their heartbeats (<see cref="Quiescent"/>).
 /// </summary>
 /// <param name="From">The process, <c>host:port</c>.</param>
 /// <param name="Start">Drawn at each start of the process.</param>
 /// <param name="SentAt">By the sender's monotonic clock.</param>
-/// <param name="Resting">The nodes' incarnations (<see cref="PeerHeader.Incarnation"/>).</param>
-internal sealed record Pulse(string From, ulong Start, TimeSpan SentAt, IReadOnlyList<ulong> Resting)
+/// <param name="Quiescent">The nodes' incarnations (<see cref="PeerHeader.Incarnation"/>).</param>
+internal sealed record CoalescedHeartbeat(string From, ulong Start, TimeSpan SentAt, IReadOnlyList<ulong> Quiescent)
     : IRaftWireMessage;
 
 /// <summary>

@@ -88,6 +88,6 @@ public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOn
         }),
     ])
     {
-        RecoveryMark = Consensus.Configuration.IsRecovery(configuration.RecoveryMark) ? configuration.RecoveryMark : 0,
+        RecoveryMark = Consensus.Configuration.IsRecovery(configuration.RecoveryEpoch) ? configuration.RecoveryEpoch : 0,
     };
 }

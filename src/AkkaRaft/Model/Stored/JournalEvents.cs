@@ -31,7 +31,7 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
 }
 
 /// <summary>What a repair must know, and only the lost log would tell.</summary>
-/// <param name="History">The <see cref="Configuration.RecoveryMark"/> of the node's data.</param>
+/// <param name="History">The <see cref="Configuration.RecoveryEpoch"/> of the node's data.</param>
 /// <param name="IsOnlyVoter">Then no other node can lead, and give it what it has lost.</param>
 internal readonly record struct RepairBasis(ulong History, bool IsOnlyVoter);
 
@@ -48,7 +48,7 @@ internal sealed record LogStarted(StorageId Storage) : JournalEvent
 /// </summary>
 internal sealed record LogCompacted(StorageId Storage, EntryId UpTo) : JournalEvent
 {
-    /// <summary><see cref="Configuration.RecoveryMark"/>; null if the log's configurations tell it.</summary>
+    /// <summary><see cref="Configuration.RecoveryEpoch"/>; null if the log's configurations tell it.</summary>
     public ulong? History { get; init; }
 
     /// <summary><see cref="JournalClaim.Start"/></summary>

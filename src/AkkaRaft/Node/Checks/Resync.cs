@@ -24,7 +24,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node)
 
     ResyncRequest? _request;
     (StoredSnapshot Snapshot, PiecePull Pull)? _copy;
-    SnapshotMark? _heldBack;
+    SnapshotMeta? _heldBack;
     TimeSpan _heardAt;
     TimeSpan _askedAt;
     long _stored;
@@ -61,7 +61,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node)
     }
 
     /// <returns>Whether the snapshot waits for the end of a resync.</returns>
-    public bool HoldsBack(SnapshotMark at) => (_heldBack = _request is null ? null : at) is not null;
+    public bool HoldsBack(SnapshotMeta at) => (_heldBack = _request is null ? null : at) is not null;
 
     public void OnTick()
     {

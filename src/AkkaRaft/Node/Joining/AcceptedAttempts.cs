@@ -26,7 +26,7 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     public IReadOnlyList<Configuration> All { get; private set; } = stored;
 
     /// <summary>The only history whose messages the node may take while it is empty; null for any.</summary>
-    public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryMark : null;
+    public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryEpoch : null;
 
     /// <summary>
     /// The last offer lacked too many storages of an earlier attempt, whose cluster may have had data.
@@ -34,7 +34,7 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     public bool HasLostMajority { get; private set; }
 
     public JoinReport Report(Term term) =>
-        new(JoinData.Empty, All is [.., var last] ? last.RecoveryMark : 0, All.Count, term);
+        new(JoinData.Empty, All is [.., var last] ? last.RecoveryEpoch : 0, All.Count, term);
 
     /// <summary>Only while the node is empty.</summary>
     public bool TryAccept(BootstrapOffer offer)
@@ -43,7 +43,7 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
         if (offer.After != All.Count || !attempt.Names(self, storage)) return false;
         HasLostMajority = All.Any(earlier => earlier.Quorum.Holds(id => !attempt.Names(id, earlier.Find(id)!.Storage)));
         if (HasLostMajority) return false;
-        (All, Follows, _followsCommitted) = ([.. All, attempt], attempt.RecoveryMark, false);
+        (All, Follows, _followsCommitted) = ([.. All, attempt], attempt.RecoveryEpoch, false);
         return true;
     }
 
@@ -52,7 +52,7 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     {
         if (All.Count == 0 || !report.HasData) return;
         var isCommitted = report.Data == JoinData.Committed;
-        var later = All.Reverse().TakeWhile(attempt => attempt.RecoveryMark != report.History);
+        var later = All.Reverse().TakeWhile(attempt => attempt.RecoveryEpoch != report.History);
         if (isCommitted || (!_followsCommitted && later.All(attempt => attempt.Names(from, fromStorage))))
             (Follows, _followsCommitted) = (report.History, isCommitted);
     }

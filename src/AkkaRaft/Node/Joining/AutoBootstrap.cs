@@ -51,7 +51,7 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, Startu
         : $"all initial members are empty, and node {_rounds.First} bootstraps the cluster";
 
     // A node that began as a founder without auto-join stays one.
-    bool TakesPart => context.Settings.AutoJoin && node.Admission.Founders == 0 && !node.Admission.HasData;
+    bool TakesPart => context.Settings.AutoJoin && node.Admission.InitialMembers == 0 && !node.Admission.HasData;
 
     // Nothing of another cluster may be on its way into the node: no deferred message, no snapshot, no vote.
     bool MayAccept => TakesPart && _durable == _accepted.All.Count && _rounds.NodeWithData is null
@@ -108,14 +108,14 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, Startu
         if (!TakesPart) return;
         node.Admission.Attempt = _accepted.Follows;
         _rounds.Hear(context.Id, _storage, Report);
-        var complete = _rounds.Complete is { } all && all.Configuration.RecoveryMark == _accepted.Follows ? all : null;
+        var complete = _rounds.Complete is { } all && all.Configuration.RecoveryEpoch == _accepted.Follows ? all : null;
         if (ReferenceEquals(_begun, complete?.Configuration)) return;
         _begun = complete?.Configuration;
         if (_begun is not null)
         {
             context.Log.Info("node {0}: all initial members are empty and agree: it bootstraps group {1} with {2}",
                 context.Id, context.Settings.GroupId, string.Join(", ", _begun.Members));
-            node.FromPeers.Keep(_begun.RecoveryMark);
+            node.FromPeers.Keep(_begun.RecoveryEpoch);
         }
 
         node.Step(complete ?? new Bootstrap(Configuration.Empty, Term.Zero));

@@ -36,7 +36,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, StartupStep
 
     // A founder's first configuration names no storage.
     bool IsMember => node.Admission.HasData && node.State.Configuration.Find(context.Id) is { } self
-        && (self.Storage is null ? node.Admission.Founders != 0 : self.Storage == start.Identity.Storage);
+        && (self.Storage is null ? node.Admission.InitialMembers != 0 : self.Storage == start.Identity.Storage);
 
     bool MustProbe
     {

@@ -39,7 +39,7 @@ internal sealed class BootstrapRounds(Configuration initial)
         : null;
 
     /// <summary>Whether the attempt is for exactly these initial members.</summary>
-    public bool Fits(Configuration attempt) => attempt.RecoveryMark != 0
+    public bool Fits(Configuration attempt) => attempt.RecoveryEpoch != 0
         && attempt.Members.All(member => member.Storage is not null)
         && new Configuration(attempt.Members.Select(member => new Member(member.Id, member.Address))).Equals(initial);
 
@@ -47,7 +47,7 @@ internal sealed class BootstrapRounds(Configuration initial)
     public void Hear(NodeId from, StorageId storage, JoinReport report)
     {
         if (report.Data == JoinData.Committed) _committed ??= from;
-        if (report.Data == JoinData.Empty && report.History == Attempt?.RecoveryMark && Attempt.Names(from, storage))
+        if (report.Data == JoinData.Empty && report.History == Attempt?.RecoveryEpoch && Attempt.Names(from, storage))
             _accepted.TryAdd(from, report.Term);
         var isKnown = _reports.TryGetValue(from, out var known);
         var isLate = isKnown && known.Storage == storage && !report.HasData
@@ -64,7 +64,7 @@ internal sealed class BootstrapRounds(Configuration initial)
         Attempt = new Configuration(initial.Members.Select(member =>
             member with { Storage = _reports[member.Id].Storage }))
         {
-            RecoveryMark = Configuration.BootstrapMark(entropy()),
+            RecoveryEpoch = Configuration.BootstrapEpoch(entropy()),
         };
         _accepted.Clear();
         foreach (var member in initial.Members) _offeredAfter[member.Id] = _reports[member.Id].Report.Attempts;
@@ -80,5 +80,5 @@ internal sealed class BootstrapRounds(Configuration initial)
 
     bool HasFailed(Configuration attempt) => attempt.Members.Any(member => _reports[member.Id] is var (storage, report)
         && (storage != member.Storage
-            || (report.Attempts > _offeredAfter[member.Id] && report.History != attempt.RecoveryMark)));
+            || (report.Attempts > _offeredAfter[member.Id] && report.History != attempt.RecoveryEpoch)));
 }

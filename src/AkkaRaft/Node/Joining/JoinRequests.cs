@@ -48,7 +48,7 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node)
         : node.State.LastMoment.Format < Formats.AutoJoin
             ? $"auto-join needs format {Formats.AutoJoin}, and the group runs an older one. Add the node with "
                 + "members add"
-        : from.HasData && from.RecoveryMark != node.Admission.OwnHistory
+        : from.HasData && from.RecoveryEpoch != node.Admission.OwnHistory
             ? "its data is of another history, as from before a recovery. Empty its folder to let it join"
         : node.State.Configuration.HasRemoved(from.FromStorage)
             ? "its storage was removed from the group. Stop it, or empty its folder to let it join again"

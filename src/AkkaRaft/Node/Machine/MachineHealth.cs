@@ -40,7 +40,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node)
             if (_hasHandedOver && 2 * _stalledFor <= LongestPatience) _patience = 2 * _stalledFor;
             (_stalledFor, _hasHandedOver) = (TimeSpan.Zero, false);
         }
-        else if (now - _lookedAt < (2 * PulseBook.RestingTick) + context.Settings.TickInterval)
+        else if (now - _lookedAt < (2 * HeartbeatCoalescer.QuiescentTick) + context.Settings.TickInterval)
         {
             // A longer gap was a pause of the whole process.
             _stalledFor += now - _lookedAt;

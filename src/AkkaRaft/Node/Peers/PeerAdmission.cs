@@ -7,7 +7,7 @@ internal readonly record struct Admission(string? Dropped, string Why);
 /// Decides by a message's header whether this node accepts it. A node is its id and its storage (B71), and belongs to
 /// one history: that of the last recovery.
 /// </summary>
-internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
+internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
 {
     /// <summary>Nodes that refuse each other try again at least every ten seconds.</summary>
     static readonly TimeSpan OtherClusterIsRecentFor = TimeSpan.FromSeconds(30);
@@ -16,7 +16,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     readonly HashSet<NodeId> _unnamed = [];
 
     LogIndex _configurationIndex;
-    ulong _recoveryMark;
+    ulong _recoveryEpoch;
 
     // The newest configuration by which a leader sent entries to this storage.
     LogIndex _fedBy;
@@ -25,7 +25,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     (RaftMember Node, TimeSpan At)? _otherCluster;
 
     /// <summary>The mark of the founding members; 0 if this node joined.</summary>
-    public uint Founders { get; } = me.FirstConfiguration.Members.IsEmpty ? 0 : me.FirstConfiguration.Mark;
+    public uint InitialMembers { get; } = me.FirstConfiguration.Members.IsEmpty ? 0 : me.FirstConfiguration.Fingerprint;
 
     /// <summary>As the log journal stores it; null if the configurations in the log tell it.</summary>
     public ulong? History { get; set; }
@@ -39,18 +39,18 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     public LogIndex NamedBy { get; private set; }
 
     /// <summary>Whether this node is a founder, or the configuration names it with its storage.</summary>
-    public bool IsNamed => Founders != 0 || NamedBy != LogIndex.Zero;
+    public bool IsNamed => InitialMembers != 0 || NamedBy != LogIndex.Zero;
 
     /// <summary>
     /// The history of this node's data. An empty node has none until it is named, unless it is a founder or has
     /// accepted a bootstrap.
     /// </summary>
-    public ulong? OwnHistory => HasData ? History ?? _recoveryMark : IsNamed ? _recoveryMark : Attempt;
+    public ulong? OwnHistory => HasData ? History ?? _recoveryEpoch : IsNamed ? _recoveryEpoch : Attempt;
 
     public void Follow(LogIndex index, Configuration configuration)
     {
         _configurationIndex = index;
-        _recoveryMark = configuration.RecoveryMark;
+        _recoveryEpoch = configuration.RecoveryEpoch;
         NamedBy = configuration.Find(me.Node)?.Storage == me.Storage ? index : LogIndex.Zero;
         _storages.Clear();
         _unnamed.Clear();
@@ -72,7 +72,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             : header.Group != me.Group ? ("of another group", $"of group \"{header.Group}\"")
             : header.To != me.Node ? ("for another node", $"for node \"{header.To}\"")
             : header.From == me.Node ? ("of this node's own id", "of a node with this node's own id")
-            : IsOfOtherFounders(header)
+            : HasOtherInitialMembers(header)
                 ? ("of other founders", "of a node whose cluster was bootstrapped with a different list of members")
             : ("", "");
         if (kind.Length > 0)
@@ -86,7 +86,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         if (IsOfOtherHistory(header))
         {
             var own = OwnHistory ?? 0;
-            var (here, there) = (Configuration.IsRecovery(own), Configuration.IsRecovery(header.RecoveryMark));
+            var (here, there) = (Configuration.IsRecovery(own), Configuration.IsRecovery(header.RecoveryEpoch));
             if (!here && !there)
             {
                 return new(RaftDroppedMessages.OfOtherHistory(header.From),
@@ -101,7 +101,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
             return new(RaftDroppedMessages.OfOtherHistory(header.From),
                 $"{MessageOf(header)} was dropped: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered or "
                 + "restored, and the two nodes have different histories since then (the mark there is "
-                + $"{Marked(header.RecoveryMark)}, here {Marked(own)}). {leftBehind} must not go on with its data: "
+                + $"{Marked(header.RecoveryEpoch)}, here {Marked(own)}). {leftBehind} must not go on with its data: "
                 + "empty its folder, start it with akka.raft.join = on, and add it to the members of the other one.");
         }
 
@@ -130,8 +130,8 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     /// </summary>
     public bool IsNewsOfCluster(PeerHeader header, TimeSpan now)
     {
-        if (!header.HasData || Founders == 0 || header.Founders == Founders || !IsOfGroup(header)) return false;
-        if (IsOfOtherFounders(header)) _otherCluster = (new RaftMember(header.From, header.FromAddress), now);
+        if (!header.HasData || InitialMembers == 0 || header.InitialMembers == InitialMembers || !IsOfGroup(header)) return false;
+        if (HasOtherInitialMembers(header)) _otherCluster = (new RaftMember(header.From, header.FromAddress), now);
         if (HasData || _existingCluster is not null) return false;
         _existingCluster = new RaftMember(header.From, header.FromAddress);
         return true;
@@ -139,18 +139,18 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
 
     public RaftBootstrapStatus BootstrapAt(TimeSpan now) => new()
     {
-        Checksum = Founders == 0 ? null : Founders,
+        Checksum = InitialMembers == 0 ? null : InitialMembers,
         PreventedBy = HasData ? null : _existingCluster,
         OtherCluster = _otherCluster is var (node, at) && now - at < OtherClusterIsRecentFor ? node : null,
     };
 
     /// <summary>A newcomer without a mark has no history yet, and sends only answers.</summary>
     public bool IsOfOtherHistory(PeerHeader header) =>
-        OwnHistory is { } own && header.RecoveryMark != own && header is not { IsNewcomer: true, RecoveryMark: 0 };
+        OwnHistory is { } own && header.RecoveryEpoch != own && header is not { IsNewcomer: true, RecoveryEpoch: 0 };
 
     /// <summary>Then the sender logs why it is refused.</summary>
     public bool MustHearOfHistory(PeerHeader header) =>
-        IsOfGroup(header) && (IsOfOtherHistory(header) || IsOfOtherFounders(header));
+        IsOfGroup(header) && (IsOfOtherHistory(header) || HasOtherInitialMembers(header));
 
     /// <summary>
     /// The storage that the <paramref name="committed"/> configuration names instead of the sender's.
@@ -171,13 +171,13 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     public RaftNodeException? WhyLeftBehind(PeerHeader header, bool isOfLivingMajority)
     {
         var isLeftBehind = (HasData || IsNamed) && !Configuration.IsRecovery(OwnHistory!.Value)
-            && Configuration.IsRecovery(header.RecoveryMark) && !IsOfOtherFounders(header)
+            && Configuration.IsRecovery(header.RecoveryEpoch) && !HasOtherInitialMembers(header)
             && IsOfGroup(header) && header.To == me.Node;
         if (!isLeftBehind || isOfLivingMajority) return null;
         return new RaftNodeException(RaftNodeFailure.RecoveredWithoutIt,
             $"Node \"{me.Node}\" stops: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered without it, "
-            + $"according to node \"{header.From}\" at {header.FromAddress} (recovery {header.RecoveryMark:x16}), and "
-            + $"no earlier leader is heard. The data here ({dataPlace}) belongs to the group before the recovery, and "
+            + $"according to node \"{header.From}\" at {header.FromAddress} (recovery {header.RecoveryEpoch:x16}), and "
+            + $"no earlier leader is heard. The data here ({dataPath}) belongs to the group before the recovery, and "
             + "must not be mixed with newer data. Nothing was changed. Keep a copy of the entire data-dir if you may "
             + "need something in it; then empty this group's folder, start the node with akka.raft.join = on, and add "
             + $"it again. If the recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
@@ -197,7 +197,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
         return new RaftNodeException(RaftNodeFailure.StorageReplaced,
             $"Node \"{me.Node}\" stops: in cluster \"{me.Cluster}\" its name has belonged to storage {refused.Storage} "
             + $"since entry {refused.Index}, according to node \"{header.From}\" at {header.FromAddress}, but the "
-            + $"storage here is {me.Storage} ({dataPlace}). Its disk was wiped, or another node uses the name, or this "
+            + $"storage here is {me.Storage} ({dataPath}). Its disk was wiped, or another node uses the name, or this "
             + "node was removed and its name given to another one. This storage lacks what the other one had "
             + "acknowledged, so this node must not vote in its place. Nothing was changed. Remove the node from the "
             + "members and add it again with an empty folder, or give it a name of its own.");
@@ -213,7 +213,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPlace)
     bool IsOfGroup(PeerHeader header) => header.Cluster == me.Cluster && header.Group == me.Group;
 
     /// <summary>Clusters with different founders could undo what the other one acknowledged.</summary>
-    bool IsOfOtherFounders(PeerHeader header) => header.Founders != 0 && Founders != 0 && header.Founders != Founders;
+    bool HasOtherInitialMembers(PeerHeader header) => header.InitialMembers != 0 && InitialMembers != 0 && header.InitialMembers != InitialMembers;
 
     static string MessageOf(PeerHeader header) => $"A message of node \"{header.From}\" at {header.FromAddress}";
 

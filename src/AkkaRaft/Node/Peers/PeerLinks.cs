@@ -56,9 +56,9 @@ internal sealed class PeerLinks
 
     public required Bundler Bundler { get; init; }
 
-    public Abilities? Abilities { get; init; }
+    public Capabilities? Capabilities { get; init; }
 
-    public int Reads { get; init; } = Formats.Newest;
+    public int HighestFormat { get; init; } = Formats.Newest;
 
     public AddressHints Hints { get; init; } = new();
 
@@ -68,7 +68,7 @@ internal sealed class PeerLinks
     /// peer. Less than twice <see cref="TestPause"/> has no effect.</summary>
     public TimeSpan ReconnectAfter { get; init; }
 
-    public Func<string, bool> IsNews { get; init; } = _ => true;
+    public Func<string, bool> IsFirstNotice { get; init; } = _ => true;
 
     public TimeSpan? HeardAt(NodeId node) => _peers.TryGetValue(node, out var peer) ? peer.HeardAt : null;
 
@@ -101,7 +101,7 @@ internal sealed class PeerLinks
         node == _me.Node ? _address : _peers.TryGetValue(node, out var peer) ? WayTo(node, peer) : null;
 
     /// <summary>The address for clients: that of an operator's move until the member is heard.</summary>
-    public string? PlaceOf(NodeId node) =>
+    public string? HostAndPortOf(NodeId node) =>
         _peers.TryGetValue(node, out var peer) && !peer.EverHeard && Hints.MovedTo(node) is { } moved
         ? moved
         : AddressOf(node);
@@ -114,7 +114,7 @@ internal sealed class PeerLinks
         if (!isReply && peer is not null && (message is AppendEntries || !peer.EverHeard) && !MayKnock(peer, now))
             return;
 
-        var reads = Math.Min(format, peer?.Reads ?? Formats.First);
+        var reads = Math.Min(format, peer?.HighestFormat ?? Formats.First);
         // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
         if (isReply && _repliesTo.TryGetValue(to, out var asker))
             Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self, reads);
@@ -137,20 +137,20 @@ internal sealed class PeerLinks
     static TimeSpan PauseAfter(TimeSpan silence) => silence / 3 < MaxKnockPause ? silence / 3 : MaxKnockPause;
 
     /// <summary>Without it, a restarted node hears nothing until its peers' remoting opens the gates again.</summary>
-    public void GreetAll(TimeSpan now, IActorRef self)
+    public void SendHandshakes(TimeSpan now, IActorRef self)
     {
-        foreach (var (id, peer) in _peers) Greet(id, peer, now, self);
+        foreach (var (id, peer) in _peers) SendHandshake(id, peer, now, self);
     }
 
     public void OnHint(NodeId id, TimeSpan now, IActorRef self)
     {
-        if (_peers.TryGetValue(id, out var peer)) Greet(id, peer, now, self);
+        if (_peers.TryGetValue(id, out var peer)) SendHandshake(id, peer, now, self);
     }
 
     public void Ask(NodeId id, TimeSpan now, IActorRef self)
     {
-        if (_peers.TryGetValue(id, out var peer) && now - peer.LastGreeting >= _settings.GreetingInterval)
-            Greet(id, peer, now, self);
+        if (_peers.TryGetValue(id, out var peer) && now - peer.LastHandshake >= _settings.GreetingInterval)
+            SendHandshake(id, peer, now, self);
     }
 
     /// <summary>Notes that the sender of an accepted message lives, and where.</summary>
@@ -168,7 +168,7 @@ internal sealed class PeerLinks
         peers.Select(id => _peers.GetValueOrDefault(id)?.Start).OfType<PeerStart>();
 
     /// <summary>The peer's process says that the peer rests.</summary>
-    public void HearPulse(NodeId id, TimeSpan at)
+    public void HearHeartbeat(NodeId id, TimeSpan at)
     {
         if (_peers.TryGetValue(id, out var peer) && at > peer.SilentSince) Heard(id, peer, at);
     }
@@ -182,21 +182,21 @@ internal sealed class PeerLinks
     public void TellHistory(PeerHeader header, TimeSpan now, IActorRef self)
     {
         if (_admission.MustHearOfHistory(header) && MayRefuse(header.From, now))
-            NodeAt(header.FromAddress).Tell(new Greeting(HeaderTo(header.From, header.FromStorage), IsReply: true),
+            NodeAt(header.FromAddress).Tell(new Handshake(HeaderTo(header.From, header.FromStorage), IsReply: true),
                 self);
     }
 
     /// <summary>Whether a member reads another format than before, since it runs another release.</summary>
     public bool IsNewsOfFormats(PeerHeader header)
     {
-        if (!_peers.TryGetValue(header.From, out var peer) || peer.Reads == header.Reads) return false;
-        peer.Reads = header.Reads;
+        if (!_peers.TryGetValue(header.From, out var peer) || peer.HighestFormat == header.HighestFormat) return false;
+        peer.HighestFormat = header.HighestFormat;
         return true;
     }
 
-    public RaftReleaseStatus? ReleaseOf(NodeId node, Abilities? abilities) =>
-        _peers.TryGetValue(node, out var peer) && peer.Reads > 0
-        ? new RaftReleaseStatus(peer.Release, peer.Reads, abilities?.Version ?? 0)
+    public RaftReleaseStatus? ReleaseOf(NodeId node, Capabilities? capabilities) =>
+        _peers.TryGetValue(node, out var peer) && peer.HighestFormat > 0
+        ? new RaftReleaseStatus(peer.Release, peer.HighestFormat, capabilities?.Version ?? 0)
         : null;
 
     public void Refuse(PeerHeader header, StorageId known, LogIndex index, TimeSpan now, IActorRef self)
@@ -214,13 +214,13 @@ internal sealed class PeerLinks
         return true;
     }
 
-    public void OnGreeting(Greeting greeting, Confirmed? confirmed, IActorRef self)
+    public void OnHandshake(Handshake handshake, Confirmed? confirmed, IActorRef self)
     {
-        if (_peers.TryGetValue(greeting.Header.From, out var peer))
-            (peer.Release, peer.WhyStopped) = (greeting.Release, greeting.WhyStopped);
-        if (greeting.IsReply) return;
-        NodeAt(greeting.Header.FromAddress)
-            .Tell(GreetingOf(HeaderTo(greeting.Header.From, greeting.Header.FromStorage),
+        if (_peers.TryGetValue(handshake.Header.From, out var peer))
+            (peer.Release, peer.WhyStopped) = (handshake.Release, handshake.WhyStopped);
+        if (handshake.IsReply) return;
+        NodeAt(handshake.Header.FromAddress)
+            .Tell(HandshakeOf(HeaderTo(handshake.Header.From, handshake.Header.FromStorage),
                 isReply: true) with { Confirmed = confirmed }, self);
     }
 
@@ -229,7 +229,7 @@ internal sealed class PeerLinks
     {
         why = QuotedError.Short(why);
         foreach (var (id, peer) in _peers)
-            Bundler.Tell(NodeAt(WayTo(id, peer)), GreetingOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
+            Bundler.Tell(NodeAt(WayTo(id, peer)), HandshakeOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
                 self, Formats.First);
     }
 
@@ -241,7 +241,7 @@ internal sealed class PeerLinks
         // A sender may make up the text in a kind.
         if (_dropped.Count >= MaxDroppedKinds && !_dropped.ContainsKey(kind)) kind = "of further kinds";
         _dropped[kind] = _dropped.GetValueOrDefault(kind) + 1;
-        if (_dropped[kind] == 1 && IsNews(message))
+        if (_dropped[kind] == 1 && IsFirstNotice(message))
             _log.Warning("{0} This is logged once; further ones are counted.", message);
     }
 
@@ -253,7 +253,7 @@ internal sealed class PeerLinks
             var pause = hinted || PauseAfter(now - peer.SilentSince) < _settings.GreetingInterval
                 ? _settings.GreetingInterval
                 : PauseAfter(now - peer.SilentSince);
-            if ((!peer.EverHeard || hinted) && now - peer.LastGreeting >= pause) Greet(id, peer, now, self);
+            if ((!peer.EverHeard || hinted) && now - peer.LastHandshake >= pause) SendHandshake(id, peer, now, self);
 
             var expected = leading || !peer.EverHeard;
             if (!expected)
@@ -348,15 +348,15 @@ internal sealed class PeerLinks
         peer.HeardAt = now;
     }
 
-    Greeting GreetingOf(PeerHeader header, bool isReply) =>
-        new(header, isReply) { Abilities = Abilities, Release = RaftReleaseStatus.Current };
+    Handshake HandshakeOf(PeerHeader header, bool isReply) =>
+        new(header, isReply) { Capabilities = Capabilities, Release = RaftReleaseStatus.Current };
 
-    void Greet(NodeId id, Peer peer, TimeSpan now, IActorRef self)
+    void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
-        peer.LastGreeting = now;
-        var greeting = GreetingOf(HeaderTo(id), isReply: false);
-        Bundler.Tell(NodeAt(WayTo(id, peer)), greeting, self, Formats.First);
-        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), greeting, self, Formats.First);
+        peer.LastHandshake = now;
+        var handshake = HandshakeOf(HeaderTo(id), isReply: false);
+        Bundler.Tell(NodeAt(WayTo(id, peer)), handshake, self, Formats.First);
+        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self, Formats.First);
     }
 
     /// <summary>
@@ -377,12 +377,12 @@ internal sealed class PeerLinks
     }
 
     public PeerHeader HeaderTo(NodeId to, StorageId? storage = null) =>
-        new(_me.Cluster, _me.Group, to, _me.Node, _me.Storage, _address, _incarnation, _admission.Founders)
+        new(_me.Cluster, _me.Group, to, _me.Node, _me.Storage, _address, _incarnation, _admission.InitialMembers)
         {
             ToStorage = storage ?? _admission.StorageOf(to),
             Configuration = _admission.NamedBy,
-            RecoveryMark = _admission.OwnHistory ?? 0,
-            Reads = Reads,
+            RecoveryEpoch = _admission.OwnHistory ?? 0,
+            HighestFormat = HighestFormat,
             HasData = _admission.HasData,
         };
 
@@ -394,7 +394,7 @@ internal sealed class PeerLinks
 
         public TimeSpan SilentSince { get; set; }
 
-        public TimeSpan LastGreeting { get; set; }
+        public TimeSpan LastHandshake { get; set; }
 
         public TimeSpan KnockedAt { get; set; }
 
@@ -403,7 +403,7 @@ internal sealed class PeerLinks
         public PeerStart? Start { get; set; }
 
         /// <summary>A format; 0 until the peer has said it.</summary>
-        public int Reads { get; set; }
+        public int HighestFormat { get; set; }
 
         public string? Release { get; set; }
 

@@ -27,13 +27,13 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
     }
 
     /// <returns>What the node's journals have lost, by the peer's account; null if nothing.</returns>
-    public string? OnGreeting(Greeting greeting)
+    public string? OnHandshake(Handshake handshake)
     {
-        if (!Accepts(greeting.Header, greeting.IsReply)) return null;
-        if (WhatIsMissing(greeting) is { } missing) return missing;
-        node.Step(new PeerSpoke(greeting.Header.From));
-        node.Agreement.Hear(greeting.Header, greeting.Abilities);
-        node.Peers.OnGreeting(greeting, context.Memory.BeforeStartOf(greeting.Header), context.Self);
+        if (!Accepts(handshake.Header, handshake.IsReply)) return null;
+        if (WhatIsMissing(handshake) is { } missing) return missing;
+        node.Step(new PeerSpoke(handshake.Header.From));
+        node.Agreement.Hear(handshake.Header, handshake.Capabilities);
+        node.Peers.OnHandshake(handshake, context.Memory.BeforeStartOf(handshake.Header), context.Self);
         return null;
     }
 
@@ -49,7 +49,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
             // A recovered node votes alone, and takes its configuration's history. Larger configurations in its log may
             // be of a history in which it had no part.
             var isSurvivor = _followed.Voters is [var only] && only.Id == context.Id && node.Admission.IsNamed;
-            if (isSurvivor && node.Admission.History is not null && state.Repair is null) Keep(_followed.RecoveryMark);
+            if (isSurvivor && node.Admission.History is not null && state.Repair is null) Keep(_followed.RecoveryEpoch);
         }
 
         node.Admission.HasData = state.Log.Last != EntryId.Zero || state.Repair is not null;
@@ -64,7 +64,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
     {
         if (message is not (AppendEntries or InstallSnapshot) || node.Admission.HasData || node.Admission.IsNamed)
             return true;
-        Keep(leader.RecoveryMark);
+        Keep(leader.RecoveryEpoch);
         return message is AppendEntries || KeptHistory == node.Admission.History;
     }
 
@@ -86,7 +86,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
             var news = $"it does not bootstrap a cluster, because node {header.From} at {header.FromAddress} already "
                 + $"has data of group {header.Group} in cluster {header.Cluster}";
             // A member that joined may be of this node's own cluster, whose leader is about to speak.
-            if (header.Founders == 0) context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, news);
+            if (header.InitialMembers == 0) context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, news);
             else context.Log.Warning("node {0}: {1}. {2}", context.Id, news, ClustersDiagnosis.InsteadOfBootstrap);
             node.Step(new ClusterHeard());
         }
@@ -103,10 +103,10 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
         }
 
         node.Peers.Hear(header, now);
-        if (node.Peers.IsNewsOfFormats(header)) node.Step(new ReadsFormat(header.From, header.Reads));
-        var isFounder = MemberStorages.IsFounding(state) && node.Admission.IsUnnamed(header);
-        if (isFounder && !(state.MetFounders.TryGetValue(header.From, out var met) && met == header.FromStorage))
-            node.Step(new FounderSeen(header.From, header.FromStorage));
+        if (node.Peers.IsNewsOfFormats(header)) node.Step(new ReadsFormat(header.From, header.HighestFormat));
+        var isInitialMember = MemberStorages.IsBootstrapping(state) && node.Admission.IsUnnamed(header);
+        if (isInitialMember && !(state.MetInitialMembers.TryGetValue(header.From, out var met) && met == header.FromStorage))
+            node.Step(new InitialMemberSeen(header.From, header.FromStorage));
         return true;
     }
 
@@ -128,18 +128,18 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, StartupS
     /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut. What a floor covers is
     /// being repaired.
     /// </summary>
-    string? WhatIsMissing(Greeting greeting)
+    string? WhatIsMissing(Handshake handshake)
     {
-        if (greeting.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
+        if (handshake.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
         var (begun, last) = (_begunWith, node.OpenedWith);
         var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
             : confirmed.Term < begun.Term ? null
-            : confirmed.IsVote && begun.VotedFor != greeting.Header.From ? $"its vote of term {confirmed.Term}"
+            : confirmed.IsVote && begun.VotedFor != handshake.Header.From ? $"its vote of term {confirmed.Term}"
             : confirmed.Stored > LogIndex.Max(last, begun.Floor?.Last.Index ?? last)
                 ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
             : null;
         if (what is null) return null;
         context.Options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, last)));
-        return $"node {greeting.Header.From} had heard it confirm {what}";
+        return $"node {handshake.Header.From} had heard it confirm {what}";
     }
 }

@@ -14,7 +14,7 @@ internal sealed class ClientConnection(string place)
     public bool IsNear => ReferenceEquals(this, Near);
 
     /// <summary>The newest format that it reads, by its last request.</summary>
-    public int Reads { get; set; } = Formats.First;
+    public int HighestFormat { get; set; } = Formats.First;
 
     /// <summary>Bytes sent since the last question.</summary>
     public long Unasked { get; set; }

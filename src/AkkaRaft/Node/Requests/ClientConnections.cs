@@ -51,7 +51,7 @@ internal sealed class ClientConnections(long most, int largestAnswer, int mostDe
     public ClientConnection Heard(IActorRef client, int reads)
     {
         var connection = Of(client);
-        if (!connection.IsNear) (connection.IsHeard, connection.Reads) = (true, reads);
+        if (!connection.IsNear) (connection.IsHeard, connection.HighestFormat) = (true, reads);
         return connection;
     }
 

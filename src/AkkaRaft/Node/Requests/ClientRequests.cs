@@ -62,7 +62,7 @@ internal sealed class ClientRequests
     /// <summary>Refuses what this node cannot read: in the log it would stop every node at every restart.</summary>
     public void Gather(ProposeBatch batch, IActorRef client)
     {
-        _connections.Heard(client, batch.Reads);
+        _connections.Heard(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
             if (!IsHere(batch, request, client)) continue;
@@ -86,7 +86,7 @@ internal sealed class ClientRequests
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes);
             else if (MayWait(client, request.RequestId))
             {
-                _proposals.Add(new Proposal(Wait(client, request, decoded, reads: batch.Reads), request.Body)
+                _proposals.Add(new Proposal(Wait(client, request, decoded, reads: batch.HighestFormat), request.Body)
                     { Stamp = StampOf(batch, request) });
                 _gatheredBytes += bytes;
             }
@@ -136,7 +136,7 @@ internal sealed class ClientRequests
 
     public void Gather(QueryBatch batch, IActorRef client)
     {
-        var connection = _connections.Heard(client, batch.Reads);
+        var connection = _connections.Heard(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
             if (!IsHere(batch, request, client)) continue;
@@ -145,12 +145,12 @@ internal sealed class ClientRequests
             else if (decoded.Unknown is [var unknown, ..])
                 Refuse(client, request.RequestId,
                     $"{Agreement.WhyNot(unknown, $"node {_me}")} This query was not answered.",
-                    batch.Reads < Formats.Tables ? ClientOutcome.Rejected : ClientOutcome.NotAgreed, isQuery: true);
+                    batch.HighestFormat < Formats.Tables ? ClientOutcome.Rejected : ClientOutcome.NotAgreed, isQuery: true);
             else if (_waiting.Count - _proposals.Count - _connections.Delayed >= _settings.MaxPendingReads
                 || !_connections.MayDelay(connection))
                 RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
             else if (MayWait(client, request.RequestId, isQuery: true))
-                _reads.Add(Wait(client, request, decoded, batch.Terms, batch.Reads), batch.Terms);
+                _reads.Add(Wait(client, request, decoded, batch.Terms, batch.HighestFormat), batch.Terms);
         }
     }
 

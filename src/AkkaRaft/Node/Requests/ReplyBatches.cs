@@ -64,10 +64,10 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
                 while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
                     bytes += SizeOf(replies[to++]);
                 var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from));
-                bundler.Tell(client, batch, self, connection.Reads);
+                bundler.Tell(client, batch, self, connection.HighestFormat);
                 if (connections.Sent(connection, client, bytes, now) is { } question)
                 {
-                    bundler.Tell(client, question, self, connection.Reads);
+                    bundler.Tell(client, question, self, connection.HighestFormat);
                     asked = true;
                 }
 

@@ -10,21 +10,21 @@ namespace AkkaRaft.Node;
 internal sealed class Agreement(NodeId me, MachineTypes mine)
 {
     // Null for a release that does not say it.
-    readonly Dictionary<NodeId, (ulong Incarnation, Abilities? Abilities)> _told = [];
+    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Abilities)> _told = [];
 
     // A cache.
     readonly HashSet<Type> _taken = [];
 
     Configuration? _members;
-    Abilities? _readers;
+    Capabilities? _readers;
     Term _lookedIn = Term.Zero;
-    Abilities? _agreed;
-    (Term Term, Abilities Gained) _proposed = (Term.Zero, Abilities.None);
+    Capabilities? _agreed;
+    (Term Term, Capabilities Gained) _proposed = (Term.Zero, Capabilities.None);
 
-    public Abilities Mine => mine.Abilities;
+    public Capabilities Mine => mine.Capabilities;
 
     /// <summary>As far as the log is applied here.</summary>
-    public Abilities? Agreed
+    public Capabilities? Agreed
     {
         get => _agreed;
         set
@@ -38,9 +38,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>That of the group's state machine.</summary>
     public int Version => _agreed?.Version ?? 1;
 
-    public void Hear(PeerHeader from, Abilities? abilities)
+    public void Hear(PeerHeader from, Capabilities? capabilities)
     {
-        _told[from.From] = (from.Incarnation, abilities);
+        _told[from.From] = (from.Incarnation, capabilities);
         Forget();
     }
 
@@ -52,14 +52,14 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         Forget();
     }
 
-    public Abilities? ToldBy(NodeId node) => node == me ? Mine : _told.GetValueOrDefault(node).Abilities;
+    public Capabilities? ToldBy(NodeId node) => node == me ? Mine : _told.GetValueOrDefault(node).Abilities;
 
     /// <summary>Members that have said nothing since they started.</summary>
     public IEnumerable<NodeId> Unheard(Configuration members) =>
         members.Members.Select(member => member.Id).Where(id => id != me && !_told.ContainsKey(id));
 
     /// <summary>What all members can do beyond the agreement, once in each term.</summary>
-    public Abilities? ToPropose(Configuration members, Term term)
+    public Capabilities? ToPropose(Configuration members, Term term)
     {
         // Runs at each tick, so the result is kept.
         NoteMembers(members);
@@ -79,10 +79,10 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     }
 
     /// <summary>For a member that has said nothing, the agreement counts.</summary>
-    public Abilities ReadersIn(Configuration members)
+    public Capabilities ReadersIn(Configuration members)
     {
         NoteMembers(members);
-        return _readers ??= members.Members.Select(member => ToldBy(member.Id) ?? _agreed).OfType<Abilities>()
+        return _readers ??= members.Members.Select(member => ToldBy(member.Id) ?? _agreed).OfType<Capabilities>()
             .Aggregate(Mine, (all, one) => all.Intersect(one));
     }
 
@@ -139,7 +139,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         + "member. If the member is new, update the application there; if it was removed, write "
         + $"[Removed(\"{member.Name}\")] before the type there.";
 
-    List<NodeId> Lacking(Configuration members, Func<Abilities, bool> knows) =>
+    List<NodeId> Lacking(Configuration members, Func<Capabilities, bool> knows) =>
         [.. members.Members.Select(member => member.Id).Where(id => ToldBy(id) is not { } told || !knows(told))];
 
     static string NotYet(string what, string because, List<NodeId> lacking) =>
@@ -150,7 +150,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>What the newest state machines can do and the group does not use yet.</summary>
     public IEnumerable<string> HeldUp(Configuration members)
     {
-        var newest = members.Members.Select(member => ToldBy(member.Id)).OfType<Abilities>()
+        var newest = members.Members.Select(member => ToldBy(member.Id)).OfType<Capabilities>()
             .Aggregate(Mine, (all, one) => all.With(one));
         foreach (var command in newest.Commands.Where(command => _agreed is null
             || !_agreed.Commands.Contains(command)))
@@ -163,7 +163,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             yield return $"version {newest.Version} of the state machine waits for {older}";
     }
 
-    string? Waiting(Configuration members, Func<Abilities, bool> can)
+    string? Waiting(Configuration members, Func<Capabilities, bool> can)
     {
         var lacking = Lacking(members, can);
         return lacking.Count == 0 ? null : $"{(lacking.Count == 1 ? "node" : "nodes")} {string.Join(", ", lacking)}";

@@ -11,10 +11,10 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
     public MachineStarted Machine => machine;
 
     /// <summary>For the peers.</summary>
-    public Abilities Abilities { get; } = new()
+    public Capabilities Capabilities { get; } = new()
     {
-        Commands = Abilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
-        Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)) ?? Abilities.None.Members,
+        Commands = Capabilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
+        Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)) ?? Capabilities.None.Members,
         Version = machine.Version,
     };
 

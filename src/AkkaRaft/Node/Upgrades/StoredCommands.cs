@@ -7,10 +7,10 @@ namespace AkkaRaft.Node;
 internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec)
 {
     readonly HashSet<Type> _types = [.. machine.CommandTypes];
-    readonly Abilities _mine = new MachineTypes(machine, codec).Abilities;
+    readonly Capabilities _mine = new MachineTypes(machine, codec).Capabilities;
 
     /// <summary>The first entry that cannot be applied, and what to do.</summary>
-    public string? WhyNot(EntryList entries, Abilities? agreed)
+    public string? WhyNot(EntryList entries, Capabilities? agreed)
     {
         // First: an older release may not know the commands either.
         var kinds = Kinds(entries);
@@ -31,13 +31,13 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     /// The last entry that the state machine could not apply. This node has a snapshot instead, but a new node would
     /// stop there.
     /// </summary>
-    public LogIndex LastObsolete(IReadOnlyList<LogEntry> entries, Abilities? agreed) =>
+    public LogIndex LastObsolete(IReadOnlyList<LogEntry> entries, Capabilities? agreed) =>
         IsAsBefore(agreed)
         ? LogIndex.Zero
         : Unfit(entries.Reverse())?.Entry.Index ?? LogIndex.Zero;
 
     // Then members with the same types wrote the entries, and one of each kind is enough: reading all is slow.
-    bool IsAsBefore(Abilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
+    bool IsAsBefore(Capabilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
     /// <summary>All agreements, and the first command of each kind.</summary>

@@ -142,10 +142,10 @@ internal static class ActionFormat
             : throw WireChecks.Bad($"its time {m.UtcTicks} is out of range");
     }
 
-    public static Proto.ActionPlace Write(ActionPlace place) => new() { Index = place.Index, Ordinal = place.Ordinal };
+    public static Proto.ActionPlace Write(ActionOrdinal place) => new() { Index = place.Index, Ordinal = place.Ordinal };
 
-    public static ActionPlace Read(Proto.ActionPlace? place) => place is { Index: >= 0, Ordinal: >= 0 }
-        ? new ActionPlace(place.Index, place.Ordinal)
+    public static ActionOrdinal Read(Proto.ActionPlace? place) => place is { Index: >= 0, Ordinal: >= 0 }
+        ? new ActionOrdinal(place.Index, place.Ordinal)
         : throw WireChecks.Bad("its position is missing or negative");
 
     public static Proto.DeliveryEnded Write(DeliveryEnded ended)

@@ -23,7 +23,7 @@ internal static class ClientFormat
     /// <summary>Without the requests: <see cref="ElementsWriter"/> adds them.</summary>
     public static Proto.ClientRequestBatch Write(ProposeBatch m)
     {
-        var written = WriteBatch(m.Cluster, m.Group, m.Reads);
+        var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
         SessionFormat.Write(m, written);
         return written;
     }
@@ -31,7 +31,7 @@ internal static class ClientFormat
     /// <summary>Without the requests: <see cref="ElementsWriter"/> adds them.</summary>
     public static Proto.ClientRequestBatch Write(QueryBatch m)
     {
-        var written = WriteBatch(m.Cluster, m.Group, m.Reads);
+        var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
         ReadFormat.Write(m.Terms, written);
         return written;
     }
@@ -69,7 +69,7 @@ internal static class ClientFormat
         WireChecks.Version(m.Version, SessionFormat.BatchVersion);
         return SessionFormat.Read(m,
             new ProposeBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "command"))
-                { Reads = Heard(m.Reads) });
+                { HighestFormat = Heard(m.Reads) });
     }
 
     public static QueryBatch ReadQueries(byte[] bytes)
@@ -78,7 +78,7 @@ internal static class ClientFormat
         var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         return new QueryBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "query"))
-            { Terms = ReadFormat.Read(m), Reads = Heard(m.Reads) };
+            { Terms = ReadFormat.Read(m), HighestFormat = Heard(m.Reads) };
     }
 
     public static WhoLeadsRequest ReadLeaderRequest(Proto.NodeQuestion m)

@@ -112,7 +112,7 @@ internal static class EntryFormat
     public static Proto.Configuration Write(Configuration configuration)
     {
         var written = new Proto.Configuration
-            { StaysJoint = configuration.StaysJoint, RecoveryMark = configuration.RecoveryMark };
+            { StaysJoint = configuration.StaysJoint, RecoveryMark = configuration.RecoveryEpoch };
         written.Removed.Add(configuration.Removed);
         written.Voters.Add(configuration.Voters.Select(Write));
         written.Learners.Add(configuration.Learners.Select(Write));
@@ -129,7 +129,7 @@ internal static class EntryFormat
             configuration.Outgoing.Select(WireChecks.Node))
         {
             StaysJoint = configuration.StaysJoint,
-            RecoveryMark = configuration.RecoveryMark,
+            RecoveryEpoch = configuration.RecoveryMark,
             Removed = [.. configuration.Removed],
         };
     }
@@ -301,22 +301,22 @@ internal static class EntryFormat
         };
     }
 
-    public static Proto.Abilities Write(Abilities abilities) => new()
+    public static Proto.Abilities Write(Capabilities capabilities) => new()
     {
-        Commands = { abilities.Commands.Select(WireChecks.Manifest) },
-        Inside = { abilities.Members.Select(type => new Proto.TypeMembers
+        Commands = { capabilities.Commands.Select(WireChecks.Manifest) },
+        Inside = { capabilities.Members.Select(type => new Proto.TypeMembers
             { Name = WireChecks.Manifest(type.Key), Members = { type.Value } }) },
-        Version = (uint)abilities.Version,
+        Version = (uint)capabilities.Version,
     };
 
-    public static Abilities Read(Proto.Abilities abilities) => new()
+    public static Capabilities Read(Proto.Abilities capabilities) => new()
     {
-        Commands = Abilities.None.Commands.Union(abilities.Commands.Select(WireChecks.Manifest)),
-        Members = Abilities.None.Members.SetItems(abilities.Inside.Select(type => KeyValuePair.Create(
+        Commands = Capabilities.None.Commands.Union(capabilities.Commands.Select(WireChecks.Manifest)),
+        Members = Capabilities.None.Members.SetItems(capabilities.Inside.Select(type => KeyValuePair.Create(
             WireChecks.Manifest(type.Name), ImmutableSortedSet.CreateRange(StringComparer.Ordinal, type.Members)))),
-        Version = abilities.Version is > 0 and <= int.MaxValue
-            ? (int)abilities.Version
-            : throw WireChecks.Bad($"there is no version {abilities.Version} of a state machine"),
+        Version = capabilities.Version is > 0 and <= int.MaxValue
+            ? (int)capabilities.Version
+            : throw WireChecks.Bad($"there is no version {capabilities.Version} of a state machine"),
     };
 
     /// <summary>Empty for 0.</summary>

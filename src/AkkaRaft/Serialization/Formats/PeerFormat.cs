@@ -68,30 +68,30 @@ internal static class PeerFormat
         };
     }
 
-    public static IMessage Write(Greeting greeting) => new Proto.Greeting
+    public static IMessage Write(Handshake handshake) => new Proto.Greeting
     {
         Version = WireChecks.FormatVersion,
-        Header = Write(greeting.Header),
-        IsReply = greeting.IsReply,
-        Confirmed = greeting.Confirmed is not { } confirmed ? null : new Proto.Confirmed
+        Header = Write(handshake.Header),
+        IsReply = handshake.IsReply,
+        Confirmed = handshake.Confirmed is not { } confirmed ? null : new Proto.Confirmed
         {
             Term = WireChecks.Term(confirmed.Term.Value).Value,
             IsVote = confirmed.IsVote,
             Stored = WireChecks.Index(confirmed.Stored.Value, "confirmed entry").Value,
             Incarnation = confirmed.Incarnation,
         },
-        Abilities = greeting.Abilities is not { } abilities ? null : EntryFormat.Write(abilities),
-        Release = greeting.Release ?? "",
-        WhyStopped = greeting.WhyStopped ?? "",
+        Abilities = handshake.Capabilities is not { } capabilities ? null : EntryFormat.Write(capabilities),
+        Release = handshake.Release ?? "",
+        WhyStopped = handshake.WhyStopped ?? "",
     };
 
-    public static IMessage Write(Pulse pulse) => new Proto.Pulse
+    public static IMessage Write(CoalescedHeartbeat heartbeat) => new Proto.Pulse
     {
         Version = WireChecks.FormatVersion,
-        From = WireChecks.Address(pulse.From),
-        Start = pulse.Start,
-        SentAt = pulse.SentAt.Ticks,
-        Resting = { pulse.Resting },
+        From = WireChecks.Address(heartbeat.From),
+        Start = heartbeat.Start,
+        SentAt = heartbeat.SentAt.Ticks,
+        Resting = { heartbeat.Quiescent },
     };
 
     public static IMessage Write(IdentityRefused refused) => new Proto.IdentityRefused
@@ -202,10 +202,10 @@ internal static class PeerFormat
             new TimeoutNow(header.From, WireChecks.Term(m.Term), EntryFormat.Read(m.LastEntry, "last entry")));
     }
 
-    public static Greeting Read(Proto.Greeting m)
+    public static Handshake Read(Proto.Greeting m)
     {
         WireChecks.Version(m.Version);
-        return new Greeting(Read(m.Header), m.IsReply)
+        return new Handshake(Read(m.Header), m.IsReply)
         {
             Confirmed = m.Confirmed is not { } confirmed ? null : new Confirmed(WireChecks.Term(confirmed.Term))
             {
@@ -213,16 +213,16 @@ internal static class PeerFormat
                 Stored = WireChecks.Index(confirmed.Stored, "confirmed entry"),
                 Incarnation = confirmed.Incarnation,
             },
-            Abilities = m.Abilities is not { } abilities ? null : EntryFormat.Read(abilities),
+            Capabilities = m.Abilities is not { } capabilities ? null : EntryFormat.Read(capabilities),
             Release = m.Release.Length == 0 ? null : m.Release,
             WhyStopped = m.WhyStopped.Length == 0 ? null : QuotedError.Short(m.WhyStopped),
         };
     }
 
-    public static Pulse Read(Proto.Pulse m)
+    public static CoalescedHeartbeat Read(Proto.Pulse m)
     {
         WireChecks.Version(m.Version);
-        return new Pulse(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Resting);
+        return new CoalescedHeartbeat(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Resting);
     }
 
     public static IdentityRefused Read(Proto.IdentityRefused m)
@@ -268,11 +268,11 @@ internal static class PeerFormat
         FromStorage = WireChecks.Storage(header.FromStorage.Value).Value,
         FromAddress = WireChecks.Address(header.FromAddress),
         Incarnation = header.Incarnation,
-        Founders = header.Founders,
+        Founders = header.InitialMembers,
         ToStorage = EntryFormat.Storage(header.ToStorage),
         Configuration = WireChecks.Index(header.Configuration.Value, "configuration's index").Value,
-        RecoveryMark = header.RecoveryMark,
-        Reads = header.Reads == Formats.First ? 0 : (uint)header.Reads,
+        RecoveryMark = header.RecoveryEpoch,
+        Reads = header.HighestFormat == Formats.First ? 0 : (uint)header.HighestFormat,
         HasData = header.HasData,
     };
 
@@ -287,9 +287,9 @@ internal static class PeerFormat
         {
             ToStorage = EntryFormat.Storage(header.ToStorage),
             Configuration = WireChecks.Index(header.Configuration, "configuration's index"),
-            RecoveryMark = header.RecoveryMark,
+            RecoveryEpoch = header.RecoveryMark,
             // A later release may read more formats.
-            Reads = (int)Math.Clamp(header.Reads, Formats.First, int.MaxValue),
+            HighestFormat = (int)Math.Clamp(header.Reads, Formats.First, int.MaxValue),
             HasData = header.HasData,
         };
     }

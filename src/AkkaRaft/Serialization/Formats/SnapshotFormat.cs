@@ -55,18 +55,18 @@ internal static class SnapshotFormat
         WireChecks.Index(m.Match, "match index"));
 
     /// <summary>The lowest version that can read the snapshot.</summary>
-    public static uint VersionOf(StoredSnapshot snapshot) => (uint)snapshot.Mark.Moment.Format;
+    public static uint VersionOf(StoredSnapshot snapshot) => (uint)snapshot.Meta.Moment.Format;
 
     public static Proto.StoredSnapshot Write(StoredSnapshot snapshot)
     {
         var written = new Proto.StoredSnapshot
         {
             Last = EntryFormat.Write(snapshot.Last),
-            Configuration = EntryFormat.Write(snapshot.Mark.Configuration),
+            Configuration = EntryFormat.Write(snapshot.Meta.Configuration),
             Length = Length(snapshot.Length),
             Checksum = snapshot.Checksum,
         };
-        var moment = snapshot.Mark.Moment;
+        var moment = snapshot.Meta.Moment;
         if (moment.Format > Formats.First) (written.Format, written.Clock) = ((uint)moment.Format, moment.Clock.Ticks);
         return written;
     }
@@ -74,7 +74,7 @@ internal static class SnapshotFormat
     public static StoredSnapshot Read(Proto.StoredSnapshot? snapshot)
     {
         WireChecks.Present(snapshot, "snapshot");
-        var mark = new SnapshotMark(EntryFormat.Read(snapshot.Last, "snapshot's last entry"),
+        var mark = new SnapshotMeta(EntryFormat.Read(snapshot.Last, "snapshot's last entry"),
             EntryFormat.Read(snapshot.Configuration, "snapshot's configuration"))
         {
             Moment = WireChecks.Moment(snapshot.Format, snapshot.Clock),

@@ -7,7 +7,7 @@ namespace AkkaRaft.Serialization.Json;
 /// <summary>Nodes with different versions of the types, which must all read a payload alike.</summary>
 /// <remarks>It omits a member that some do not know, if that changes nothing. A renamed one gets a name that all
 /// know.</remarks>
-internal sealed class JsonReaders(Abilities common)
+internal sealed class JsonReaders(Capabilities common)
 {
     readonly ConcurrentDictionary<string, TypeShape> _shapes = new();
     readonly ConcurrentDictionary<(Type Type, bool IsExtended), bool> _alike = new();

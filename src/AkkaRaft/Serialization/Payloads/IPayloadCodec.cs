@@ -7,10 +7,10 @@ internal interface IPayloadCodec
     void Admit(IEnumerable<Type> types);
 
     /// <summary>The codec of the types that every replica can store under this agreement.</summary>
-    IPayloadCodec Under(Abilities? agreed) => this;
+    IPayloadCodec Under(Capabilities? agreed) => this;
 
     /// <summary>Whether the group has agreed on the type, or on its elements, and this codec cannot write it.</summary>
-    bool Lacks(Type type, Abilities agreed) => false;
+    bool Lacks(Type type, Capabilities agreed) => false;
 
     /// <inheritdoc cref="RoundTripProof" path="/summary" />
     bool AlwaysReadsBack(Type type) => true;
@@ -29,11 +29,11 @@ internal interface IPayloadCodec
 
     /// <summary>Serializes for nodes that may have other versions of the types.</summary>
     /// <exception cref="PayloadUnwritableException">As above, or the readers would read it differently.</exception>
-    Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) => Encode(value, format);
+    Payload Encode(object value, Capabilities readers, int format = Formats.Upgrades) => Encode(value, format);
 
     /// <summary>Serializes the state of a machine with fields, for a snapshot that the group's nodes may get.</summary>
     /// <exception cref="PayloadUnwritableException">As above.</exception>
-    Payload EncodeState(object state, int format, Abilities? readers) =>
+    Payload EncodeState(object state, int format, Capabilities? readers) =>
         readers is null ? Encode(state, format) : Encode(state, readers, format);
 
     /// <summary>
@@ -47,7 +47,7 @@ internal interface IPayloadCodec
     bool IsImmutable(Type type) => false;
 
     /// <summary>Whether these nodes have this node's version of a type, and of all it holds in the format.</summary>
-    bool AreAlike(Type type, Abilities readers, int format = Formats.Newest) => true;
+    bool AreAlike(Type type, Capabilities readers, int format = Formats.Newest) => true;
 
     /// <summary>
     /// The payload for readers of this format, in a shorter form if it exceeds the size and has one; the caller checks
@@ -59,9 +59,9 @@ internal interface IPayloadCodec
     /// <summary>The type's names in payloads, the present one first.</summary>
     IEnumerable<string> NamesOf(Type type) => [TypeNames.Of(type)];
 
-    /// <summary>Describes these types and all types inside them (<see cref="Abilities.Members"/>).</summary>
+    /// <summary>Describes these types and all types inside them (<see cref="Capabilities.Members"/>).</summary>
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> types) =>
-        Abilities.None.Members;
+        Capabilities.None.Members;
 
     /// <summary>What a node tells its peers: <see cref="ShapesOf"/>, and all that <see cref="Under"/> needs.</summary>
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesForPeers(IEnumerable<Type> types) =>

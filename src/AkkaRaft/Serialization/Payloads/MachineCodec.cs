@@ -36,7 +36,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     /// setting, which nodes get one at a time. It counts from the entry that says that all members have it. Before the
     /// first agreement the members are taken to be alike, as they are for commands.
     /// </remarks>
-    public IPayloadCodec Under(Abilities? agreed)
+    public IPayloadCodec Under(Capabilities? agreed)
     {
         if (agreed is null) return Own.Codec;
         if (_agreed is not { } known || !ReferenceEquals(known.Agreed, agreed))
@@ -46,15 +46,15 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public DecodedPayload Inspect(Payload payload) => Own.Codec.Inspect(payload);
 
-    public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
+    public Payload Encode(object value, Capabilities readers, int format = Formats.Upgrades) =>
         Own.Codec.Encode(value, readers, format);
 
-    public Payload EncodeState(object state, int format, Abilities? readers) =>
+    public Payload EncodeState(object state, int format, Capabilities? readers) =>
         Own.Codec.EncodeState(state, format, readers);
 
     public bool AlwaysReadsBack(Type type) => Own.Codec.AlwaysReadsBack(type);
 
-    public bool AreAlike(Type type, Abilities readers, int format = Formats.Newest) =>
+    public bool AreAlike(Type type, Capabilities readers, int format = Formats.Newest) =>
         Own.Codec.AreAlike(type, readers, format);
 
     public IEnumerable<string> NamesOf(Type type) => Own.Codec.NamesOf(type);
@@ -68,9 +68,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     {
         var roots = types.ToList();
         var bases = roots.Where(type => !type.IsSealed).Intersect(Own.Bound).ToList();
-        return PlainCases().SetItem(PlainCasesMark, Abilities.None.Commands)
+        return PlainCases().SetItem(PlainCasesMark, Capabilities.None.Commands)
             .SetItems(ShapesOf(roots.Union(Own.Bound.Where(type => bases.Exists(type.IsAssignableTo)))))
-            .SetItems(bases.Select(type => KeyValuePair.Create(CasesOf(type), Abilities.None.Commands)));
+            .SetItems(bases.Select(type => KeyValuePair.Create(CasesOf(type), Capabilities.None.Commands)));
     }
 
     // The bytes must be those of the contracts that ShapesOf describes, also after a late converter.
@@ -102,7 +102,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     static bool HasPlainBase(Type type) => type.GetInterfaces().Any(PlainTypes.IsPlain)
         || (type.BaseType is { } parent && (PlainTypes.IsPlain(parent) || HasPlainBase(parent)));
 
-    PayloadTypes TypesUnder(Abilities agreed)
+    PayloadTypes TypesUnder(Capabilities agreed)
     {
         var bases = _declared.Where(type => agreed.Members.ContainsKey(CasesOf(type))).ToList();
         var names = agreed.Members.ContainsKey(PlainCasesMark) ? agreed.Members : agreed.Members.SetItems(PlainCases());
@@ -131,5 +131,5 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     IEnumerable<Type> Closure(IEnumerable<Type> roots, TypeReach reach) =>
         new PayloadTypeClosure(Own.Contracts, reach).Add(roots).Found;
 
-    sealed record AgreedCodec(Abilities Agreed, PayloadCodec Codec);
+    sealed record AgreedCodec(Capabilities Agreed, PayloadCodec Codec);
 }

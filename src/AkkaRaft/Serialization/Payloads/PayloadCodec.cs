@@ -16,7 +16,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     readonly ConcurrentDictionary<Type, Serializer?> _bound = new();
     readonly HyperionPayloadSerializer _hyperion = new(system, types);
     readonly JsonPayloadSerializer _json = new(system, types);
-    readonly ConditionalWeakTable<Abilities, JsonReaders> _readers = [];
+    readonly ConditionalWeakTable<Capabilities, JsonReaders> _readers = [];
     AdmittedSerializers _admitted = new(null, FrozenDictionary<int, Serializer>.Empty);
 
     // Akka's serializer for byte[] changes nothing, so the lookups on the way to it can be skipped.
@@ -40,7 +40,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (unknown is not null) types.Admit(unknown);
     }
 
-    public bool Lacks(Type type, Abilities agreed) => PlainTypes.IsPlain(type)
+    public bool Lacks(Type type, Capabilities agreed) => PlainTypes.IsPlain(type)
         ? PayloadTypeClosure.PartsOf(type).Any(part => Lacks(part, agreed))
         : !types.Admits(type) && NamesOf(type).Any(agreed.Members.ContainsKey);
 
@@ -53,14 +53,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
-    public Payload Encode(object value, Abilities readers, int format = Formats.Upgrades) =>
+    public Payload Encode(object value, Capabilities readers, int format = Formats.Upgrades) =>
         Readable(Write(value, format, readers), value.GetType(), format);
 
-    public Payload EncodeState(object state, int format, Abilities? readers) => Write(
+    public Payload EncodeState(object state, int format, Capabilities? readers) => Write(
         state, readers is null ? format : Math.Max(format, Formats.Upgrades), readers,
         keepsIdentity: format >= ExtendedJson.Format, isStored: true);
 
-    Payload Write(object value, int format, Abilities? readers, bool keepsIdentity = false, bool borrows = false,
+    Payload Write(object value, int format, Capabilities? readers, bool keepsIdentity = false, bool borrows = false,
         bool isStored = false)
     {
         ArgumentNullException.ThrowIfNull(value);
@@ -132,7 +132,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool IsImmutable(Type type) => types.All.Mutability.IsImmutable(type);
 
-    public bool AreAlike(Type type, Abilities readers, int format = Formats.Newest)
+    public bool AreAlike(Type type, Capabilities readers, int format = Formats.Newest)
     {
         if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, format >= ExtendedJson.Format, this);
         if (_lastAlike is { } last && last.Type == type && ReferenceEquals(last.Readers, readers)) return true;
@@ -143,7 +143,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     static string ShapeOf(Serializer own) => $"serializer {own.Identifier}";
 
-    JsonReaders Of(Abilities readers) => _readers.GetValue(readers, static readers => new JsonReaders(readers));
+    JsonReaders Of(Capabilities readers) => _readers.GetValue(readers, static readers => new JsonReaders(readers));
 
     public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue)
     {
@@ -193,20 +193,20 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             && closure.Found.Any(found => found.IsAssignableFrom(type)))]).Count > 0)
             closure.Add(derived);
 
-        return Abilities.None.Members
+        return Capabilities.None.Members
             .SetItems(
                 from type in closure.Found
                 from name in NamesOf(type)
                 select KeyValuePair.Create(name, isExtended ? ShapeOf(type) : types.Contracts.ShapeOf(type)))
             .SetItems(bound.Select(one => KeyValuePair.Create(TypeNames.Of(one.Type),
-                Abilities.None.Commands.Add(ShapeOf(one.To)))));
+                Capabilities.None.Commands.Add(ShapeOf(one.To)))));
     }
 
     ImmutableSortedSet<string> ShapeOf(Type type)
     {
         var isConverted = types.Contracts.Converters.Find(type) is not null;
         var members = isConverted && !types.Compatible.Admits(type)
-            ? Abilities.None.Commands : types.Contracts.ShapeOf(type);
+            ? Capabilities.None.Commands : types.Contracts.ShapeOf(type);
         return isConverted ? members.Add(Converter.Shape) : members;
     }
 
@@ -316,7 +316,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     // Hyperion wraps the gate's exception once per level of nesting.
     static Exception Innermost(Exception e) => e.InnerException is { } inner ? Innermost(inner) : e;
 
-    sealed record Alike(Type Type, Abilities Readers);
+    sealed record Alike(Type Type, Capabilities Readers);
 
     sealed record AdmittedSerializers(PayloadTypeSet? For, FrozenDictionary<int, Serializer> ById);
 }

@@ -52,7 +52,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public string Send(object message, string? key)
     {
         var entry = RunningInFormat("An outbox message was sent");
-        var place = new ActionPlace(entry.Index.Value, _staged.Count);
+        var place = new ActionOrdinal(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
             Message = Encode(message, machine.Actions.OutboxOf(message)!),
@@ -67,7 +67,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void Publish(string feed, object change)
     {
         var entry = RunningInFormat("A change was published");
-        var row = ActionRows.Of(new ActionPlace(entry.Index.Value, _staged.Count).Key, new Proto.Change
+        var row = ActionRows.Of(new ActionOrdinal(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
             // The row copies it at once.
             Change_ = Encode(change, machine.Actions.Feeds[feed], borrows: true),

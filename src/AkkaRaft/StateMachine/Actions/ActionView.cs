@@ -49,7 +49,7 @@ internal sealed record ActionView(
             return (change, ActionRows.PayloadOf(payload));
         }))));
 
-    static long IndexOf(Row row) => ActionPlace.Of(row.Key).Index;
+    static long IndexOf(Row row) => ActionOrdinal.Of(row.Key).Index;
 }
 
 /// <param name="All">By name.</param>
@@ -73,4 +73,4 @@ internal sealed record OutboxView(RowTree.Frozen Rows, long Held, long Failed, l
 
 /// <param name="Rows">By place.</param>
 /// <param name="Trimmed">The last change that is no longer retained.</param>
-internal sealed record FeedView(RowTree.Frozen Rows, ActionPlace Trimmed);
+internal sealed record FeedView(RowTree.Frozen Rows, ActionOrdinal Trimmed);

@@ -37,7 +37,7 @@ public readonly record struct Change<T>(ChangePosition Position, DateTimeOffset 
 [JsonConverter(typeof(ChangePositionConverter))]
 public readonly record struct ChangePosition
 {
-    internal ChangePosition(ulong history, ActionPlace place) =>
+    internal ChangePosition(ulong history, ActionOrdinal place) =>
         (History, Index, Ordinal) = (history, place.Index, place.Ordinal);
 
     /// <summary>Before the first change that was ever published.</summary>
@@ -50,7 +50,7 @@ public readonly record struct ChangePosition
 
     internal int Ordinal { get; }
 
-    internal ActionPlace Place => new(Index, Ordinal);
+    internal ActionOrdinal Place => new(Index, Ordinal);
 
     /// <summary>Reads the text of <see cref="ToString"/>.</summary>
     /// <exception cref="FormatException">It is no position.</exception>
@@ -66,7 +66,7 @@ public readonly record struct ChangePosition
             || !ulong.TryParse(first, NumberStyles.AllowHexSpecifier, culture, out var history)
             || !long.TryParse(second, NumberStyles.None, culture, out var index)
             || !int.TryParse(third, NumberStyles.None, culture, out var ordinal)) return false;
-        position = new ChangePosition(history, new ActionPlace(index, ordinal));
+        position = new ChangePosition(history, new ActionOrdinal(index, ordinal));
         return true;
     }
 

@@ -25,7 +25,7 @@ internal sealed class FeedSection : IStateSection
         foreach (var row in feed.Rows.Freeze().Scan(to: trimmed.Through.KeyAfter))
         {
             feed.Rows.Remove(row.Key);
-            feed.Trimmed = ActionPlace.Of(row.Key);
+            feed.Trimmed = ActionOrdinal.Of(row.Key);
         }
     }
 
@@ -62,6 +62,6 @@ internal sealed class FeedSection : IStateSection
     {
         public RowTree Rows { get; } = new();
 
-        public ActionPlace Trimmed { get; set; }
+        public ActionOrdinal Trimmed { get; set; }
     }
 }

@@ -24,7 +24,7 @@ internal sealed class OutboxSection : IStateSection
     /// It has the seed of the leadership in which the message was sent. So it stays the same after a restore, and two
     /// copies of a group never give one id to different messages.
     /// </summary>
-    public static string IdOf(ActionPlace place, Proto.OutboxMessage message) =>
+    public static string IdOf(ActionOrdinal place, Proto.OutboxMessage message) =>
         new ChangePosition(message.Seed, place).ToString();
 
     /// <summary>Null removes it.</summary>
@@ -68,7 +68,7 @@ internal sealed class OutboxSection : IStateSection
             if (!row.Exists) continue;
             var message = ActionRows.MessageIn(row);
             if (id is null ? (RaftActionState)message.State != order.Selection.State
-                : IdOf(ActionPlace.Of(row.Key), message) != id) continue;
+                : IdOf(ActionOrdinal.Of(row.Key), message) != id) continue;
             (message.State, message.Error, message.LostAttempts) = (Proto.ActionState.Pending, "", 0);
             Set(row.Key, order.Drops ? null : message);
             selected++;

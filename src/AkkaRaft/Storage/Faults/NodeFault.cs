@@ -28,7 +28,7 @@ internal sealed record NodeFault(JournalKind Component, FaultType Kind, string W
     {
         ReadErrorException => FaultType.ReadError,
         InvalidDataException => FaultType.Corrupt,
-        _ => StorageFailure.WayOut(cause) is null ? FaultType.Transient : FaultType.Permanent,
+        _ => StorageFailure.Remedy(cause) is null ? FaultType.Transient : FaultType.Permanent,
     }, what, cause);
 
     public static NodeFault Of(JournalKind component, MissingEvents missing) =>

@@ -3,13 +3,13 @@ namespace AkkaRaft.Storage;
 internal static class SnapshotErrors
 {
     /// <summary>For an unreadable snapshot: the node has no other copy of its content.</summary>
-    public const string WaysOut =
+    public const string Remedies =
         "There are two ways to recover: restore a copy of the entire data-dir that was made after any of its nodes "
         + "last ran; or remove the node from the group, empty its group's folder and add it again, so that it gets "
         + "everything from a peer.";
 
     /// <summary>For a snapshot that the state machine refuses: the machine may have changed.</summary>
-    public static string WaysOutOf(Exception cause) => cause is not PayloadUnreadableException ? WaysOut :
+    public static string RemediesOf(Exception cause) => cause is not PayloadUnreadableException ? Remedies :
         "If the application's types have changed, change them so that they read this, and start the node again: the "
-        + "data stays as it is. If it is corrupt: " + WaysOut;
+        + "data stays as it is. If it is corrupt: " + Remedies;
 }

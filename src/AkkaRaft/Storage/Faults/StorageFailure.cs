@@ -25,11 +25,11 @@ internal static class StorageFailure
         "The plug-in cannot work as it is configured: correct its block in the configuration, and see that the "
         + "application references the database's driver.";
 
-    const string Damaged = "The stored data is corrupt. " + SnapshotErrors.WaysOut;
+    const string Damaged = "The stored data is corrupt. " + SnapshotErrors.Remedies;
 
     /// <summary>Null if the failure may pass.</summary>
-    public static string? WayOut(Exception? cause) =>
-        All(cause).Select(WayOutOfOne).FirstOrDefault(way => way is not null);
+    public static string? Remedy(Exception? cause) =>
+        All(cause).Select(RemedyOfOne).FirstOrDefault(way => way is not null);
 
     public static bool IsMissingTable(DbException failure) =>
         failure.SqlState is "42P01" or "42S02" || NumberOf(failure) == 208;
@@ -47,12 +47,12 @@ internal static class StorageFailure
             : $"{said.Message}: {root.Message}";
     }
 
-    static string? WayOutOfOne(Exception cause) => cause switch
+    static string? RemedyOfOne(Exception cause) => cause switch
     {
-        JournalRefusedException refused => refused.WayOut,
+        JournalRefusedException refused => refused.Remedy,
         RaftInvariantException => Damaged,
         // Also for events of a newer release.
-        SerializationException => SnapshotErrors.WaysOut,
+        SerializationException => SnapshotErrors.Remedies,
         SqliteException sqlite => OfSqlite(sqlite),
         DbException { SqlState: { Length: 5 } state } => OfState(state),
         DbException other => OfSqlServer(other),

@@ -46,7 +46,7 @@ internal sealed class AddressFile
             var lines = moved.Select(member => $"{member.Id}={member.To} {member.From}").Prepend(Head);
             DurableFile.Replace(_path, CheckedFile.Seal(lines));
         }
-        else if (FileTrouble.Exists(_path))
+        else if (FileErrors.Exists(_path))
         {
             DurableFolder.Unmark(_path);
         }
@@ -58,7 +58,7 @@ internal sealed class AddressFile
     {
         try
         {
-            if (!FileTrouble.Exists(path)) return [];
+            if (!FileErrors.Exists(path)) return [];
             var (lines, _) = CheckedFile.ReadLines(File.ReadAllBytes(path));
             return [.. lines.Where(line => line[0] != '#').Select(Parse)];
         }
@@ -68,7 +68,7 @@ internal sealed class AddressFile
             throw new RaftStorageException(
                 $"The file {path}, with the new addresses of members, cannot be read: {unreadable.Message} Nothing was "
                 + "changed. " + (unreadable is IOException
-                    ? WaysOut.OfReadError
+                    ? Remedies.OfReadError
                     : "Delete the file and run recover --addresses again."),
                 unreadable);
         }

@@ -44,8 +44,8 @@ internal sealed class DiskFolder(string path) : IDiskFolder
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                done(null, new IOException($"The file {PathOf(name)} cannot be made: {FileTrouble.Words(failure)}. "
-                    + FileTrouble.WayOut(failure), failure));
+                done(null, new IOException($"The file {PathOf(name)} cannot be made: {FileErrors.Words(failure)}. "
+                    + FileErrors.Remedy(failure), failure));
                 return false;
             }
         }

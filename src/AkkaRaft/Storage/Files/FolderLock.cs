@@ -18,7 +18,7 @@ internal sealed class FolderLock : IDisposable
         {
             held = Hold(path);
         }
-        catch (IOException inUse) when (FileTrouble.IsHeld(inUse))
+        catch (IOException inUse) when (FileErrors.IsHeld(inUse))
         {
             throw new RaftStorageException(
                 $"The data folder {folder} is in use: another node, in this process or another one, holds its lock "
@@ -47,8 +47,8 @@ internal sealed class FolderLock : IDisposable
     public void Dispose() => _held.Dispose();
 
     static RaftStorageException NotWritten(string folder, Exception cause) =>
-        new($"The data folder {folder} cannot be written: {FileTrouble.Words(cause)}. Nothing was changed. "
-            + $"{FileTrouble.WayOut(cause)}", cause);
+        new($"The data folder {folder} cannot be written: {FileErrors.Words(cause)}. Nothing was changed. "
+            + $"{FileErrors.Remedy(cause)}", cause);
 
     static FileStream Hold(string path) => new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
 
@@ -59,7 +59,7 @@ internal sealed class FolderLock : IDisposable
         {
             using var second = Hold(path);
         }
-        catch (IOException kept) when (FileTrouble.IsHeld(kept))
+        catch (IOException kept) when (FileErrors.IsHeld(kept))
         {
             return;
         }

@@ -30,8 +30,8 @@ internal sealed class GroupFolder : IDisposable
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
             throw new RaftStorageException(
-                $"The data folder {path} of node \"{node}\" cannot be created: {FileTrouble.Words(broken)}. "
-                + $"{FileTrouble.WayOut(broken)} It is named by akka.raft.data-dir.", broken);
+                $"The data folder {path} of node \"{node}\" cannot be created: {FileErrors.Words(broken)}. "
+                + $"{FileErrors.Remedy(broken)} It is named by akka.raft.data-dir.", broken);
         }
 
         var folderLock = FolderLock.Take(path);
@@ -39,7 +39,7 @@ internal sealed class GroupFolder : IDisposable
         {
             var unfinished = System.IO.Path.Combine(path, UnfinishedName);
             if (isRestoring) DurableFolder.Mark(unfinished);
-            else if (FileTrouble.Exists(unfinished)) throw Unfinished(path, node);
+            else if (FileErrors.Exists(unfinished)) throw Unfinished(path, node);
             return new GroupFolder(path, folderLock);
         }
         catch

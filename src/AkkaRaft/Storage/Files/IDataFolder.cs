@@ -20,7 +20,7 @@ internal interface IDataFolder
     /// <exception cref="IOException">It cannot be created.</exception>
     IDiskFolder Snapshots(GroupId group);
 
-    /// <summary>For a group's folder without a <see cref="LogMark"/>: whether an operator emptied it.</summary>
+    /// <summary>For a group's folder without a <see cref="LogMarker"/>: whether an operator emptied it.</summary>
     /// <exception cref="RaftStorageException">This user may not look there.</exception>
     bool IsEmptied(GroupId group);
 }

@@ -17,7 +17,7 @@ internal interface INodeStorage : IDisposable
     IDiskFolder? SnapshotFolder { get; }
 
     /// <summary>For messages.</summary>
-    string SnapshotPlace { get; }
+    string SnapshotPath { get; }
 
     /// <summary>Adds the plug-ins, also to a running system. The application's own settings win.</summary>
     void AddTo(ActorSystem system);

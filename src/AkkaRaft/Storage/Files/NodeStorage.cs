@@ -30,7 +30,7 @@ internal sealed class NodeStorage : INodeStorage
 
     public IDiskFolder? SnapshotFolder => null;
 
-    public string SnapshotPlace => _snapshots.Path;
+    public string SnapshotPath => _snapshots.Path;
 
     public Config Config { get; }
 
@@ -44,19 +44,19 @@ internal sealed class NodeStorage : INodeStorage
         var path = FileIn(folder);
         try
         {
-            return FileTrouble.Exists(path);
+            return FileErrors.Exists(path);
         }
         catch (UnauthorizedAccessException denied)
         {
             throw new RaftStorageException(
-                $"It is not known whether {path} holds a node's data: {FileTrouble.Words(denied)}. Nothing was "
+                $"It is not known whether {path} holds a node's data: {FileErrors.Words(denied)}. Nothing was "
                 + "changed. Let the user that this process runs as read and write there.",
                 denied);
         }
         catch (IOException failure)
         {
             throw new RaftStorageException($"It is not known whether {path} holds a node's data: "
-                + $"{FileTrouble.Words(failure)}. Nothing was changed. {WaysOut.OfReadError}", failure);
+                + $"{FileErrors.Words(failure)}. Nothing was changed. {Remedies.OfReadError}", failure);
         }
     }
 

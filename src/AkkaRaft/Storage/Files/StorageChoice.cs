@@ -9,14 +9,14 @@ internal static class StorageChoice
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     public static INodeStorage Open(ActorSystem system, RaftSettings settings, bool isRestoring, bool isOffline = false)
     {
-        var owner = LogMark.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
+        var owner = LogMarker.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
         var setup = RaftSetup.Of(system);
         // A simulated data folder has no SQLite files and no other process.
         if (setup.DataFolder is { } simulated)
         {
             var files = simulated.Group(settings.GroupId);
             return LogStorage.Open(system, simulated,
-                ReadMark(settings, files, owner) ?? LogMark.Begin(files, owner, setup.Entropy), null, isOffline);
+                ReadMark(settings, files, owner) ?? LogMarker.Begin(files, owner, setup.Entropy), null, isOffline);
         }
 
         var folder = GroupFolder.Open(settings.DataDir, settings.GroupId, settings.NodeId, isRestoring);
@@ -24,7 +24,7 @@ internal static class StorageChoice
         {
             var isEmpty = !NodeStorage.Exists(folder.Path);
             if (FindLog(settings, folder, owner, setup.Entropy) is { } mark)
-                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkState.New, isOffline);
+                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkerState.New, isOffline);
             if (!isOffline && UsesLog(settings) && SqliteMove.Run(system, settings, folder, owner) is { } moved)
                 return moved;
             return NodeStorage.Open(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
@@ -36,7 +36,7 @@ internal static class StorageChoice
         }
     }
 
-    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark mark, bool isNew,
+    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker mark, bool isNew,
         bool isOffline)
     {
         try
@@ -47,7 +47,7 @@ internal static class StorageChoice
         {
             // Another process may have the log: the node can still begin in SQLite.
             File.Delete(NodeStorage.FileIn(folder.Path));
-            File.Delete(Path.Combine(folder.Path, LogMark.FileName));
+            File.Delete(Path.Combine(folder.Path, LogMarker.FileName));
             throw;
         }
     }
@@ -56,15 +56,15 @@ internal static class StorageChoice
         settings.JournalStore == RaftJournalStore.Log && settings.MaxFormat >= Formats.OwnLog;
 
     /// <summary>Null if the data is in SQLite, or is to begin there.</summary>
-    static LogMark? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
+    static LogMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
         var file = NodeStorage.FileIn(folder.Path);
         var mark = ReadMark(settings, folder.Files, owner);
-        if (mark?.State == LogMarkState.Moving)
+        if (mark?.State == LogMarkerState.Moving)
         {
             if (!new SqliteJournalFile(file).IsGivenUp()) return null;
             // Only this was missing.
-            mark = mark with { State = LogMarkState.There };
+            mark = mark with { State = LogMarkerState.There };
             mark.Store(folder.Files);
         }
 
@@ -72,7 +72,7 @@ internal static class StorageChoice
         if (mark is null)
         {
             if (!isNew || !UsesLog(settings)) return null;
-            mark = LogMark.Begin(folder.Files, owner, entropy);
+            mark = LogMarker.Begin(folder.Files, owner, entropy);
         }
 
         if (isNew || (MovedFile.HasItsSize(file) && !MovedFile.IsAt(file))) MovedFile.Store(file);
@@ -80,16 +80,16 @@ internal static class StorageChoice
         return mark;
     }
 
-    static LogMark? ReadMark(RaftSettings settings, IDiskFolder files, string owner) =>
-        LogMark.Read(files) is not { } mark ? null
+    static LogMarker? ReadMark(RaftSettings settings, IDiskFolder files, string owner) =>
+        LogMarker.Read(files) is not { } mark ? null
         : mark.Owner == owner ? mark
-        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMark.FileName), mark.Owner,
+        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMarker.FileName), mark.Owner,
             owner);
 
     static RaftStorageException InTwoPlaces(RaftSettings settings, string file) => new(
         $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the write-ahead log "
         + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
         + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
-        + $"{LogMark.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete the "
+        + $"{LogMarker.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete the "
         + "file.");
 }

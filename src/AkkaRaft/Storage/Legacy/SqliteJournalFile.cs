@@ -54,13 +54,13 @@ internal sealed class SqliteJournalFile
         {
             throw new RaftStorageException(
                 $"The file {_path} of node \"{node}\" is corrupt, or is not a SQLite database: {damaged.Message} The "
-                + $"node does not start. {SnapshotErrors.WaysOut}", damaged);
+                + $"node does not start. {SnapshotErrors.Remedies}", damaged);
         }
         catch (SqliteException broken)
         {
             throw new RaftStorageException(
                 $"The journal file {_path} of node \"{node}\" cannot be opened and written: {broken.Message} The node "
-                + $"does not start. {WayOut(broken)}", broken);
+                + $"does not start. {Remedy(broken)}", broken);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class SqliteJournalFile
         catch (SqliteException broken)
         {
             throw new RaftStorageException($"The journal file {_path} cannot be written: {broken.Message} "
-                + WayOut(broken), broken);
+                + Remedy(broken), broken);
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class SqliteJournalFile
         catch (SqliteException broken)
         {
             throw new RaftStorageException($"The journal file {_path} cannot be read: {broken.Message} "
-                + WayOut(broken), broken);
+                + Remedy(broken), broken);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class SqliteJournalFile
         SqliteConnection.ClearPool(connection);
     }
 
-    static string WayOut(SqliteException failure) => failure.SqliteErrorCode switch
+    static string Remedy(SqliteException failure) => failure.SqliteErrorCode switch
     {
         Busy or Locked =>
             "Another program has the file open, such as a SQLite shell or a copy that is being made: end it.",
@@ -161,7 +161,7 @@ internal sealed class SqliteJournalFile
         var owner = Scalar(connection, "SELECT owner FROM raft_owner", transaction) as string;
         if (owner == MovedFile.Owner)
             throw new RaftStorageException($"Node \"{node}\" refuses to start: its data is in the write-ahead log of "
-                + $"the data folder, and the file {LogMark.FileName} beside {_path}, which says where, is missing. "
+                + $"the data folder, and the file {LogMarker.FileName} beside {_path}, which says where, is missing. "
                 + "Nothing was changed. Restore the entire data-dir, or remove the node and add it again with an empty "
                 + "one.");
         if (owner != ours) throw OfAnother(node, _path, owner, ours);

@@ -52,7 +52,7 @@ internal sealed class SqliteMove
         using var connection = new SqliteConnection($"{file.ConnectionString};Pooling=False");
         connection.Open();
         if (!IsDue(connection)) return null;
-        var mark = new LogMark(owner, Math.Max(1, RaftSetup.Of(_system).Entropy()), LogMarkState.Moving);
+        var mark = new LogMarker(owner, Math.Max(1, RaftSetup.Of(_system).Entropy()), LogMarkerState.Moving);
         LogStorage? storage = null;
         var isCopied = false;
         DiscardCopy();
@@ -63,7 +63,7 @@ internal sealed class SqliteMove
             storage = LogStorage.Open(_system, new DataFolder(_settings.DataDir), mark, _folder);
             storage.AddTo(_system);
             Copy(connection, Persistence.Instance.Apply(_system).JournalFor(storage.JournalPluginId));
-            if (FileTrouble.Exists(SqliteSnapshotFile.PathIn(_folder.Path)))
+            if (FileErrors.Exists(SqliteSnapshotFile.PathIn(_folder.Path)))
                 SnapshotMove.Copy(SqliteSnapshotFile.PathIn(_folder.Path),
                     SnapshotStore.PersistenceIdOf(_settings.ClusterId, _settings.GroupId, _settings.NodeId),
                     storage.SnapshotFolder);
@@ -94,7 +94,7 @@ internal sealed class SqliteMove
     {
         try
         {
-            if (LogMark.Read(_folder.Files) is { State: LogMarkState.Moving } unfinished)
+            if (LogMarker.Read(_folder.Files) is { State: LogMarkerState.Moving } unfinished)
                 LogStorage.Discard(_system, _settings, _folder, unfinished);
         }
         catch (Exception failure)

@@ -3,7 +3,7 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// Keeps snapshots as files of one folder: <c>snapshots</c> is the directory, <c>snapshot-7</c> is slot 7.
 /// </summary>
-internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, DiskErrands disk) : ISlots
+internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, DiskIoQueue disk) : ISlots
 {
     readonly Dictionary<int, SnapshotFile> _open = [];
 

@@ -9,7 +9,7 @@ internal sealed class FileWriter : ISlotWriter
 {
     const int RecentBytes = 4 * 1024 * 1024;
 
-    readonly IDiskErrands _disk;
+    readonly IDiskIoQueue _disk;
     readonly SnapshotBlocks _blocks;
     readonly int _ahead;
     readonly int _pieceBytes;
@@ -32,7 +32,7 @@ internal sealed class FileWriter : ISlotWriter
     bool _isOver;
 
     /// <summary>At most <paramref name="ahead"/> bytes wait for the disk.</summary>
-    public FileWriter(IDiskFolder folder, string name, int slot, IDiskErrands disk, SnapshotOptions options, int ahead)
+    public FileWriter(IDiskFolder folder, string name, int slot, IDiskIoQueue disk, SnapshotOptions options, int ahead)
     {
         (_disk, Slot, _ahead, _pieceBytes) = (disk, slot, ahead, options.RowBytes);
         _blocks = new SnapshotBlocks(options.BlockBytes);
@@ -69,7 +69,7 @@ internal sealed class FileWriter : ISlotWriter
         if (!_isSyncing) _file?.Dispose();
     }
 
-    public SnapshotSlot ToSlot(SnapshotMark mark) => new(Slot, new StoredSnapshot(mark, Length, Checksum),
+    public SnapshotSlot ToSlot(SnapshotMeta mark) => new(Slot, new StoredSnapshot(mark, Length, Checksum),
         (int)((Length - 1) / _blocks.Bytes) + 1, _blocks.Bytes);
 
     public IReadOnlyList<ReadOnlyMemory<byte>> ReadBack(long offset)

@@ -70,7 +70,7 @@ internal interface ISlotWriter
     /// <summary>Gives the slot up, unless it is whole.</summary>
     void End();
 
-    SnapshotSlot ToSlot(SnapshotMark mark);
+    SnapshotSlot ToSlot(SnapshotMeta mark);
 
     /// <summary>
     /// Gives pieces of the unfinished snapshot from there on, valid until the next call; none if they cannot be read

@@ -40,7 +40,7 @@ internal sealed class RowWriter(SnapshotPlugin plugin, string id, int slot, int 
         }
     }
 
-    public SnapshotSlot ToSlot(SnapshotMark mark) =>
+    public SnapshotSlot ToSlot(SnapshotMeta mark) =>
         new(slot, new StoredSnapshot(mark, Length, Checksum), _rows, rowBytes);
 
     List<StoredRow> Cut(ReadOnlyMemory<byte> bytes)

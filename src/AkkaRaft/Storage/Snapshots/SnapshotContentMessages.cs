@@ -5,7 +5,7 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// Node to SnapshotStore; answered by <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
 /// </summary>
-internal sealed record WriteSnapshot(SnapshotMark At, IAsyncEnumerable<ReadOnlyMemory<byte>> Content)
+internal sealed record WriteSnapshot(SnapshotMeta At, IAsyncEnumerable<ReadOnlyMemory<byte>> Content)
     : INoSerializationVerificationNeeded
 {
     /// <summary>With tables on disk, in place of any content.</summary>

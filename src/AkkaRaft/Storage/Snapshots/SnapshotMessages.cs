@@ -15,7 +15,7 @@ internal sealed record SnapshotOptions
     /// <summary>Whether a snapshot with tables goes into a file of tables. It needs a folder.</summary>
     public bool TablesOnDisk { get; init; }
 
-    public Storage.TableDamage TableDamage => field ??= new(Time);
+    public Storage.TableCorruption TableDamage => field ??= new(Time);
 
     /// <summary>Bytes in one row, or in one piece of a file that is read or written.</summary>
     public int RowBytes { get; init; } = 1024 * 1024;

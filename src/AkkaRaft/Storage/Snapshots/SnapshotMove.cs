@@ -61,7 +61,7 @@ internal static class SnapshotMove
             }
 
             return writer.Length == source.Snapshot.Length && writer.Checksum == source.Snapshot.Checksum
-                ? writer.ToSlot(source.Snapshot.Mark)
+                ? writer.ToSlot(source.Snapshot.Meta)
                 : throw new InvalidDataException($"The snapshot {persistenceId}/{source.Number} in {snapshotsDb} is "
                     + $"corrupt: its {writer.Length} bytes have the checksum {writer.Checksum:x16}; "
                     + $"{source.Snapshot.Length} bytes with {source.Snapshot.Checksum:x16} were written.");
@@ -120,7 +120,7 @@ internal static class SnapshotMove
     static void Wait(Action<Action<Exception?>> errand) => new Inline().Run(errand, Throw);
 
     /// <summary>Waits for each errand.</summary>
-    sealed class Inline : IDiskErrands
+    sealed class Inline : IDiskIoQueue
     {
         public void Run(Action<Action<Exception?>> errand, Action<Exception?> done)
         {

@@ -38,7 +38,7 @@ internal sealed partial class SnapshotStore
             }
 
             if (isLast) OnAllStored(receiving);
-            else if (receiving.IsNews(writer.Taken)) Tell(new SnapshotChunkStored(receiving.Transfer, writer.Taken));
+            else if (receiving.IsFirstNotice(writer.Taken)) Tell(new SnapshotChunkStored(receiving.Transfer, writer.Taken));
             GiveMore(receiving);
         });
         GiveMore(receiving);
@@ -56,7 +56,7 @@ internal sealed partial class SnapshotStore
         // Finish it under any leader: the store must hold what the node knows.
         _receiving = null;
         _whole.Add(receiving);
-        Commit(receiving.Writer, receiving.Snapshot.Mark, failure =>
+        Commit(receiving.Writer, receiving.Snapshot.Meta, failure =>
         {
             _whole.Remove(receiving);
             if (failure is null)
@@ -110,7 +110,7 @@ internal sealed partial class SnapshotStore
         public ISlotWriter Writer => writer;
 
         /// <summary>Whether the leader wants to know that so much is stored.</summary>
-        public bool IsNews(long taken)
+        public bool IsFirstNotice(long taken)
         {
             if (taken / begin.ReportEvery == _told / begin.ReportEvery) return false;
             _told = taken;

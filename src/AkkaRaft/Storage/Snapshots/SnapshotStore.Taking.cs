@@ -5,7 +5,7 @@ namespace AkkaRaft.Storage;
 /// <content>The node's own snapshots.</content>
 internal sealed partial class SnapshotStore
 {
-    (SnapshotMark At, ISlotWriter Slot, IActorRef Writer)? _taking;
+    (SnapshotMeta At, ISlotWriter Slot, IActorRef Writer)? _taking;
 
     void Take(WriteSnapshot write)
     {
@@ -36,7 +36,7 @@ internal sealed partial class SnapshotStore
         });
     }
 
-    void OnTaken(SnapshotMark at, ISlotWriter slot, Exception? failure)
+    void OnTaken(SnapshotMeta at, ISlotWriter slot, Exception? failure)
     {
         if (failure is not null)
         {

@@ -146,8 +146,8 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
 
     TableSlots SlotsIn(IDiskFolder folder)
     {
-        var disk = new DiskErrands(Self, Context.ActorOf(DiskErrands.Worker, "disk"),
-            () => Context.ActorOf(DiskErrands.Worker, "reader"));
+        var disk = new DiskIoQueue(Self, Context.ActorOf(DiskIoQueue.Worker, "disk"),
+            () => Context.ActorOf(DiskIoQueue.Worker, "reader"));
         return new TableSlots(_id, new FileSlots(folder, _options, disk), _options, disk);
     }
 
@@ -192,7 +192,7 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
     }
 
     /// <summary>The snapshot counts when the directory that names it is stored.</summary>
-    void Commit(ISlotWriter writer, SnapshotMark mark, Action<Exception?> done)
+    void Commit(ISlotWriter writer, SnapshotMeta mark, Action<Exception?> done)
     {
         _directory.Name(writer.ToSlot(mark));
         Save(done);

@@ -25,7 +25,7 @@ internal sealed class DeferredWriter(int slot, Func<ReadOnlyMemory<byte>, ISlotW
         _chosen?.End();
     }
 
-    public SnapshotSlot ToSlot(SnapshotMark mark) => _chosen!.ToSlot(mark);
+    public SnapshotSlot ToSlot(SnapshotMeta mark) => _chosen!.ToSlot(mark);
 
     public IReadOnlyList<ReadOnlyMemory<byte>> ReadBack(long offset) => _chosen?.ReadBack(offset) ?? [];
 }

@@ -3,7 +3,7 @@ using Google.Protobuf;
 namespace AkkaRaft.Storage;
 
 /// <summary>Writes a flush, in one transaction. It takes no bytes: it begins at their end.</summary>
-internal sealed class FlushWriter(int slot, SnapshotMark at, TableFlush flush, TableFile file, TableSlots slots)
+internal sealed class FlushWriter(int slot, SnapshotMeta at, TableFlush flush, TableFile file, TableSlots slots)
     : ISlotWriter
 {
     TablePart _head = new(flush.HeadId, null);
@@ -31,7 +31,7 @@ internal sealed class FlushWriter(int slot, SnapshotMark at, TableFlush flush, T
 
     public void End() => _isOver = true;
 
-    public SnapshotSlot ToSlot(SnapshotMark mark) => _version!.ToSlot(slot, mark);
+    public SnapshotSlot ToSlot(SnapshotMeta mark) => _version!.ToSlot(slot, mark);
 
     IEnumerable<(int Table, Row Row)> Rows()
     {

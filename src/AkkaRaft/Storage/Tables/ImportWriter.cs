@@ -36,7 +36,7 @@ internal sealed class ImportWriter(int slot, int ahead, TableFile file, TableSlo
 
     public void End() => _isOver = true;
 
-    public SnapshotSlot ToSlot(SnapshotMark mark)
+    public SnapshotSlot ToSlot(SnapshotMeta mark)
     {
         var version = _version! with { Index = mark.Last.Index.Value };
         slots.OnWritten(slot, version);

@@ -38,7 +38,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         catch (Exception unusable)
         {
             throw new RaftStorageException($"Node \"{node}\" refuses to start: tables on disk need SQLite, which "
-                + $"cannot be loaded: {FileTrouble.Words(unusable.GetBaseException())}. No data was changed. Deploy "
+                + $"cannot be loaded: {FileErrors.Words(unusable.GetBaseException())}. No data was changed. Deploy "
                 + "the native library e_sqlite3 with the application; with glibc it needs version 2.34 or later. A "
                 + "node that has no tables on disk yet can use akka.raft.table-store = memory.", unusable);
         }
@@ -86,7 +86,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
     sqlite3 Open()
     {
         if (_isClosed) throw new IOException($"{path} is closed, since its node has stopped or has replaced it");
-        if (mode != SqliteOpenMode.ReadWriteCreate && !FileTrouble.Exists(path))
+        if (mode != SqliteOpenMode.ReadWriteCreate && !FileErrors.Exists(path))
             throw new InvalidDataException($"{path} is gone");
         var connection = new SqliteConnection(
             new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }.ToString());

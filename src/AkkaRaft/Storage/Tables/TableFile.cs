@@ -4,7 +4,7 @@ namespace AkkaRaft.Storage;
 /// A file of tables, which the snapshot store writes and the state machine reads. It knows which versions are in use,
 /// and notes each failure, whichever thread meets it.
 /// </summary>
-internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode, TableDamage damage) : IDisposable
+internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode, TableCorruption damage) : IDisposable
 {
     const int MaxPageRows = 1024;
 

@@ -10,7 +10,7 @@ namespace AkkaRaft.Storage;
 /// <param name="plain">Has the directory, too.</param>
 /// <param name="options">With a folder.</param>
 /// <param name="disk">Runs the writes.</param>
-internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions options, DiskErrands disk)
+internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions options, DiskIoQueue disk)
     : ISlots, IDisposable
 {
     readonly IDiskFolder _folder = options.Folder!;
@@ -32,7 +32,7 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     // Why the newest slot has no version.
     Exception? _unopened;
 
-    public IDiskErrands Disk => disk;
+    public IDiskIoQueue Disk => disk;
 
     public bool IsBusy => plain.IsBusy;
 
@@ -85,7 +85,7 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
             ? new ImportWriter(slot, ahead, Open(slot, slot, RowFileMode.Create), this)
             : plain.Write(slot, ahead));
 
-    public ISlotWriter Flush(int slot, SnapshotMark at, TableFlush flush) => new FlushWriter(slot, at, flush,
+    public ISlotWriter Flush(int slot, SnapshotMeta at, TableFlush flush) => new FlushWriter(slot, at, flush,
         flush.File is { } file ? _fileOf[slot] = file : Open(slot, slot, RowFileMode.Create), this);
 
     public void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done)
@@ -139,7 +139,7 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     }
 
     /// <summary>Called within the write that makes a version whole.</summary>
-    public byte[] HeadOf(TableVersion version, SnapshotMark? flushed)
+    public byte[] HeadOf(TableVersion version, SnapshotMeta? flushed)
     {
         if (version.File.Identity == 0)
             version.File.Identity = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(owner), (long)version.Checksum) | 1;
@@ -164,7 +164,7 @@ internal sealed class TableSlots(string owner, FileSlots plain, SnapshotOptions 
     void SaveFlushed(SnapshotDirectory directory, TableFile file, Action<SnapshotDirectory?, Exception?> done)
     {
         var (version, _) = _versions[directory.Newest!.Number];
-        disk.Run(answer => file.Write(version.Index, [], () => version.ToHead(directory.Newest.Snapshot.Mark), answer),
+        disk.Run(answer => file.Write(version.Index, [], () => version.ToHead(directory.Newest.Snapshot.Meta), answer),
             unsynced =>
             {
                 if (unsynced is not null) done(directory, unsynced);

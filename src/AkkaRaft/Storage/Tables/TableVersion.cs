@@ -35,14 +35,14 @@ internal sealed record TableVersion(TableFile File, long Index, ImmutableArray<T
             part.Id, part.HasHeader ? part.Header.ToByteArray() : null, part.Rows, part.Bytes, part.Sum))]);
         if (snapshot.Last.Index < slot.Snapshot.Last.Index || version.Checksum != snapshot.Checksum)
             throw file.Corrupt($"it is an older copy, which ends before entry {slot.Snapshot.Last}");
-        return (version.ToSlot(slot.Number, snapshot.Mark), version);
+        return (version.ToSlot(slot.Number, snapshot.Meta), version);
     }
 
-    public SnapshotSlot ToSlot(int number, SnapshotMark mark) =>
+    public SnapshotSlot ToSlot(int number, SnapshotMeta mark) =>
         new(number, new StoredSnapshot(mark, Length, Checksum), 0, 0) { Tables = (File.Number, File.Identity) };
 
     /// <param name="flushed">Null for a snapshot that came from elsewhere: only the directory knows its mark.</param>
-    public byte[] ToHead(SnapshotMark? flushed) => CheckedFile.Seal(new Proto.TableFileHead
+    public byte[] ToHead(SnapshotMeta? flushed) => CheckedFile.Seal(new Proto.TableFileHead
     {
         Version = Formats.Tables,
         Identity = File.Identity,

@@ -9,7 +9,7 @@ internal sealed class EventReplay
 {
     readonly string _persistenceId;
     readonly IActorRef _receiver;
-    readonly EventPlace[] _events;
+    readonly EventLocation[] _events;
     readonly long _first;
     readonly long _highest;
     readonly EntryId? _lastEntry;
@@ -18,7 +18,7 @@ internal sealed class EventReplay
     volatile Exception? _failure;
     bool _hasEnded;
 
-    EventReplay(ReplayMessages request, EventPlace[] events, EventStream stream, string? lost)
+    EventReplay(ReplayMessages request, EventLocation[] events, EventStream stream, string? lost)
     {
         _persistenceId = request.PersistenceId;
         _receiver = request.PersistentActor;
@@ -103,7 +103,7 @@ internal sealed class EventReplay
     }
 
     /// <returns>The step that delivers the event.</returns>
-    Action Read(EventPlace place, Span<byte> buffer, ActorSystem system)
+    Action Read(EventLocation place, Span<byte> buffer, ActorSystem system)
     {
         try
         {

@@ -6,7 +6,7 @@ namespace AkkaRaft.Storage;
 internal sealed class EventStream
 {
     // A queue: deleted events leave at the front.
-    EventPlace[] _places = [];
+    EventLocation[] _places = [];
     int _first;
     int _count;
     bool _isSorted = true;
@@ -48,7 +48,7 @@ internal sealed class EventStream
     /// <summary>The last event that was missing when the log was read.</summary>
     public long MissingTo { get; private set; }
 
-    public ReadOnlySpan<EventPlace> Events => _places.AsSpan(_first, _count);
+    public ReadOnlySpan<EventLocation> Events => _places.AsSpan(_first, _count);
 
     public static byte[] KeyOf(ulong group, string name)
     {
@@ -61,7 +61,7 @@ internal sealed class EventStream
     }
 
     /// <summary>While the log is read events come in any order, and twice after a copy: the later one counts.</summary>
-    public void Add(EventPlace place)
+    public void Add(EventLocation place)
     {
         if (_first + _count == _places.Length) Grow();
         if (_count > 0 && place.Sequence <= _places[_first + _count - 1].Sequence) _isSorted = false;
@@ -71,7 +71,7 @@ internal sealed class EventStream
     }
 
     /// <summary>The event stands elsewhere now, unless it was deleted meanwhile.</summary>
-    public void Move(EventPlace from, EventPlace to)
+    public void Move(EventLocation from, EventLocation to)
     {
         var at = Find(from.Sequence);
         if (at < 0 || _places[at] != from) return;
@@ -80,7 +80,7 @@ internal sealed class EventStream
         to.Segment.Live += to.Length;
     }
 
-    public bool Has(EventPlace place) => Find(place.Sequence) is var at and >= 0 && _places[at] == place;
+    public bool Has(EventLocation place) => Find(place.Sequence) is var at and >= 0 && _places[at] == place;
 
     /// <summary>What a record says of the stream as a whole.</summary>
     public void Raise(long highest, long deletedTo)
@@ -178,7 +178,7 @@ internal sealed class EventStream
     void Grow()
     {
         const int least = 4;
-        var target = _first > _places.Length / 2 ? _places : new EventPlace[Math.Max(least, 2 * _places.Length)];
+        var target = _first > _places.Length / 2 ? _places : new EventLocation[Math.Max(least, 2 * _places.Length)];
         Array.Copy(_places, _first, target, 0, _count);
         if (target == _places) Array.Clear(_places, _count, _first);
         (_places, _first) = (target, 0);

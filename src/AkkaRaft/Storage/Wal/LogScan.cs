@@ -29,7 +29,7 @@ internal sealed class LogScan
     // Corrupt ends of files. Their intact records count unless a later batch follows, which says what counts.
     readonly List<(LogSegment Segment, int At, byte[] Bytes)> _tails = [];
 
-    readonly List<(EventStream Stream, EventPlace Place)> _lastEvents = [];
+    readonly List<(EventStream Stream, EventLocation Place)> _lastEvents = [];
 
     IReadOnlySet<(int Segment, int At)>? _failedWrites;
     byte[] _bytes = [];
@@ -67,7 +67,7 @@ internal sealed class LogScan
         || Contents.Streams.Any(stream => stream.Damage is not null);
 
     /// <summary>Those of the last batch. They may be in the operating system's memory only.</summary>
-    public IReadOnlyList<(EventStream Stream, EventPlace Place)> LastEvents => _lastEvents;
+    public IReadOnlyList<(EventStream Stream, EventLocation Place)> LastEvents => _lastEvents;
 
     /// <summary>The bytes of a torn last batch.</summary>
     public byte[] Dropped { get; private set; } = [];

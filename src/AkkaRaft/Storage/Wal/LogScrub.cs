@@ -59,15 +59,15 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
         // Twice: a read may meet a write.
         if ((VoteFile.TryRead(files) ?? VoteFile.Read(files)) is null && mustExist)
             return new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{vote.Path} is gone");
-        if (LogMark.Read(files) is not { Fault: { } fault } rebuilt) return null;
+        if (LogMarker.Read(files) is not { Fault: { } fault } rebuilt) return null;
         rebuilt.Store(files);
         return new NodeFault(JournalKind.Log, FaultType.Rewritten, fault);
     }
 
     // The files are read outside the lock: no write waits for the scrub.
-    List<EventPlace> Hold(string name, int bytes)
+    List<EventLocation> Hold(string name, int bytes)
     {
-        List<EventPlace> places = [];
+        List<EventLocation> places = [];
         lock (store.Gate)
         {
             if (store.Log is not { Failure: null } log) return places;

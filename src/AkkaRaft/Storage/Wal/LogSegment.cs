@@ -43,7 +43,7 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
 }
 
 /// <summary>Where an event stands.</summary>
-internal readonly record struct EventPlace(long Sequence, LogSegment Segment, int Offset, int Length)
+internal readonly record struct EventLocation(long Sequence, LogSegment Segment, int Offset, int Length)
 {
     /// <summary>Reads the event's record into a buffer that is large enough; false if it is corrupt.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

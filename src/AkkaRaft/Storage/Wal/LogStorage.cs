@@ -14,11 +14,11 @@ internal sealed class LogStorage : INodeStorage
 
     readonly GroupFolder? _held;
     readonly IDiskFolder _files;
-    readonly LogMark _mark;
+    readonly LogMarker _mark;
     readonly LogStore _store;
     readonly LogGroup _group;
 
-    LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMark mark, LogStore store,
+    LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMarker mark, LogStore store,
         LogGroup group)
     {
         _held = held;
@@ -39,11 +39,11 @@ internal sealed class LogStorage : INodeStorage
 
     public IDiskFolder SnapshotFolder { get; }
 
-    public string SnapshotPlace => SnapshotFolder.Path;
+    public string SnapshotPath => SnapshotFolder.Path;
 
     public VoteFile Vote { get; }
 
-    /// <summary>Null if <see cref="LogMark"/> was intact.</summary>
+    /// <summary>Null if <see cref="LogMarker"/> was intact.</summary>
     public NodeFault? FoundAtOpen => _mark.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
     public static string PluginIdOf(string logFolder) =>
@@ -58,21 +58,21 @@ internal sealed class LogStorage : INodeStorage
     /// <param name="isOffline">No node runs on it.</param>
     /// <exception cref="RaftStorageException">Another process uses the data folder, or it cannot be
     /// written.</exception>
-    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMark mark, GroupFolder? held,
+    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMarker mark, GroupFolder? held,
         bool isOffline = false)
     {
         var files = data.Group(GroupOf(mark.Owner));
         var store = StoreOf(system, data);
         var group = new LogGroup(mark.Owner, mark.Number)
         {
-            HasBegun = mark.State == LogMarkState.There,
+            HasBegun = mark.State == LogMarkerState.There,
             // A file without a checksum gets one with the first write, when the log has confirmed its number.
-            IsMarked = mark is { State: LogMarkState.There, IsChecked: true },
+            IsMarked = mark is { State: LogMarkerState.There, IsChecked: true },
             IsOffline = isOffline,
             ReadVote = () => VoteFile.Read(files),
             // What moves counts when all of it is there.
-            WhenBegun = mark.State == LogMarkState.Moving ? () => { }
-                : () => (mark with { State = LogMarkState.There }).Store(files),
+            WhenBegun = mark.State == LogMarkerState.Moving ? () => { }
+                : () => (mark with { State = LogMarkerState.There }).Store(files),
         };
         try
         {
@@ -90,16 +90,16 @@ internal sealed class LogStorage : INodeStorage
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
             throw new RaftStorageException($"The data folder {Path.GetDirectoryName(data.Log.Path)} cannot be written: "
-                + $"{FileTrouble.Words(broken)}. Nothing was changed. {FileTrouble.WayOut(broken)}", broken);
+                + $"{FileErrors.Words(broken)}. Nothing was changed. {FileErrors.Remedy(broken)}", broken);
         }
     }
 
     /// <summary>Frees the room of what a move that did not end has copied.</summary>
     /// <exception cref="IOException">A file cannot be deleted or written.</exception>
     /// <exception cref="RaftStorageException">Another process uses the data folder.</exception>
-    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMark moving)
+    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker moving)
     {
-        Invariant.Holds(moving.State == LogMarkState.Moving);
+        Invariant.Holds(moving.State == LogMarkerState.Moving);
         var data = new DataFolder(settings.DataDir);
         var snapshots = data.SnapshotsOf(settings.GroupId);
         if (Directory.Exists(snapshots)) Directory.Delete(snapshots, recursive: true);
@@ -129,7 +129,7 @@ internal sealed class LogStorage : INodeStorage
     {
         try
         {
-            (_mark with { State = LogMarkState.There }).Store(_files);
+            (_mark with { State = LogMarkerState.There }).Store(_files);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -155,8 +155,8 @@ internal sealed class LogStorage : INodeStorage
         try
         {
             // Without a checksum, another number may be this one with a flipped bit.
-            return LogMark.Read(data.Group(GroupOf(owner))) is { } mark
-                ? mark.Number != number && (mark.IsChecked || mark.State != LogMarkState.There)
+            return LogMarker.Read(data.Group(GroupOf(owner))) is { } mark
+                ? mark.Number != number && (mark.IsChecked || mark.State != LogMarkerState.There)
                 : data.IsEmptied(GroupOf(owner));
         }
         catch (RaftStorageException)

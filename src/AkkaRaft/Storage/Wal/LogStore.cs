@@ -199,14 +199,14 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         if (lost is null)
         {
             var damages = _groups.Values.Select(group => WhyCannotStart(group, found.Contents)).ToList();
-            return damages.Contains(null) ? null : new JournalRefusedException(damages[0]!, WaysOut.OfCorruption);
+            return damages.Contains(null) ? null : new JournalRefusedException(damages[0]!, Remedies.OfCorruption);
         }
 
         // Going on makes the loss permanent for all groups of the log, so offline work never does.
         var repairing = _groups.Values.Where(group => VoteOf(group) is { State.Basis.IsOnlyVoter: false }).ToList();
         return repairing.Exists(group => !group.IsOffline) ? null : new JournalRefusedException(
             $"The end of the write-ahead log in {Path} is missing or corrupt: {lost}", repairing.Count == 0
-                ? WaysOut.OfLostEnd
+                ? Remedies.OfLostEnd
                 : "Start the node: it repairs itself from its peers, and recover can read its data afterwards.");
     }
 

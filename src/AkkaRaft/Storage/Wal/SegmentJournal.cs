@@ -57,7 +57,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
             {
                 // Behind all other work: more writes share the sync, and no thread is woken for what is left.
                 _isAsked = true;
-                FewThreads.RunLast(_askToWrite);
+                WorkerPool.RunLast(_askToWrite);
             }
 
             if (_store.Log is { Failure: null, Unclosed: { } last } && !_waitsForQuiet)

@@ -33,8 +33,8 @@ internal sealed class SegmentLog : IDisposable
     readonly SegmentMover _mover;
     readonly List<EventStream> _recent = [];
 
-    GatheredWrites _gathered = new();
-    GatheredWrites _writing = new();
+    PendingBatch _gathered = new();
+    PendingBatch _writing = new();
     ISet<(int Segment, int At)>? _failedWrites;
     LogSegment? _next;
     int _lastFile;
@@ -365,7 +365,7 @@ internal sealed class SegmentLog : IDisposable
 
         foreach (var (stream, sequence, at, length, from) in _writing.Events)
         {
-            var place = new EventPlace(sequence, Current, Current.End + at, length);
+            var place = new EventLocation(sequence, Current, Current.End + at, length);
             if (from is { } before) stream.Move(before, place);
             else stream.Add(place);
             Remember(stream);

@@ -48,7 +48,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     public void BeginAgain() => _from = null;
 
     /// <summary>Adds some of its events to the next batch.</summary>
-    public void Move(GatheredWrites target)
+    public void Move(PendingBatch target)
     {
         try
         {
@@ -61,7 +61,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
         }
     }
 
-    void MoveSome(GatheredWrites target)
+    void MoveSome(PendingBatch target)
     {
         var before = target.Batch.Length;
         Span<byte> head = stackalloc byte[LogBatch.HeadBytes];
@@ -80,7 +80,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     }
 
     /// <summary>Adds those events of a batch that are not deleted.</summary>
-    void MoveBatch(LogSegment from, int at, int length, GatheredWrites target)
+    void MoveBatch(LogSegment from, int at, int length, PendingBatch target)
     {
         var bytes = new byte[length];
         from.File.Read(bytes, at);
@@ -88,7 +88,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
             next += record.Whole.Length)
         {
             if (record.Kind != LogRecordKind.Event || contents.Find(record) is not { } stream) continue;
-            var place = new EventPlace(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
+            var place = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
             if (stream.Has(place)) target.AddCopy(stream, place, record.Whole);
         }
     }

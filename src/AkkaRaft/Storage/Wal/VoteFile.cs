@@ -59,8 +59,8 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
     /// <exception cref="JournalRefusedException">It is of another node's data.</exception>
     public VoteCopy? Read() => Read(folder) is not { } copy ? null
         : copy.Group == group ? copy
-        : throw new JournalRefusedException($"{Path} and {LogMark.FileName} beside it are of different nodes' data",
-            WaysOut.OfLostEnd);
+        : throw new JournalRefusedException($"{Path} and {LogMarker.FileName} beside it are of different nodes' data",
+            Remedies.OfLostEnd);
 
     /// <summary>
     /// Unless <paramref name="isIntact"/>, the whole file is made anew. <paramref name="done"/> may be called at once,

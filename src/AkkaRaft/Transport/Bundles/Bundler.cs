@@ -51,7 +51,7 @@ internal sealed class Bundler : IExtension, IRunnable
         if (_remoting.HasEnded) return;
         lock (_gate)
         {
-            if (_queued.Count == 0 && !FewThreads.IsBusy)
+            if (_queued.Count == 0 && !WorkerPool.IsBusy)
             {
                 to.Tell(message, sender);
                 return;
@@ -61,7 +61,7 @@ internal sealed class Bundler : IExtension, IRunnable
             if (_queued.Count > 1) return;
         }
 
-        FewThreads.RunLast(this);
+        WorkerPool.RunLast(this);
     }
 
     /// <summary>Sends all that is queued.</summary>

@@ -15,7 +15,7 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
     readonly Epoll _epoll = new();
     readonly Epoll _deputy = new();
     readonly ConcurrentDictionary<long, Action<bool>> _changed = new();
-    readonly FewThreads _threads;
+    readonly WorkerPool _threads;
     readonly bool _ownsThreads;
 
     // Of the thread that is here.
@@ -36,7 +36,7 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
         }
 
         // It only reads.
-        _threads = new FewThreads("akka.raft-sockets", threads: 1, TimeSpan.Zero);
+        _threads = new WorkerPool("akka.raft-sockets", threads: 1, TimeSpan.Zero);
         _threads.Attach(this);
         _ownsThreads = true;
     }

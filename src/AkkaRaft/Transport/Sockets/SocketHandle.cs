@@ -106,8 +106,8 @@ internal sealed class SocketHandle : AssociationHandle
             if (!_gathered.HasRoomFor(payload.Length)) SendGathered();
             var isFirst = _gathered.Frames.IsEmpty;
             _gathered.Add(payload);
-            if (FewThreads.Backlog < MuchWork) SendGathered();
-            else if (isFirst) FewThreads.RunLast(new ActionRunnable(SendGathered));
+            if (WorkerPool.Backlog < MuchWork) SendGathered();
+            else if (isFirst) WorkerPool.RunLast(new ActionRunnable(SendGathered));
         }
 
         return !_closing;

@@ -16,7 +16,7 @@ internal sealed record SocketSettings
     public const string TransportKey = Section + ".transport-class";
     public const string MaxWaitingKey = "max-waiting-bytes";
     public const string StalledKey = "stalled-after";
-    public const string FewThreadsKey = "few-threads";
+    public const string WorkerPoolKey = "few-threads";
     public const string SslKey = "enable-ssl";
     public const string FrameKey = "maximum-frame-size";
 
@@ -27,7 +27,7 @@ internal sealed record SocketSettings
 
     /// <summary>Only this transport has them.</summary>
     static readonly Config Own = ConfigurationFactory.ParseString(
-        $"{MaxWaitingKey} = 64MiB, {StalledKey} = 20s, {FewThreadsKey} = on");
+        $"{MaxWaitingKey} = 64MiB, {StalledKey} = 20s, {WorkerPoolKey} = on");
 
     static readonly Lazy<Config> Defaults = new(() =>
         Own.WithFallback(Reference()));
@@ -79,7 +79,7 @@ internal sealed record SocketSettings
     public required TimeSpan StalledAfter { get; init; }
 
     /// <summary>Whether the threads of the dispatcher read the sockets, where the system lets them.</summary>
-    public required bool FewThreads { get; init; }
+    public required bool UsesWorkerPool { get; init; }
 
     /// <summary><see cref="StalledAfter"/> of an ActorSystem, whichever transport it has.</summary>
     public static TimeSpan StalledAfterOf(Config system) =>
@@ -109,7 +109,7 @@ internal sealed record SocketSettings
             ReuseAddress = reader.Parsed("tcp-reuse-addr", IsReused, otherwise: false),
             MaxWaiting = reader.LongBytes(MaxWaitingKey),
             StalledAfter = reader.Time(StalledKey),
-            FewThreads = reader.Switch(FewThreadsKey),
+            UsesWorkerPool = reader.Switch(WorkerPoolKey),
         };
         if (reader.Switch(SslKey))
             reader.Add(SslKey, "these sockets have no TLS of their own. Either include hocon/tls.conf, which puts "

@@ -109,7 +109,7 @@ internal sealed class SocketTransport : AkkaTransport
         }
 
         _server = server;
-        _io = Settings.FewThreads && OperatingSystem.IsLinux() ? new EpollIo(System) : new RuntimeIo();
+        _io = Settings.UsesWorkerPool && OperatingSystem.IsLinux() ? new EpollIo(System) : new RuntimeIo();
         _ = Accept(server);
         var port = Settings.PublicPort > 0 ? Settings.PublicPort : ((IPEndPoint)server.LocalEndPoint!).Port;
         return (SocketAddresses.ToAkka(System.Name, Settings.PublicHost, port), _listener);

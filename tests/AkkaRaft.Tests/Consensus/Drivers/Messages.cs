@@ -25,7 +25,7 @@ internal static class Messages
         new(Entries.Node(from), new Term(term), kind, round, refusal);
 
     public static StoredSnapshot Snapshot(string last, int voters = 3, long length = 10) =>
-        new(new SnapshotMark(Entries.Id(last), Entries.Voters(voters)), length, 7);
+        new(new SnapshotMeta(Entries.Id(last), Entries.Voters(voters)), length, 7);
 
     public static InstallSnapshot Piece(int from, long term, StoredSnapshot snapshot, long offset, int bytes, long transfer = 1) =>
         new(Entries.Node(from), new Term(term), new TransferId(new Term(term), transfer), snapshot, offset, new byte[bytes]);

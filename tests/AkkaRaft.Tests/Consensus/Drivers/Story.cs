@@ -3,9 +3,9 @@ namespace AkkaRaft.Tests.Consensus;
 internal static class Story
 {
     /// <summary>A cluster with node 1 as the leader of term 1 and its no-op on all disks.</summary>
-    public static CoreCluster Led(int founders, int spares = 0, CoreOptions? options = null, bool storages = false)
+    public static CoreCluster Led(int initialMembers, int spares = 0, CoreOptions? options = null, bool storages = false)
     {
-        var cluster = new CoreCluster(founders, options, spares: spares, storages: storages);
+        var cluster = new CoreCluster(initialMembers, options, spares: spares, storages: storages);
         cluster.Step(cluster[1], Campaign.Instance);
         cluster.Stabilize(cluster.Nodes);
         Passes(cluster, 100, () => false);

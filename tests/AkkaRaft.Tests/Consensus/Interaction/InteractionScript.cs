@@ -299,7 +299,7 @@ internal sealed partial class InteractionScript
         MaxAppendEntries = int.Parse(Option(words, "max-append-entries", "1000"), CultureInfo.InvariantCulture),
         MaxPendingProposals = int.Parse(Option(words, "max-pending", "20000"), CultureInfo.InvariantCulture),
         MaxPendingReads = int.Parse(Option(words, "max-reads", "20000"), CultureInfo.InvariantCulture),
-        RestAfter = words.Exists(w => w.StartsWith("rest-after=", StringComparison.Ordinal)) ? Milliseconds(Option(words, "rest-after", "")) : null,
+        QuiesceAfter = words.Exists(w => w.StartsWith("rest-after=", StringComparison.Ordinal)) ? Milliseconds(Option(words, "rest-after", "")) : null,
         LeaseReads = Option(words, "lease-reads", "off") == "on",
         TakesSnapshots = words.Exists(w => w.StartsWith("snapshot-entries=", StringComparison.Ordinal)),
         SnapshotEntries = int.Parse(Option(words, "snapshot-entries", "100000"), CultureInfo.InvariantCulture),

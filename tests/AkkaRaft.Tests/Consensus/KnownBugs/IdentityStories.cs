@@ -8,7 +8,7 @@ public sealed class IdentityStories
     [Fact, Trait("RaftBug", "B23")]
     public void A_node_that_was_removed_while_it_was_cut_off_deposes_nobody_whatever_its_term()
     {
-        var cluster = Led(founders: 3);
+        var cluster = Led(initialMembers: 3);
         Isolate(cluster, 3);
         cluster.Crash(cluster[3]);
         cluster[3].Disk.Term = new Term(1000);
@@ -28,7 +28,7 @@ public sealed class IdentityStories
     [Fact, Trait("RaftBug", "B21"), Trait("RaftBug", "B23")]
     public void A_removed_node_that_starts_again_is_told_once_more()
     {
-        var cluster = Led(founders: 3);
+        var cluster = Led(initialMembers: 3);
         Change(cluster, [1, 2]);
         Passes(cluster, 3000, () => cluster[3].State.IsRemoved).ShouldBeTrue();
         cluster.Crash(cluster[3]);
@@ -46,7 +46,7 @@ public sealed class IdentityStories
     [Fact, Trait("RaftBug", "B71")]
     public void A_wiped_disk_elects_nobody_who_lacks_what_it_had_acknowledged()
     {
-        var cluster = Led(founders: 3, storages: true);
+        var cluster = Led(initialMembers: 3, storages: true);
         Partition(cluster, [1, 3], [2]);
         Committed(cluster, "kept");
         cluster.Oracles.Fates.Values.ShouldContain("done");
@@ -69,7 +69,7 @@ public sealed class IdentityStories
     public void What_an_earlier_disk_of_that_name_acknowledged_is_not_on_the_new_one(bool bySnapshot)
     {
         var options = bySnapshot ? new CoreOptions { TakesSnapshots = true, SnapshotEntries = 1, TrailingEntries = 0 } : new CoreOptions();
-        var cluster = Led(founders: 3, options: options, storages: true);
+        var cluster = Led(initialMembers: 3, options: options, storages: true);
         if (bySnapshot)
         {
             Partition(cluster, [1, 2], [3]);
@@ -147,7 +147,7 @@ public sealed class IdentityStories
     public void A_newcomer_that_is_sent_what_was_before_it_came_was_not_removed(bool bySnapshot)
     {
         var options = new CoreOptions { MaxAppendEntries = 2, TakesSnapshots = bySnapshot, SnapshotEntries = 1, TrailingEntries = 0 };
-        var cluster = Led(founders: 1, spares: 1, options: options, storages: true);
+        var cluster = Led(initialMembers: 1, spares: 1, options: options, storages: true);
         foreach (var command in "abcdef") Committed(cluster, command.ToString());
         var removed = 0;
         cluster.OnEffect = (_, _) => removed += cluster[2] is { IsRunning: true, State.IsRemoved: true } ? 1 : 0;

@@ -46,7 +46,7 @@ public sealed class LeaderBugs
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: options);
         leader.Receives(Propose("a"));
 
-        leader.Receives(new Propose([new Proposal(0, null) { Agreement = new Abilities { Version = 2 } }]));
+        leader.Receives(new Propose([new Proposal(0, null) { Agreement = new Capabilities { Version = 2 } }]));
 
         leader.Effects.OfType<ProposalRefused>().ShouldBeEmpty();
         leader.State.Log[leader.State.Log.Last.Index].ShouldBeOfType<AgreementEntry>().Gained.Version.ShouldBe(2);

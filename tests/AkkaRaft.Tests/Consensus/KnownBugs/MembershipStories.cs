@@ -8,7 +8,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B22")]
     public void A_promoted_learner_that_has_not_heard_of_it_elects_the_next_leader()
     {
-        var cluster = Led(founders: 2, spares: 1);
+        var cluster = Led(initialMembers: 2, spares: 1);
         Change(cluster, [1, 2], learners: [3]);
         Isolate(cluster, 3);
         Change(cluster, [1, 2, 3]);
@@ -25,7 +25,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B57"), Trait("RaftBug", "B67")]
     public void A_snapshot_of_a_joint_configuration_keeps_all_of_it_through_a_restart_and_for_a_learner_that_joins()
     {
-        var cluster = Led(founders: 3, spares: 2, options: new CoreOptions { TakesSnapshots = true, SnapshotEntries = 1, TrailingEntries = 0 });
+        var cluster = Led(initialMembers: 3, spares: 2, options: new CoreOptions { TakesSnapshots = true, SnapshotEntries = 1, TrailingEntries = 0 });
         Change(cluster, [1, 2, 3], learners: [4]);
         Isolate(cluster, 5);
         Change(cluster, [1, 4], learners: [2, 5], joint: JointUse.AlwaysAndStay);
@@ -55,7 +55,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B63")]
     public void Two_leaders_with_a_change_each_do_not_commit_side_by_side()
     {
-        var cluster = Led(founders: 4, spares: 1);
+        var cluster = Led(initialMembers: 4, spares: 1);
         Change(cluster, [1, 2, 3, 4], learners: [5]);
 
         // The first leader appends voter 5, and only node 5 gets the entry: nodes 1 and 5 lack one vote.
@@ -88,7 +88,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B67"), Trait("RaftBug", "B46")]
     public void After_a_restart_in_a_joint_configuration_the_new_majority_with_an_old_minority_decides_nothing()
     {
-        var cluster = Led(founders: 3, spares: 2, options: new CoreOptions { LeaseReads = true });
+        var cluster = Led(initialMembers: 3, spares: 2, options: new CoreOptions { LeaseReads = true });
         Change(cluster, [1, 2, 3], learners: [4, 5]);
         Change(cluster, [1, 4, 5], joint: JointUse.AlwaysAndStay);
         foreach (var node in cluster.Nodes) cluster.Crash(node);
@@ -124,7 +124,7 @@ public sealed class MembershipStories
     [Theory, Trait("RaftBug", "B68"), InlineData(false), InlineData(true)]
     public void A_leader_that_dies_between_entering_and_leaving_is_followed_by_one_that_leaves_once(bool leftOnItsDisk)
     {
-        var cluster = Led(founders: 3, spares: 2);
+        var cluster = Led(initialMembers: 3, spares: 2);
         Change(cluster, [1, 2, 3], learners: [4, 5]);
         Request(cluster, 1, [1, 4, 5]).ShouldBeNull();
         foreach (var node in cluster.Nodes)
@@ -151,7 +151,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B69")]
     public void A_leader_that_is_replaced_leads_through_the_joint_configuration_and_hands_over()
     {
-        var cluster = Led(founders: 3, spares: 1);
+        var cluster = Led(initialMembers: 3, spares: 1);
         Change(cluster, [1, 2, 3], learners: [4]);
         var ended = new List<(RaftRole To, LogIndex Commit)>();
         cluster.OnEffect = (node, effect) =>
@@ -174,7 +174,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B72")]
     public void The_removed_one_of_two_voters_can_be_elected_to_finish_its_removal()
     {
-        var cluster = Led(founders: 2);
+        var cluster = Led(initialMembers: 2);
         Partition(cluster, [1], [2]);
         Request(cluster, 1, [2]).ShouldBeNull();
         cluster.PersistLog(cluster[1]);
@@ -191,7 +191,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B72")]
     public void The_removed_one_of_two_voters_can_be_elected_after_a_restart_too()
     {
-        var cluster = Led(founders: 1, spares: 1);
+        var cluster = Led(initialMembers: 1, spares: 1);
         Change(cluster, [1], learners: [2]);
         Change(cluster, [1, 2]);
         cluster.Transfer(cluster[1], to: 2);
@@ -210,7 +210,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B68")]
     public void A_joint_configuration_that_is_to_stay_is_left_when_somebody_asks_for_it()
     {
-        var cluster = Led(founders: 3, spares: 1);
+        var cluster = Led(initialMembers: 3, spares: 1);
         Change(cluster, [1, 2, 3], learners: [4]);
         Change(cluster, [1, 2, 4], joint: JointUse.AlwaysAndStay);
         cluster.Crash(cluster[1]);
@@ -228,7 +228,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B78"), Trait("RaftBug", "B69")]
     public void A_leader_without_a_vote_reads_nothing_by_lease()
     {
-        var cluster = Led(founders: 2, options: new CoreOptions { LeaseReads = true });
+        var cluster = Led(initialMembers: 2, options: new CoreOptions { LeaseReads = true });
         Request(cluster, 1, [2]).ShouldBeNull();
         cluster.PersistLog(cluster[1]);
         Deliver(cluster, 2);
@@ -258,7 +258,7 @@ public sealed class MembershipStories
     [Fact, Trait("RaftBug", "B69")]
     public void A_removed_leader_does_not_lead_on_in_a_joint_configuration_that_stays()
     {
-        var cluster = Led(founders: 4);
+        var cluster = Led(initialMembers: 4);
         Request(cluster, 1, [2, 3, 4]).ShouldBeNull();
         for (var i = 0; i < 10 && cluster[1].State.Leadership is { Change: not null }; i++)
         {

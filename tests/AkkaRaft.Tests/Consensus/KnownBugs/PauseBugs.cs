@@ -22,7 +22,7 @@ public sealed class PauseBugs
     [Fact, Trait("RaftBug", "B91")]
     public void Two_nodes_that_stand_still_now_and_then_elect_one_of_them()
     {
-        var cluster = Led(founders: 3);
+        var cluster = Led(initialMembers: 3);
         cluster.Crash(cluster[1]);
         for (var i = 0; i < 100 && cluster.Leader is null; i++)
         {

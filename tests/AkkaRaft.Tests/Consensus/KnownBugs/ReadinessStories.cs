@@ -8,7 +8,7 @@ public sealed class ReadinessStories
     [Fact, Trait("RaftBug", "B69")]
     public void A_new_leader_does_not_take_a_long_dead_voter_for_one_that_is_there()
     {
-        var cluster = Led(founders: 3, storages: true);
+        var cluster = Led(initialMembers: 3, storages: true);
         Committed(cluster, "all storages are known");
         cluster.Crash(cluster[3]);
         Passes(cluster, 30_000, () => false);
@@ -24,7 +24,7 @@ public sealed class ReadinessStories
     [Fact, Trait("RaftBug", "B69")]
     public void After_the_leaders_crash_a_removal_does_not_leave_a_majority_that_is_dead()
     {
-        var cluster = Led(founders: 5, storages: true);
+        var cluster = Led(initialMembers: 5, storages: true);
         Committed(cluster, "all storages are known");
         cluster.Crash(cluster[4]);
         Passes(cluster, 30_000, () => false);
@@ -42,7 +42,7 @@ public sealed class ReadinessStories
     [Fact, Trait("RaftBug", "B69")]
     public void A_voter_that_answers_and_stores_nothing_does_not_count_as_one_that_has_the_log()
     {
-        var cluster = Led(founders: 3, storages: true, options: new CoreOptions { MaxAppendEntries = 10 });
+        var cluster = Led(initialMembers: 3, storages: true, options: new CoreOptions { MaxAppendEntries = 10 });
         Committed(cluster, "all storages are known");
         cluster[3].DiskHeld = true;
         for (var i = 0; i < 100; i++) Committed(cluster, $"c{i}");
@@ -58,7 +58,7 @@ public sealed class ReadinessStories
     [Fact, Trait("RaftBug", "B71")]
     public void A_node_that_no_leader_has_heard_is_made_no_voter()
     {
-        var cluster = Led(founders: 3, spares: 1, storages: true);
+        var cluster = Led(initialMembers: 3, spares: 1, storages: true);
         Committed(cluster, "kept");
         cluster.Crash(cluster[4]);
 

@@ -11,7 +11,7 @@ public sealed class WhoIsWhoStories
         var cluster = new CoreCluster(3, storages: true);
         foreach (var node in cluster.Nodes)
             foreach (var other in cluster.Nodes)
-                if (other != node) cluster.Step(node, new FounderSeen(other.Id, other.Storage!.Value));
+                if (other != node) cluster.Step(node, new InitialMemberSeen(other.Id, other.Storage!.Value));
         Partition(cluster, [1, 2], [3]);
         cluster.Step(cluster[1], Campaign.Instance);
         Passes(cluster, 200, () => false);
@@ -32,7 +32,7 @@ public sealed class WhoIsWhoStories
     public void A_newcomer_whose_leader_falls_silent_in_the_middle_of_the_log_was_not_removed()
     {
         var options = new CoreOptions { MaxAppendEntries = 1 };
-        var cluster = Led(founders: 1, spares: 1, options: options, storages: true);
+        var cluster = Led(initialMembers: 1, spares: 1, options: options, storages: true);
         Change(cluster, [1], learners: [2]);
         Passes(cluster, 1000, () => cluster[2].State.Configuration.Find(cluster[2].Id) is { Storage: not null }).ShouldBeTrue();
         cluster.Wipe(cluster[2]);
@@ -64,7 +64,7 @@ public sealed class WhoIsWhoStories
     [Fact, Trait("RaftBug", "B23")]
     public void A_removed_node_with_a_longer_log_of_an_older_term_learns_that_it_was_removed()
     {
-        var cluster = Led(founders: 3, storages: true);
+        var cluster = Led(initialMembers: 3, storages: true);
         Committed(cluster, "before");
         Isolate(cluster, 1);
         for (var i = 0; i < 30; i++) cluster.Propose(cluster[1], (100 + i, "never committed"));
@@ -81,8 +81,8 @@ public sealed class WhoIsWhoStories
     public void Restored_founders_are_bound_before_anything_is_committed()
     {
         var last = new EntryId(new LogIndex(5), new Term(1));
-        var founders = new Configuration(Entries.Voters(3).Voters) { RecoveryMark = 7 };
-        var recovered = new RecoveredState(new Term(1), null, founders, []) { Base = last, Storage = new StorageId("1a"), Snapshot = new StoredSnapshot(new SnapshotMark(last, founders), 5, 5) };
+        var initialMembers = new Configuration(Entries.Voters(3).Voters) { RecoveryEpoch = 7 };
+        var recovered = new RecoveredState(new Term(1), null, initialMembers, []) { Base = last, Storage = new StorageId("1a"), Snapshot = new StoredSnapshot(new SnapshotMeta(last, initialMembers), 5, 5) };
         var now = TimeSpan.FromSeconds(10);
         var core = new RaftCore(Entries.Node(1), new CoreOptions(), recovered, 1, new Instant(now, Entries.Epoch + now));
         List<Effect> Step(Input input)
@@ -92,8 +92,8 @@ public sealed class WhoIsWhoStories
             return [.. effects.All];
         }
 
-        Step(new FounderSeen(Entries.Node(2), new StorageId("2a")));
-        Step(new FounderSeen(Entries.Node(3), new StorageId("3a")));
+        Step(new InitialMemberSeen(Entries.Node(2), new StorageId("2a")));
+        Step(new InitialMemberSeen(Entries.Node(3), new StorageId("3a")));
         while (core.State.Role == RaftRole.Follower)
         {
             now += TimeSpan.FromMilliseconds(50);

@@ -355,16 +355,16 @@ public sealed class MembershipChangeRules
     [Fact, Trait("RaftBug", "B71")]
     public void A_change_and_a_promotion_keep_the_mark_of_a_recovery()
     {
-        var recovered = new Configuration(Entries.Voters(3).Voters) { RecoveryMark = 0xfeed };
+        var recovered = new Configuration(Entries.Voters(3).Voters) { RecoveryEpoch = 0xfeed };
         var leader = Core.Follower(term: 3, log: "1 3").Receives(Configure(after: "2/3", recovered)).LogDurable(3);
         leader.TimesOut().WinsPreVote().Receives(TermDurable(4, 1)).WinsVote().LogDurable(4).Receives(Accepted(2, 4, 4));
 
         leader.Receives(Change(1, [1, 2, 3], promote: [4]));
-        Configured(leader).RecoveryMark.ShouldBe(0xfeedUL);
+        Configured(leader).RecoveryEpoch.ShouldBe(0xfeedUL);
         leader.LogDurable(5).Receives(Accepted(2, 4, 5)).Receives(Accepted(4, 4, 5, round: Round(leader)));
 
         Configured(leader).IsVoter(Entries.Node(4)).ShouldBeTrue();
-        Configured(leader).RecoveryMark.ShouldBe(0xfeedUL);
+        Configured(leader).RecoveryEpoch.ShouldBe(0xfeedUL);
     }
 
     [Fact, Trait("RaftBug", "B50")]

@@ -22,7 +22,7 @@ public sealed class QuorumLossRules
         var learner = entry.Configuration.Learners.ShouldHaveSingleItem();
         (learner.Id, learner.Storage, learner.PromoteWhenCaughtUp).ShouldBe((Id(4), null, true));
         entry.Configuration.Members.Length.ShouldBe(2);
-        entry.Configuration.RecoveryMark.ShouldBe(Mark);
+        entry.Configuration.RecoveryEpoch.ShouldBe(Mark);
     }
 
     /// <summary>Raft 6.</summary>
@@ -67,15 +67,15 @@ public sealed class QuorumLossRules
     [Fact]
     public void Every_later_configuration_keeps_the_mark()
     {
-        var now = new Configuration(Members(2).Voters) { RecoveryMark = Mark };
+        var now = new Configuration(Members(2).Voters) { RecoveryEpoch = Mark };
 
         var joint = now.Enter(Members(5), stay: true);
 
-        joint.RecoveryMark.ShouldBe(Mark);
-        joint.Leave().RecoveryMark.ShouldBe(Mark);
-        joint.With(member => member with { PromoteWhenCaughtUp = true }).RecoveryMark.ShouldBe(Mark);
+        joint.RecoveryEpoch.ShouldBe(Mark);
+        joint.Leave().RecoveryEpoch.ShouldBe(Mark);
+        joint.With(member => member with { PromoteWhenCaughtUp = true }).RecoveryEpoch.ShouldBe(Mark);
         now.ShouldNotBe(new Configuration(Members(2).Voters));
-        now.Mark.ShouldNotBe(new Configuration(Members(2).Voters).Mark, "founders that were restored are not those that begin with nothing");
+        now.Fingerprint.ShouldNotBe(new Configuration(Members(2).Voters).Fingerprint, "founders that were restored are not those that begin with nothing");
     }
 
     static Configuration Members(int count) => new(Enumerable.Range(1, count).Select(node => new Member(Id(node), $"host:{node}") { Storage = StorageOf(node) }));

@@ -9,13 +9,13 @@ public sealed class MembershipProperties(ITestOutputHelper output)
     [Theory, InlineData(1, 4, false, 30), InlineData(2, 2, false, 20), InlineData(3, 2, false, 50), InlineData(3, 3, true, 30)]
     [Trait("RaftBug", "B63"), Trait("RaftBug", "B64"), Trait("RaftBug", "B65"), Trait("RaftBug", "B66"), Trait("RaftBug", "B67"), Trait("RaftBug", "B68")]
     [Trait("RaftBug", "B69"), Trait("RaftBug", "B71"), Trait("RaftBug", "B73")]
-    public void While_members_change_the_invariants_hold_and_afterwards_the_cluster_heals(int founders, int spares, bool leases, int iterations)
+    public void While_members_change_the_invariants_hold_and_afterwards_the_cluster_heals(int initialMembers, int spares, bool leases, int iterations)
     {
         iterations = PropertyHunt.Iterations(iterations);
         long commits = 0, changed = 0, joint = 0, promoted = 0, leadersRemoved = 0, wiped = 0, installed = 0, byLease = 0;
         Event.Array[200, 800].Sample(events =>
         {
-            var chaos = new Chaos(founders, leases: leases, spares: spares);
+            var chaos = new Chaos(initialMembers, leases: leases, spares: spares);
             foreach (var (kind, a, b) in events) chaos.Happens(kind, a, b);
             chaos.HealsAndServes();
             Interlocked.Add(ref commits, chaos.Cluster.Oracles.Committed.Count);

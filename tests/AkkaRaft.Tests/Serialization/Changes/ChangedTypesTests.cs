@@ -198,7 +198,7 @@ public sealed class ChangedTypesTests : IDisposable
         return before.Decode(written);
     }
 
-    static Abilities Known(PayloadCodec codec, IEnumerable<Type> types) => new() { Members = codec.ShapesOf(types) };
+    static Capabilities Known(PayloadCodec codec, IEnumerable<Type> types) => new() { Members = codec.ShapesOf(types) };
 
     string NotShared(object command) => Should.Throw<PayloadUnwritableException>(() => Shared(command)).Message;
 

@@ -114,7 +114,7 @@ public sealed class SharedObjectsTests : CodecTest
         Types.Register<Indexes>();
         var shapes = Codec.ShapesOf([typeof(Indexes)]);
         var name = TypeNames.Of(typeof(Seat));
-        var readers = new Abilities { Members = shapes.SetItem(name, shapes[name].Remove(nameof(Seat.IsPaid))) };
+        var readers = new Capabilities { Members = shapes.SetItem(name, shapes[name].Remove(nameof(Seat.IsPaid))) };
 
         var payload = Codec.EncodeState(Indexes.Of(new Seat()), Formats.Newest, readers);
 

@@ -53,7 +53,7 @@ public sealed class CallbackTests : CodecTest
     {
         Types.Register<Tag>();
         HashSet<Tag> tags = [new("a")];
-        var readers = new Abilities { Members = Codec.ShapesOf([typeof(Tag)]) };
+        var readers = new Capabilities { Members = Codec.ShapesOf([typeof(Tag)]) };
 
         Should.Throw<PayloadUnwritableException>(
             () => Codec.Rewrite(Codec.Encode(tags, Formats.Newest), Formats.OwnLog))

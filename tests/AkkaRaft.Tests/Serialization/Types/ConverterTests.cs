@@ -57,7 +57,7 @@ public sealed class ConverterTests : CodecTest
     public void A_node_without_the_converter_gets_the_fields_or_nothing()
     {
         Types.Register<Phase>();
-        var readers = new Abilities { Members = Codec.ShapesOf([typeof(Phase)]) };
+        var readers = new Capabilities { Members = Codec.ShapesOf([typeof(Phase)]) };
         var old = Codec.Encode(Phase.Paid, Formats.Newest);
         Types.Register(typeof(PhaseConverter), typeof(AddressConverter), typeof(IPAddress));
 

@@ -93,7 +93,7 @@ public sealed class DeclaredTypeTests : CodecTest
     public void A_case_that_another_node_lacks_is_refused()
     {
         Types.Register<Outcome>();
-        var readers = new Abilities { Members = Codec.ShapesOf([typeof(Outcome)]).Remove(TypeNames.Of(typeof(Late))) };
+        var readers = new Capabilities { Members = Codec.ShapesOf([typeof(Outcome)]).Remove(TypeNames.Of(typeof(Late))) };
 
         Codec.EncodeState(new List<Outcome> { new Outcome.Done() }, Formats.Newest, readers);
         Should.Throw<PayloadUnwritableException>(
@@ -107,7 +107,7 @@ public sealed class DeclaredTypeTests : CodecTest
     {
         Types.Register<Outcome>();
         var name = TypeNames.Of(typeof(Outcome));
-        var readers = new Abilities { Members = Abilities.None.Members.Add(name, Abilities.None.Commands) };
+        var readers = new Capabilities { Members = Capabilities.None.Members.Add(name, Capabilities.None.Commands) };
 
         Codec.AreAlike(typeof(List<Outcome>), readers, Formats.OwnLog).ShouldBeTrue();
         Codec.AreAlike(typeof(List<Outcome>), readers, Formats.Newest).ShouldBeFalse();

@@ -27,14 +27,14 @@ internal sealed class BareMachine<T> where T : notnull
         _replica = new Replica(machine, scope, State, new StartMachine(Codec), Actions);
         var started = machine.Close(Codec);
         Codec.Admit(started.Types);
-        Abilities = new MachineTypes(started, Codec).Abilities;
+        Capabilities = new MachineTypes(started, Codec).Capabilities;
     }
 
     public int Format { get; set; } = Formats.Newest;
 
     public IPayloadCodec Codec { get; }
 
-    public Abilities Abilities { get; }
+    public Capabilities Capabilities { get; }
 
     public ReplicatedState State { get; } = new();
 
@@ -73,7 +73,7 @@ internal sealed class BareMachine<T> where T : notnull
         await foreach (var piece in other._replica.Capture()) pieces.AddRange(piece.Span);
         var bytes = pieces.ToArray();
         await _replica.Restore(new SnapshotReader(
-            new StoredSnapshot(new SnapshotMark(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
+            new StoredSnapshot(new SnapshotMeta(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
             offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : [])), last);
     }
 

@@ -19,7 +19,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         machine.Run(() => machine.Table[0] = Labeled).ShouldNotBeNull().ShouldContain("before");
         machine.Run(() => machine.Actions.Send(Labeled, null)).ShouldNotBeNull();
         Should.Throw<PayloadUnwritableException>(() => machine.SnapshotOf(Labeled));
-        (machine.Abilities, machine.Contracts).ShouldBe((peer.Abilities, peer.Contracts));
+        (machine.Capabilities, machine.Contracts).ShouldBe((peer.Capabilities, peer.Contracts));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     public void An_agreement_of_release_0_3_says_nothing_against_such_a_type()
     {
         var machine = new BareMachine<IHasOwnSerializer>(Types.Register<Digit>());
-        machine.State.Agree(new Abilities { Members = Codec.ShapesOf([typeof(IHasOwnSerializer)]) });
+        machine.State.Agree(new Capabilities { Members = Codec.ShapesOf([typeof(IHasOwnSerializer)]) });
 
         machine.Run(() => machine.Table[0] = new Digit(1)).ShouldBeNull();
     }
@@ -58,7 +58,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     public void A_type_that_follows_from_the_machine_needs_no_agreement()
     {
         var machine = new BareMachine<Node<int>>(Types);
-        machine.State.Agree(Abilities.None);
+        machine.State.Agree(Capabilities.None);
 
         machine.Run(() => machine.Table[0] = new Leaf<int>(1)).ShouldBeNull();
     }
@@ -66,7 +66,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     [Fact]
     public void A_node_that_lacks_an_agreed_type_stops_instead_of_failing_the_command()
     {
-        var agreed = new BareMachine<Box<int>>(NewProcess().Register(Labeled.GetType())).Abilities;
+        var agreed = new BareMachine<Box<int>>(NewProcess().Register(Labeled.GetType())).Capabilities;
         var (whole, inside) = (new BareMachine<Box<int>>(Types), new BareMachine<List<Box<int>>>(Types));
         whole.State.Agree(agreed);
         inside.State.Agree(agreed);
@@ -79,7 +79,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     public void A_type_of_another_group_that_release_0_3_agreed_on_is_still_stored()
     {
         var (other, machine) = (new BareMachine<LabeledBox<int>>(Types), new BareMachine<Box<int>>(Types));
-        machine.State.Agree(other.Abilities);
+        machine.State.Agree(other.Capabilities);
 
         machine.Run(() => machine.Table[0] = Labeled).ShouldBeNull();
     }
@@ -91,7 +91,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         var leader = new BareMachine<IReadOnlyList<Box<int>>>(Types.Register(Labeled.GetType()));
         var command = new Box<IReadOnlyList<Box<int>>>(new List<LabeledBox<int>>());
 
-        Should.Throw<PayloadUnwritableException>(() => leader.Codec.Encode(command, peer.Abilities, Formats.Newest));
+        Should.Throw<PayloadUnwritableException>(() => leader.Codec.Encode(command, peer.Capabilities, Formats.Newest));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -105,7 +105,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         {
             var machine = new BareMachine<T>(Types);
             machine.State.Agree(
-                agreedByRelease03 ? new Abilities { Members = Codec.ShapesOf([typeof(T)]) } : machine.Abilities);
+                agreedByRelease03 ? new Capabilities { Members = Codec.ShapesOf([typeof(T)]) } : machine.Capabilities);
             machine.Run(() => machine.Table[0] = route).ShouldBeNull();
             machine.Table[0].ShouldBeOfType<Route>().Name.ShouldBe("north");
         }
@@ -117,10 +117,10 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         var ahead = new BareMachine<List<int>>(Types.Register(typeof(RouteConverter), typeof(Route)));
         var behind = new BareMachine<List<int>>(NewProcess());
 
-        ahead.State.Agree(ahead.Abilities.Intersect(behind.Abilities));
+        ahead.State.Agree(ahead.Capabilities.Intersect(behind.Capabilities));
         ahead.Run(() => ahead.Table[0] = new Route("north")).ShouldNotBeNull().ShouldContain("on all members");
 
-        behind.State.Agree(ahead.Abilities);
+        behind.State.Agree(ahead.Capabilities);
         behind.Apply(() => behind.Table[0] = new Route("north")).Fault.ShouldNotBeNull().Message.ShouldContain("Route");
     }
 
@@ -136,7 +136,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     public void An_agreed_type_whose_converter_came_late_is_not_stored_by_its_fields()
     {
         var machine = new BareMachine<Node<int>>(Types);
-        machine.State.Agree(new BareMachine<Node<int>>(Types.Register<BranchConverter>()).Abilities);
+        machine.State.Agree(new BareMachine<Node<int>>(Types.Register<BranchConverter>()).Capabilities);
 
         machine.Apply(() => machine.Table[0] = new Branch<int>(1))
             .Fault.ShouldNotBeNull().Message.ShouldContain("before the node starts");
@@ -156,11 +156,11 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
     void ShouldWaitForAll<T>(T value, Type registered) where T : notnull
     {
         var (ahead, behind) = (new BareMachine<T>(Types.Register(registered)), new BareMachine<T>(NewProcess()));
-        ahead.State.Agreed = behind.State.Agreed = ahead.Abilities.Intersect(behind.Abilities);
+        ahead.State.Agreed = behind.State.Agreed = ahead.Capabilities.Intersect(behind.Capabilities);
 
         ahead.Run(() => ahead.Table[0] = value).ShouldNotBeNull().ShouldBe(behind.Run(() => behind.Table[0] = value));
 
-        ahead.State.Agree(ahead.Abilities);
+        ahead.State.Agree(ahead.Capabilities);
         ahead.Run(() => ahead.Table[0] = value).ShouldBeNull();
         ahead.Table[0].ShouldBeOfType(value.GetType());
     }

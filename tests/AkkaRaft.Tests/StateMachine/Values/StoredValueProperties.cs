@@ -24,7 +24,7 @@ public sealed class StoredValueProperties() : CodecTest(DigitSerializer.Bindings
         // The reader is another process, which knows only what the machine declares.
         var writer = new BareMachine<T>(new PayloadTypes(ActorSystem));
         var reader = new BareMachine<T>(new PayloadTypes(ActorSystem));
-        writer.State.Agree(writer.Abilities);
+        writer.State.Agree(writer.Capabilities);
         foreach (var (place, store) in Places(writer, reader))
         {
             var first = Enumerable.Range(seed * ValuesPerType, ValuesPerType)

@@ -89,7 +89,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
                 if (rows.Count == 0) return Reply(request, reader, ChangesOutcome.TooLarge);
                 if (replies++ == Window || (bytes = row.Bytes.Length + RowOverhead) > most) break;
                 Send(hasMore: true);
-                (after, rows) = (ActionPlace.Of(new Storage.Row(rows[^1]).Key), []);
+                (after, rows) = (ActionOrdinal.Of(new Storage.Row(rows[^1]).Key), []);
             }
 
             rows.Add(row.Bytes);

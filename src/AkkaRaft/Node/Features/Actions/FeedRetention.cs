@@ -24,12 +24,12 @@ internal sealed class FeedRetention(NodeContext context, ActiveNode node)
             if (!looksAtAges && count - (count / Slack) <= settings.FeedMaxChanges
                 && bytes - (bytes / Slack) <= settings.FeedMaxBytes) continue;
 
-            ActionPlace? through = null;
+            ActionOrdinal? through = null;
             foreach (var row in feed.Rows.Scan())
             {
                 if (count <= settings.FeedMaxChanges && bytes <= settings.FeedMaxBytes
                     && ActionRows.ChangeIn(row).Clock >= oldest) break;
-                (count, bytes, through) = (count - 1, bytes - row.Bytes.Length, ActionPlace.Of(row.Key));
+                (count, bytes, through) = (count - 1, bytes - row.Bytes.Length, ActionOrdinal.Of(row.Key));
             }
 
             if (through is null) continue;

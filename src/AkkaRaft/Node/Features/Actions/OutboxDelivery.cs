@@ -41,7 +41,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     readonly List<Delivery> _unmarked = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _marked = [];
     readonly List<Running> _running = [];
-    readonly PriorityQueue<Delivery, (TimeSpan At, ActionPlace Place)> _backingOff = new();
+    readonly PriorityQueue<Delivery, (TimeSpan At, ActionOrdinal Place)> _backingOff = new();
     readonly List<(Delivery Delivery, DeliveryEnded Outcome)> _ended = [];
     readonly List<(Delivery Delivery, object Result)> _unagreed = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _appended = [];
@@ -51,10 +51,10 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     readonly Dictionary<string, Queue<Delivery>> _lines = [];
 
     readonly Dictionary<(int Serializer, string Manifest), Type> _outboxes = [];
-    readonly List<ActionPlace> _survived = [];
+    readonly List<ActionOrdinal> _survived = [];
 
     OutboxView _view = ActionView.Empty.Outbox;
-    ActionPlace _lastSeen;
+    ActionOrdinal _lastSeen;
     TimeSpan? _warnedAt;
     TimeSpan _reofferAt;
 
@@ -101,7 +101,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     }
 
     /// <returns>The messages that the log may still blame for a crash of this process.</returns>
-    public IEnumerable<ActionPlace> CancelAll()
+    public IEnumerable<ActionOrdinal> CancelAll()
     {
         _running.ForEach(running => _ = running.Cancellation.CancelAsync());
         return _running.Select(running => running.Delivery).Concat(_marked.Select(mark => mark.Delivery))
@@ -150,7 +150,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         foreach (var row in view.Rows.Scan(_lastSeen.KeyAfter))
         {
             var message = ActionRows.MessageIn(row);
-            var delivery = new Delivery(_lastSeen = ActionPlace.Of(row.Key), message.HasKey ? message.Key : null);
+            var delivery = new Delivery(_lastSeen = ActionOrdinal.Of(row.Key), message.HasKey ? message.Key : null);
             if (delivery.Key is { } key && !_lines.TryAdd(key, [])) _lines[key].Enqueue(delivery);
             else Reconsider(delivery);
         }
@@ -372,9 +372,9 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         _unmarked.Clear();
     }
 
-    sealed class Delivery(ActionPlace place, string? key)
+    sealed class Delivery(ActionOrdinal place, string? key)
     {
-        public ActionPlace Place => place;
+        public ActionOrdinal Place => place;
 
         public string? Key => key;
 

@@ -1,0 +1,61 @@
+namespace AkkaRaft.Consensus;
+
+/// <summary>What a node's state machine can do, or what the group has agreed on.</summary>
+internal sealed record Capabilities
+{
+    public static readonly Capabilities None = new();
+
+    public ImmutableSortedSet<string> Commands { get; init; } =
+        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    /// <summary>
+    /// By type, in commands and snapshots: its members, and what reading them demands
+    /// (<see cref="Serialization.Contracts.TypeShape"/>).
+    /// </summary>
+    public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> Members { get; init; } =
+        ImmutableSortedDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal);
+
+    /// <summary>1 if it declares none.</summary>
+    public int Version { get; init; } = 1;
+
+    public int Size =>
+        Commands.Sum(SizeOf) + Members.Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf)) + sizeof(int);
+
+    /// <summary>The newer description of a type replaces the older one.</summary>
+    public Capabilities With(Capabilities gained) => new()
+    {
+        Commands = Commands.Union(gained.Commands),
+        Members = Members.SetItems(gained.Members),
+        Version = Math.Max(Version, gained.Version),
+    };
+
+    public Capabilities Intersect(Capabilities other) => new()
+    {
+        Commands = Commands.Intersect(other.Commands),
+        Members = Members.RemoveRange(Members.Keys.Except(other.Members.Keys))
+            .SetItems(other.Members.Where(type => Members.ContainsKey(type.Key))
+                .Select(type => KeyValuePair.Create(type.Key, Common(MembersOf(type.Key), type.Value)))),
+        Version = Math.Min(Version, other.Version),
+    };
+
+    /// <summary>A group that has agreed on <paramref name="other"/> need not agree on this.</summary>
+    public bool IsWithin(Capabilities other) =>
+        Version <= other.Version && Commands.IsSubsetOf(other.Commands)
+        && Members.All(type => other.Members.TryGetValue(type.Key, out var members) && type.Value.SetEquals(members));
+
+    public ImmutableSortedSet<string> MembersOf(string type) => Members.GetValueOrDefault(type) ?? None.Commands;
+
+    public bool Equals(Capabilities? other) =>
+        other is not null && Version == other.Version && Commands.SetEquals(other.Commands)
+        && IsWithin(other) && other.IsWithin(this);
+
+    // The members that both have, and the demands of either.
+    static ImmutableSortedSet<string> Common(ImmutableSortedSet<string> one, ImmutableSortedSet<string> other) =>
+        one.Equals(other)
+        ? one
+        : one.Intersect(other).Union(one.Union(other).Where(told => told.AsSpan().ContainsAny('!', ':')));
+
+    static int SizeOf(string name) => (3 * name.Length) + 4;
+
+    public override int GetHashCode() => HashCode.Combine(Version, Commands.Count, Members.Count);
+}

@@ -1,0 +1,42 @@
+namespace AkkaRaft.Storage;
+
+/// <summary>What the next batch of a <see cref="SegmentLog"/> will store, and who waits for it.</summary>
+internal sealed class PendingBatch
+{
+    readonly List<Action<Exception?>> _waiting = [];
+
+    public LogBatch Batch { get; } = new();
+
+    /// <summary><c>From</c>: where the event stands already, if it only moves.</summary>
+    public List<(EventStream Stream, long Sequence, int At, int Length, EventLocation? From)> Events { get; } = [];
+
+    public List<(EventStream Stream, long To)> Deletions { get; } = [];
+
+    /// <summary>Where the Raft log ends after each new event; null if the event does not change that.</summary>
+    public List<(EventStream Stream, long Sequence, EntryId? Last)> LastEntries { get; } = [];
+
+    public bool HasAny => !Batch.IsEmpty || _waiting.Count > 0;
+
+    /// <summary>Adds an event once more, as it stands at <paramref name="from"/>.</summary>
+    public void AddCopy(EventStream stream, EventLocation from, ReadOnlySpan<byte> record) =>
+        Events.Add((stream, from.Sequence, Batch.AddCopy(record), from.Length, from));
+
+    public void WhenStored(Action<Exception?> done) => _waiting.Add(done);
+
+    /// <summary>Empties it, and tells all who wait.</summary>
+    public void End(Exception? failure)
+    {
+        foreach (var (stream, _, _, _, from) in Events)
+        {
+            if (failure is not null && from is null) stream.Requested = stream.Highest;
+        }
+
+        Batch.Clear();
+        Events.Clear();
+        Deletions.Clear();
+        LastEntries.Clear();
+        var told = _waiting.ToArray();
+        _waiting.Clear();
+        foreach (var done in told) done(failure);
+    }
+}

@@ -1,0 +1,56 @@
+namespace AkkaRaft.Tests.Node;
+
+public sealed class JournalOutageTests
+{
+    readonly JournalOutage _trouble = new(RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft")));
+
+    [Fact]
+    public void An_outage_of_a_day_is_told_at_doubling_intervals_and_at_least_every_hour()
+    {
+        var told = new List<double>();
+        for (var second = 0; second < 24 * 3600; second += 5)
+        {
+            if (_trouble.Failed("down", TimeSpan.FromSeconds(second), openSince: null) is { } time)
+                told.Add(time.TotalMinutes);
+        }
+
+        told.Take(7).ShouldBe([0, 1, 3, 7, 15, 31, 63]);
+        told.Count.ShouldBeInRange(25, 31);
+    }
+
+    /// <summary>It can be read, so only the first write fails.</summary>
+    [Fact]
+    public void A_full_disk_is_one_trouble()
+    {
+        var told = 0;
+        for (var second = 10; second < 60; second += 5)
+        {
+            var now = TimeSpan.FromSeconds(second);
+            if (_trouble.Failed("full", now, openSince: now - TimeSpan.FromMilliseconds(100)) is not null) told++;
+        }
+
+        told.ShouldBe(1);
+        _trouble.IsOn.ShouldBeTrue();
+        _trouble.IsOver(TimeSpan.FromSeconds(61), openSince: TimeSpan.FromSeconds(60)).ShouldBeNull();
+        _trouble.IsOver(TimeSpan.FromSeconds(65), openSince: TimeSpan.FromSeconds(60))
+            .ShouldBe(TimeSpan.FromSeconds(50));
+        _trouble.IsOn.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Pauses_grow_to_the_longest_and_are_short_again_after_healthy_times()
+    {
+        var pauses = new List<double>();
+        for (var second = 0; second < 8; second++)
+        {
+            _trouble.Failed("down", TimeSpan.FromSeconds(second), openSince: null);
+            pauses.Add(_trouble.Pause.TotalMilliseconds);
+        }
+
+        pauses.ShouldBe([200, 400, 800, 1600, 3200, 5000, 5000, 5000]);
+        _trouble.IsOver(TimeSpan.FromSeconds(20), openSince: TimeSpan.FromSeconds(10))
+            .ShouldBe(TimeSpan.FromSeconds(10));
+        _trouble.Failed("down", TimeSpan.FromSeconds(100), openSince: TimeSpan.FromSeconds(10)).ShouldBe(TimeSpan.Zero);
+        _trouble.Pause.ShouldBe(TimeSpan.FromMilliseconds(200));
+    }
+}
