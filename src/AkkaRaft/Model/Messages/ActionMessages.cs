@@ -72,3 +72,13 @@ internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionO
 internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
 internal sealed record ClockReply(NodeId From, long UtcTicks) : INodeReply;
+
+/// <summary>Timing that the readers of a change feed and the nodes must agree on.</summary>
+internal static class FeedProtocol
+{
+    /// <summary>
+    /// How long a node holds a <see cref="ChangesRequest"/>. Then an empty reply tells the reader that the node is
+    /// alive, and whether it has a leader.
+    /// </summary>
+    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
+}
