@@ -2,12 +2,14 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Consensus;
 
-/// <summary>Where an outbox message or a change was recorded: the entry, and the place in it.</summary>
+/// <summary>
+/// Where an outbox message or a change was recorded: the entry's index, and its ordinal in that entry.
+/// </summary>
 internal readonly record struct ActionOrdinal(long Index, int Ordinal) : IComparable<ActionOrdinal>
 {
     public const int KeyBytes = 12;
 
-    /// <summary>As the key of a row; keys sort as places do.</summary>
+    /// <summary>The row key. Keys sort in the order of the ordinals.</summary>
     public byte[] Key
     {
         get
@@ -19,7 +21,7 @@ internal readonly record struct ActionOrdinal(long Index, int Ordinal) : ICompar
         }
     }
 
-    /// <summary>The lowest key above this place.</summary>
+    /// <summary>The lowest key above <see cref="Key"/>.</summary>
     public byte[] KeyAfter => [.. Key, 0];
 
     public static ActionOrdinal Of(ReadOnlySpan<byte> key) =>
@@ -29,7 +31,7 @@ internal readonly record struct ActionOrdinal(long Index, int Ordinal) : ICompar
 }
 
 /// <summary>
-/// A timer is due. It names the entry that set the timer and the turn, so it has no effect if the timer has since
+/// A timer is due. It names the entry that set the timer and the due time, so it has no effect if the timer has since
 /// fired, or was replaced or canceled: however many leaders append it, the command is applied once.
 /// </summary>
 internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : MachineNote
@@ -37,15 +39,18 @@ internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : Machi
     public override int Size => Encoding.UTF8.GetByteCount(Name) + 32;
 }
 
-/// <summary>An outbox message was delivered, or with an error has used up its attempts. The first one counts.</summary>
+/// <summary>
+/// An outbox message was delivered, or has exhausted its attempts (then with an error). Only the first such note for a
+/// message takes effect.
+/// </summary>
 internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, string? Error) : MachineNote
 {
     public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
 }
 
 /// <summary>
-/// From format 6: an attempt at an outbox message begins, and counts as lost; or its process has survived it, which
-/// clears the count.
+/// From format 6: a delivery attempt begins, and counts as a crash until a second note says that the process survived
+/// it.
 /// </summary>
 internal sealed record AttemptMarked(ActionOrdinal Message, bool Begins) : MachineNote
 {

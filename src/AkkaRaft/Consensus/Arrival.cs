@@ -1,12 +1,19 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>When a message came, also if it waited since: for a stopped process, or for a durable term.</summary>
-/// <param name="Earliest">The age of what it says counts from here.</param>
-/// <param name="Latest">When the node first saw it. Promises count from here: it was sent before that.</param>
+/// <summary>
+/// The interval in which a message arrived. It may have waited since then, during a process pause or for a durable
+/// term.
+/// </summary>
+/// <param name="Earliest">The age of its information is measured from here.</param>
+/// <param name="Latest">
+/// When the node first saw it. Vote promises are measured from here, because it was sent earlier.
+/// </param>
 internal readonly record struct Arrival(TimeSpan Earliest, TimeSpan Latest);
 
-/// <summary>When the process stood still (GC, VM): what comes soon after may have waited since then (B91).</summary>
-/// <param name="wait">After a pause, mailbox and network buffers are empty long before this has passed.</param>
+/// <summary>
+/// Recent pauses of the process (GC, VM). A message handled soon after one may have waited since its start (B91).
+/// </summary>
+/// <param name="wait">An upper bound on the time to drain mailbox and network buffers after a pause.</param>
 internal sealed class Pauses(TimeSpan wait)
 {
     readonly Queue<(TimeSpan Since, TimeSpan Until)> _recent = [];

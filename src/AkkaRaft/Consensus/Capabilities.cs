@@ -1,6 +1,8 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>What a node's state machine can do, or what the group has agreed on.</summary>
+/// <summary>
+/// The commands, type members and version that a node's state machine supports, or that the group has agreed on.
+/// </summary>
 internal sealed record Capabilities
 {
     public static readonly Capabilities None = new();
@@ -9,13 +11,13 @@ internal sealed record Capabilities
         ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// By type, in commands and snapshots: its members, and what reading them demands
-    /// (<see cref="Serialization.Contracts.TypeShape"/>).
+    /// For each type in commands and snapshots: its members, and the constraints on reading them (see
+    /// <c>TypeShape</c>).
     /// </summary>
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> Members { get; init; } =
         ImmutableSortedDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal);
 
-    /// <summary>1 if it declares none.</summary>
+    /// <summary>The state machine's version; 1 if it declares none.</summary>
     public int Version { get; init; } = 1;
 
     public int Size =>
@@ -38,7 +40,7 @@ internal sealed record Capabilities
         Version = Math.Min(Version, other.Version),
     };
 
-    /// <summary>A group that has agreed on <paramref name="other"/> need not agree on this.</summary>
+    /// <summary>Whether an agreement on <paramref name="other"/> already covers this.</summary>
     public bool IsWithin(Capabilities other) =>
         Version <= other.Version && Commands.IsSubsetOf(other.Commands)
         && Members.All(type => other.Members.TryGetValue(type.Key, out var members) && type.Value.SetEquals(members));
@@ -49,7 +51,7 @@ internal sealed record Capabilities
         other is not null && Version == other.Version && Commands.SetEquals(other.Commands)
         && IsWithin(other) && other.IsWithin(this);
 
-    // The members that both have, and the demands of either.
+    // The members that both have, and the constraints of either.
     static ImmutableSortedSet<string> Common(ImmutableSortedSet<string> one, ImmutableSortedSet<string> other) =>
         one.Equals(other)
         ? one

@@ -1,32 +1,38 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The limits and times of the rules; RaftSettings has checked them.</summary>
+/// <summary>The limits and timeouts of the core, already validated by RaftSettings.</summary>
 internal sealed record CoreOptions
 {
     /// <summary>The newest format for <see cref="FormatSwitch"/>.</summary>
     public int MaxFormat { get; init; } = Formats.First;
 
-    /// <summary>Of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
+    /// <summary>The hash of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
     public ulong ClusterHash { get; init; }
 
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The shortest wait for a leader, and how long voters protect a leader after they heard it.</summary>
+    /// <summary>
+    /// The minimum election timeout, and how long voters refuse other candidates after a leader's message.
+    /// </summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(600);
 
-    /// <summary>The longest wait at default priority, and how long a leader leads without hearing a majority.</summary>
+    /// <summary>
+    /// The maximum election timeout at default priority, and how long a leader stays in office without a quorum.
+    /// </summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1200);
 
     /// <summary>From 0 to 100 (<see cref="Consensus.ElectionPriority"/>).</summary>
     public int ElectionPriority { get; init; } = Consensus.ElectionPriority.Default;
 
-    /// <summary>More time between two ticks means that the process stood still (B91).</summary>
+    /// <summary>A longer gap between two ticks means that the process was paused (B91).</summary>
     public TimeSpan PauseThreshold => ElectionTimeoutMin / 2;
 
-    /// <summary>A leader without work for so long rests (<see cref="Quiescence"/>); null for never.</summary>
+    /// <summary>
+    /// A leader that is idle for this long becomes quiescent (<see cref="Quiescence"/>); null for never.
+    /// </summary>
     public TimeSpan? QuiesceAfter { get; init; }
 
-    /// <summary>After so long without a pulse a resting node has ticks again.</summary>
+    /// <summary>A quiescent node resumes normal ticks after this long without a coalesced heartbeat.</summary>
     public TimeSpan CoalescedTimeout => ElectionTimeoutMin / 2;
 
     /// <summary>Ticks come at least as often as this.</summary>
@@ -50,7 +56,7 @@ internal sealed record CoreOptions
 
     public int MaxPendingReads { get; init; } = 20_000;
 
-    /// <summary>The most entries that are with the state machine at one time.</summary>
+    /// <summary>The maximum number of entries in flight to the state machine.</summary>
     public int MaxApplyEntries { get; init; } = 4096;
 
     /// <summary>Entries up to here leave the log as soon as a snapshot covers them, however few they are.</summary>
@@ -61,7 +67,7 @@ internal sealed record CoreOptions
     /// <summary>A snapshot is a flush, which writes only what has changed (<see cref="WriteBuffers"/>).</summary>
     public bool TablesOnDisk { get; init; }
 
-    /// <summary>A node takes a snapshot after so many applied entries, or somewhat earlier.</summary>
+    /// <summary>A node takes a snapshot after this many applied entries, or somewhat earlier.</summary>
     public int SnapshotEntries { get; init; } = 100_000;
 
     public long SnapshotBytes { get; init; } = 64 * 1024 * 1024;
@@ -69,17 +75,17 @@ internal sealed record CoreOptions
     /// <summary>A large snapshot postpones the next one by at most this factor.</summary>
     public int SnapshotMaxIntervals { get; init; } = 12;
 
-    /// <summary>So many entries stay although a snapshot covers them, for followers that lag a little.</summary>
+    /// <summary>This many entries are kept behind a snapshot, for followers that lag a little.</summary>
     public int TrailingEntries { get; init; } = 10_000;
 
     public long TrailingBytes { get; init; } = 64 * 1024 * 1024;
 
     public int SnapshotChunkBytes { get; init; } = 64 * 1024;
 
-    /// <summary>The most bytes on their way to one peer.</summary>
+    /// <summary>The maximum number of snapshot bytes in flight to one peer.</summary>
     public int SnapshotWindowBytes { get; init; } = 2 * 1024 * 1024;
 
-    /// <summary>Without it, rounds of heartbeats confirm reads by lease too.</summary>
+    /// <summary>If false, lease reads fall back to a round of heartbeats.</summary>
     public bool LeaseReads { get; init; }
 
     /// <summary>How much faster one node's clock may run than another's, as a share of its rate.</summary>
@@ -88,6 +94,8 @@ internal sealed record CoreOptions
     /// <summary>The lease must end before the fastest clock has counted the minimum election timeout.</summary>
     public TimeSpan LeaseDuration => ElectionTimeoutMin / (1 + ClockDriftBound);
 
-    /// <summary>Messages that wait for a durable term; more are dropped, as a network may.</summary>
+    /// <summary>
+    /// How many messages may wait for a durable term. Further ones are dropped, which Raft tolerates.
+    /// </summary>
     public int MaxDeferredMessages { get; init; } = 256;
 }

@@ -3,10 +3,10 @@ namespace AkkaRaft.Consensus;
 /// <summary>Something that the node must do for the core, in the order of the effects.</summary>
 internal abstract record Effect;
 
-/// <summary>The message may be lost, doubled or overtaken.</summary>
+/// <summary>The message may be lost, duplicated or reordered.</summary>
 internal sealed record Send(NodeId To, RaftMessage Message) : Effect;
 
-/// <summary>Make both durable, then say <see cref="TermPersisted"/> (Raft figure 2).</summary>
+/// <summary>Make both durable, then input <see cref="TermPersisted"/> (Raft figure 2).</summary>
 internal sealed record PersistTerm(Term Term, NodeId? VotedFor) : Effect;
 
 /// <summary>
@@ -15,9 +15,8 @@ internal sealed record PersistTerm(Term Term, NodeId? VotedFor) : Effect;
 internal sealed record PersistFloor(VoteFloor? Floor) : Effect;
 
 /// <summary>
-/// Make the log durable as what is stored up to <paramref name="Previous"/>, then <paramref name="Entries"/>, then
-/// nothing: one record, so that no crash comes between cutting and writing (B30). Then say
-/// <see cref="EntriesPersisted"/>.
+/// Truncate the stored log after <paramref name="Previous"/> and append <paramref name="Entries"/>, in one record, so
+/// that no crash separates the two (B30). Then input <see cref="EntriesPersisted"/>.
 /// </summary>
 internal sealed record AppendToLog(long WriteId, EntryId Previous, IReadOnlyList<LogEntry> Entries) : Effect
 {
@@ -25,12 +24,12 @@ internal sealed record AppendToLog(long WriteId, EntryId Previous, IReadOnlyList
     public Term LeaderTerm { get; init; } = Entries.Count > 0 ? Entries[^1].Term : Previous.Term;
 }
 
-/// <summary>Give the entries to the state machine in order, each once; then say <see cref="Applied"/>.</summary>
+/// <summary>Give the entries to the state machine in order, each once; then input <see cref="Applied"/>.</summary>
 internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries) : Effect;
 
 /// <summary>
-/// Begin the log anew after <paramref name="Base"/>, which a durable snapshot covers; nothing stored before counts. The
-/// LogJournal gets this in line with <see cref="AppendToLog"/>, and also says <see cref="EntriesPersisted"/>.
+/// Restart the log after <paramref name="Base"/>, which a durable snapshot covers, and discard all stored entries. It
+/// is ordered with <see cref="AppendToLog"/>, and also answered by <see cref="EntriesPersisted"/>.
 /// </summary>
 internal sealed record RestartLog(long WriteId, EntryId Base) : Effect;
 
@@ -38,7 +37,7 @@ internal sealed record RestartLog(long WriteId, EntryId Base) : Effect;
 internal sealed record CompactLog(EntryId UpTo) : Effect;
 
 /// <summary>
-/// Take a snapshot after all that the state machine was given so far, and store it (Raft 7). Then say
+/// Take a snapshot once the state machine has applied the entries given so far, and store it (Raft 7). Then input
 /// <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
 /// </summary>
 internal sealed record TakeSnapshot(SnapshotMeta At) : Effect;
@@ -47,45 +46,43 @@ internal sealed record TakeSnapshot(SnapshotMeta At) : Effect;
 internal sealed record RetainSnapshots(IReadOnlyList<EntryId> Kept) : Effect;
 
 /// <summary>
-/// Fill <paramref name="Message"/> with so many bytes of the snapshot, and send it. With length 0 it only asks how far
-/// the peer is.
+/// Fill <paramref name="Message"/> with <paramref name="Length"/> bytes of the snapshot, and send it. Length 0 only
+/// probes the peer's progress.
 /// </summary>
 internal sealed record SendSnapshotChunk(NodeId To, InstallSnapshot Message, int Length) : Effect;
 
-/// <summary>Chunks of an earlier transfer are void (B59).</summary>
+/// <summary>Begin to store an incoming snapshot, and discard the chunks of any earlier transfer (B59).</summary>
 internal sealed record BeginReceiving(TransferId Transfer, StoredSnapshot Snapshot) : Effect
 {
-    /// <summary>After so many bytes the leader wants to know how far this node is.</summary>
+    /// <summary>The leader wants a progress report each time this many bytes are stored.</summary>
     public int ReportEvery { get; init; } = 1;
 
     /// <summary>
-    /// The state machine, which was given nothing yet, is to take the snapshot in while it comes. It has not done so
-    /// before <see cref="SnapshotReceived"/> is said.
+    /// The state machine, which is still empty, restores the snapshot while it arrives. The restore does not complete
+    /// before <see cref="SnapshotReceived"/>.
     /// </summary>
     public bool FeedsMachine { get; init; }
 }
 
 /// <summary>
-/// Then say <see cref="SnapshotChunkStored"/>, and <see cref="SnapshotReceived"/> when the whole is checked and
-/// durable.
+/// Store the chunk, then input <see cref="SnapshotChunkStored"/>. <see cref="SnapshotReceived"/> follows when the
+/// complete snapshot is verified and durable.
 /// </summary>
 internal sealed record StoreSnapshotChunk(TransferId Transfer, long Offset, ReadOnlyMemory<byte> Bytes) : Effect;
 
 internal sealed record AbandonReceiving(TransferId Transfer) : Effect;
 
 /// <summary>
-/// Restore a durable snapshot after all that the state machine was given so far. Then say
+/// Restore a durable snapshot once the state machine has applied the entries given so far. Then input
 /// <see cref="MachineRestored"/>.
 /// </summary>
 internal sealed record RestoreMachine(StoredSnapshot Snapshot) : Effect
 {
-    /// <summary>It does so since the snapshot began to come.</summary>
+    /// <summary>The restore began while the snapshot was arriving.</summary>
     public bool HasBegun { get; init; }
 }
 
-/// <summary>
-/// What the state machine has taken in of a snapshot is void: another one, which was given nothing, takes its place.
-/// </summary>
+/// <summary>Replace the state machine, which holds a partly restored snapshot, with an empty one.</summary>
 internal sealed record RenewMachine : Effect
 {
     public static readonly RenewMachine Instance = new();
@@ -102,7 +99,7 @@ internal sealed record ReadReady(long ReadId, LogIndex Index) : Effect;
 
 internal sealed record ReadRefused(long ReadId, RequestRefusal Reason) : Effect
 {
-    /// <summary>How far the state machine was, if that is the reason.</summary>
+    /// <summary>The applied index, if the read was refused because it is too low.</summary>
     public LogIndex Applied { get; init; }
 }
 

@@ -1,11 +1,11 @@
 namespace AkkaRaft;
 
 /// <summary>Identifies an entry permanently. Two logs that hold the same id are equal up to there (Raft 5.3).</summary>
-/// <param name="Index">The entry's place in the log.</param>
+/// <param name="Index">The entry's position in the log.</param>
 /// <param name="Term">The term of the leader that made it.</param>
 public readonly record struct EntryId(LogIndex Index, Term Term)
 {
-    /// <summary>The place before the first entry.</summary>
+    /// <summary>The position before the first entry.</summary>
     public static readonly EntryId Zero = default;
 
     /// <summary>

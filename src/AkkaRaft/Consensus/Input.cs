@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The core reads no clock. Monotonic time measures time-outs, from any origin; UTC stamps entries.</summary>
+/// <summary>The core reads no clock. Monotonic time measures timeouts, from any origin; UTC stamps entries.</summary>
 internal readonly record struct Instant(TimeSpan Monotonic, DateTimeOffset Utc);
 
 internal abstract record Input;
@@ -18,7 +18,9 @@ internal sealed record EntriesPersisted(long WriteId, EntryId Last) : Input;
 /// <summary>The leader appends the commands in this order, as one batch.</summary>
 internal sealed record Propose(IReadOnlyList<Proposal> Proposals) : Input;
 
-/// <summary>A command, or one of the properties. The effect that decides it repeats the id.</summary>
+/// <summary>
+/// An entry to append: a command, or else whichever property is set. The resulting effect repeats the id.
+/// </summary>
 internal readonly record struct Proposal(long ProposalId, Payload? Command)
 {
     public SessionStamp? Stamp { get; init; }
@@ -76,20 +78,19 @@ internal sealed record RequestSnapshot(long RequestId, LogIndex AtLeast) : Input
 /// <summary>The store has found that this snapshot cannot be read any more.</summary>
 internal sealed record SnapshotCorrupt(StoredSnapshot Snapshot) : Input;
 
-/// <summary>Answers <see cref="SendSnapshotChunk"/>: the snapshot is deleted or damaged.</summary>
+/// <summary>Answers <see cref="SendSnapshotChunk"/>: the snapshot is deleted or corrupt.</summary>
 internal sealed record SnapshotGone(NodeId To, TransferId Transfer) : Input;
 
 internal sealed record SnapshotChunkStored(TransferId Transfer, long UpTo) : Input;
 
-/// <summary>A leader's whole snapshot is durable, and its checksum is right.</summary>
+/// <summary>The leader's complete snapshot is durable, and its checksum matches.</summary>
 internal sealed record SnapshotReceived(TransferId Transfer, StoredSnapshot Snapshot) : Input;
 
 /// <summary>The checksum is wrong, or the store failed.</summary>
 internal sealed record SnapshotNotReceived(TransferId Transfer) : Input;
 
 /// <summary>
-/// The state machine failed on what has come of a snapshot, and another one, which was given nothing, has taken its
-/// place.
+/// The state machine failed while restoring an incoming snapshot, and was replaced with an empty one.
 /// </summary>
 internal sealed record MachineRenewed(TransferId Transfer) : Input;
 
@@ -112,7 +113,7 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 
     public JointUse Joint { get; init; }
 
-    /// <summary>A majority of the voters may be away, or lack the log.</summary>
+    /// <summary>Make the change even if a majority of the voters is unreachable or lacks the log.</summary>
     public bool Force { get; init; }
 
     /// <summary>A new learner that has asked to join: no other storage may take its place.</summary>
@@ -123,41 +124,46 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 
 /// <summary>
 /// For a node with an empty log: all initial members have accepted this configuration, and none of them was in a later
-/// term. The empty configuration takes that back.
+/// term. The empty configuration revokes that.
 /// </summary>
 internal sealed record Bootstrap(Configuration Configuration, Term Term) : Input;
 
 internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input;
 
-/// <summary>A node with data spoke that was not bootstrapped with this node's initial members.</summary>
+/// <summary>
+/// A message came from a node that has data, and was not bootstrapped with this node's initial members.
+/// </summary>
 internal sealed record ClusterHeard : Input;
 
 internal sealed record ReadsFormat(NodeId Node, int Newest) : Input;
 
 /// <summary>
-/// What other processes last said of peers that rest (<see cref="Quiescence"/>), and when this process last worked.
+/// The latest coalesced heartbeats for quiescent peers (<see cref="Quiescence"/>), and the time until which this
+/// process is known to have run.
 /// </summary>
 internal sealed record HeartbeatsHeard(TimeSpan RanUntil, IReadOnlyList<PeerHeartbeat> Peers) : Input;
 
-/// <summary>This came, and was sent at that time by the sender's monotonic clock.</summary>
+/// <summary>A peer's coalesced heartbeat. <c>SentAt</c> is by the sender's monotonic clock.</summary>
 internal readonly record struct PeerHeartbeat(NodeId Node, Arrival Arrival, TimeSpan SentAt);
 
-/// <summary>A peer sent something that is no message of Raft.</summary>
+/// <summary>A peer sent a message other than a Raft message, so it is not quiescent.</summary>
 internal sealed record PeerSpoke(NodeId Node) : Input;
 
-/// <summary>A leader whose process stood still must find out whether it still leads, before it says so (B91).</summary>
+/// <summary>After a process pause, a leader must verify its leadership before it claims it (B91).</summary>
 internal sealed record CheckLeadership : Input
 {
     public static readonly CheckLeadership Instance = new();
 }
 
-/// <summary>The node is to stand for election now, as if its timer had run out.</summary>
+/// <summary>Campaign now, as if the election timer had expired.</summary>
 internal sealed record Campaign : Input
 {
     public static readonly Campaign Instance = new();
 }
 
-/// <summary>Readers may wait at the followers for what is committed, and no append is left to tell them.</summary>
+/// <summary>
+/// Send the commit index now: feed readers wait at the followers, and no append is pending to carry it.
+/// </summary>
 internal sealed record AnnounceCommit : Input
 {
     public static readonly AnnounceCommit Instance = new();

@@ -1,7 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// An entry of the log (Raft 5.3). Its time, the leader's wall clock in whole milliseconds, never falls along the log.
+/// An entry of the log (Raft 5.3). Its time, the leader's wall clock in whole milliseconds, never decreases along the
+/// log.
 /// </summary>
 internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
 {
@@ -26,8 +27,8 @@ internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
 internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id, Time)
 {
     /// <summary>
-    /// From format 5, in a leader's first entry of it: what <c>Entry.Random</c> draws from; else 0. Each start of a
-    /// node has another one, so two restores of one backup do not repeat each other.
+    /// The seed of <c>Entry.Random</c>, in a leader's first entry of format 5 or later; otherwise 0. Each start of a
+    /// node draws another one, so two restores of one backup do not produce the same numbers.
     /// </summary>
     public UInt128 Seed { get; init; }
 
@@ -49,8 +50,8 @@ internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Com
 }
 
 /// <summary>
-/// All members can do this: entries may need it from here on. Nothing takes it back, or one member that is down would
-/// stop all writes.
+/// All members have these capabilities, so later entries may need them. An agreement is never revoked: otherwise one
+/// member that is down would stop all writes.
 /// </summary>
 internal sealed record AgreementEntry(EntryId Id, DateTimeOffset Time, Capabilities Gained) : LogEntry(Id, Time)
 {

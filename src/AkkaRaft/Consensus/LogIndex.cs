@@ -4,7 +4,7 @@ namespace AkkaRaft;
 /// <param name="Value">The position, 0 or higher.</param>
 public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
-    /// <summary>The place before the first entry.</summary>
+    /// <summary>The position before the first entry.</summary>
     public static readonly LogIndex Zero = default;
 
     /// <summary>The place after this one.</summary>

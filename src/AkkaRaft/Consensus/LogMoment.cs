@@ -8,11 +8,11 @@ internal static class Formats
     /// <summary>Entries carry the group clock, and sessions have names of their own.</summary>
     public const int GroupClock = 2;
 
-    /// <summary>The log says what all members' state machines can do, and payloads name what they hold.</summary>
+    /// <summary>The log says what all members' state machines support, and payloads name their types.</summary>
     public const int Upgrades = 3;
 
     /// <summary>
-    /// Nodes keep their data in a log of their own, and one message between two processes stands for the heartbeats of
+    /// Nodes keep their data in the write-ahead log, and one message between two processes coalesces the heartbeats of
     /// all their idle groups.
     /// </summary>
     public const int OwnLog = 4;
@@ -42,8 +42,8 @@ internal static class Formats
 }
 
 /// <summary>
-/// The rules by which an entry is applied, and the group's time there (<see cref="GroupClock"/>). Equal on
-/// every replica; neither falls along a log.
+/// The format by which an entry is applied, and the group's time at that entry (<see cref="GroupClock"/>). Equal on
+/// every replica; neither decreases along a log.
 /// </summary>
 internal readonly record struct LogMoment(int Format, TimeSpan Clock)
 {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>From format 5: what a leader tells the state machines besides commands. No rule of Raft reads it.</summary>
+/// <summary>From format 5: an entry for the state machines other than a command. No rule of Raft reads it.</summary>
 internal sealed record NoteEntry(EntryId Id, DateTimeOffset Time, MachineNote Note) : LogEntry(Id, Time)
 {
     protected override int OwnSize => Note.Size;
@@ -41,7 +41,7 @@ internal sealed record CommandFailure(FailureEffect Effect, string Type, string 
     public static CommandFailure Of(FailureEffect effect, Exception thrown) =>
         new(effect, Short(thrown.GetType().ToString()), Short(thrown.Message));
 
-    // Through UTF-8, so that half a surrogate pair reads here as it does after a journey.
+    // Through UTF-8, so that half a surrogate pair reads the same here as after serialization.
     static string Short(string? text) => Encoding.UTF8.GetString(
         Encoding.UTF8.GetBytes(text?.Length > MaxLength ? $"{text[..MaxLength]} ..." : text ?? ""));
 }
@@ -51,7 +51,7 @@ internal enum FailureEffect
     /// <summary>Rolled back on this node. Without a record, another build may have applied the command.</summary>
     Unrecorded,
 
-    /// <summary>Rolled back everywhere and for good: a <see cref="FailureRecord"/> is committed.</summary>
+    /// <summary>Rolled back everywhere, permanently: a <see cref="FailureRecord"/> is committed.</summary>
     RolledBack,
 
     /// <summary>What the handler changed in its fields stays.</summary>
@@ -76,7 +76,7 @@ internal sealed record CheckEnded(RaftStateCheckStatus Status) : MachineNote
 
 /// <summary>
 /// A part of a large command; offset 0 begins one. A <see cref="CommandEntry"/> of the same term with a
-/// <see cref="PayloadReference"/> follows the last part, and is applied in place of the whole.
+/// <see cref="PayloadReference"/> follows the last part, and is applied in place of the reassembled command.
 /// </summary>
 internal sealed record Fragment(int Offset, Payload Bytes) : MachineNote
 {

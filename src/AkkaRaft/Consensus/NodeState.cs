@@ -18,13 +18,13 @@ internal sealed class NodeState
         Log = new RaftLog(recovered.Base, recovered.Entries);
         Snapshot = recovered.Snapshot;
         if (recovered.Floor is { } floor) Repair = new RepairState(floor, recovered.RepairId);
-        var mark = Snapshot?.Meta ?? new SnapshotMeta(EntryId.Zero, recovered.FirstConfiguration);
-        Invariant.Holds(recovered.Base.Index <= mark.Last.Index && Log.Matches(mark.Last));
+        var meta = Snapshot?.Meta ?? new SnapshotMeta(EntryId.Zero, recovered.FirstConfiguration);
+        Invariant.Holds(recovered.Base.Index <= meta.Last.Index && Log.Matches(meta.Last));
         // What the snapshot covers is committed, and the state machine has it.
-        CommitIndex = Applying = Applied = LastSnapshotTry = mark.Last.Index;
-        Configurations = new ConfigurationHistory(mark.Last.Index, mark.Configuration, recovered.FirstConfiguration);
-        Configurations.OnAppended(new AppendToLog(0, mark.Last,
-            [.. Log.Landmarks().Where(entry => entry.Index > mark.Last.Index)]));
+        CommitIndex = Applying = Applied = LastSnapshotTry = meta.Last.Index;
+        Configurations = new ConfigurationHistory(meta.Last.Index, meta.Configuration, recovered.FirstConfiguration);
+        Configurations.OnAppended(new AppendToLog(0, meta.Last,
+            [.. Log.Landmarks().Where(entry => entry.Index > meta.Last.Index)]));
         SnapshotShare = Random.Fraction();
         Backlog = new ApplyBacklog(Log, Applied);
         Now = now;
@@ -44,7 +44,7 @@ internal sealed class NodeState
     /// <summary>Null where nodes have none.</summary>
     public StorageId? Storage { get; }
 
-    /// <summary>Founders' storages that this node met before the log named any.</summary>
+    /// <summary>The storage ids of initial members that this node saw before the log named any.</summary>
     public SortedDictionary<NodeId, StorageId> MetInitialMembers { get; } = [];
 
     /// <summary>See <see cref="Bootstrapping"/>.</summary>
@@ -75,7 +75,7 @@ internal sealed class NodeState
 
     public RaftLog Log { get; }
 
-    /// <summary>Null unless the node has lost data and is getting it again.</summary>
+    /// <summary>Null unless the node has lost data and is repairing it.</summary>
     public RepairState? Repair { get; set; }
 
     /// <summary>Whether a log that ends there has all that this node may have acknowledged and lost.</summary>
@@ -96,7 +96,7 @@ internal sealed class NodeState
     public bool IsOnlyVoter => Quorum.Voters.Length == 1 && Configurations.IsVoter(Configuration, Self, Storage);
 
     /// <summary>
-    /// A node may stand if it votes in the newest committed configuration or in a later one: an uncommitted removal
+    /// A node may campaign if it votes in the newest committed configuration or in a later one: an uncommitted removal
     /// must not silence the only up-to-date voter (B21, B72). After a restart nothing in the log is known to be
     /// committed.
     /// </summary>
@@ -104,13 +104,13 @@ internal sealed class NodeState
         !WasToldRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, Storage, CommitIndex);
 
     /// <summary>
-    /// Another node knows of this one's removal, the log here does not (B23). Until a leader is heard.
+    /// A peer has reported this node's removal, which the local log lacks (B23). A leader's message resets it.
     /// </summary>
     public bool WasToldRemoved { get; set; }
 
     /// <summary>
-    /// Its own log, or another node, says that it is a member no more. A node that is still catching up is not removed:
-    /// it never was a member so far, or lacks what its leader has committed.
+    /// Whether the local log, or a peer, says that this node was removed. A node that is still catching up is not
+    /// removed: it has never been a member, or lacks entries that its leader has committed.
     /// </summary>
     public bool IsRemoved =>
         WasToldRemoved
@@ -124,15 +124,19 @@ internal sealed class NodeState
 
     public NodeId? Leader { get; set; }
 
-    /// <summary>When a leader was last heard, or this node last led; the start if never.</summary>
+    /// <summary>
+    /// The time of the last message from a leader, or when this node last led; the start if neither happened.
+    /// </summary>
     public TimeSpan LeaderContact { get; set; }
 
-    /// <summary>No leader was heard for the longest wait (Raft 5.2). A node that has just led waits as long.</summary>
+    /// <summary>
+    /// No leader contact for the maximum election timeout (Raft 5.2), also counted from the end of its own leadership.
+    /// </summary>
     public bool IsLeaderlessAt(TimeSpan now) => now - LeaderContact > Options.ElectionTimeoutMax;
 
     /// <summary>
     /// Until then this node votes for nobody: a minimum election timeout after it last heard a leader, or started.
-    /// Leases rest on it, so neither a later term nor another role ends it (thesis 6.4.1; B78).
+    /// Leases depend on it, so neither a later term nor another role ends it (thesis 6.4.1; B78).
     /// </summary>
     public TimeSpan? PromisedUntil { get; private set; }
 
@@ -145,7 +149,7 @@ internal sealed class NodeState
     /// <summary>Null if the commit index has not risen since the start. No rule reads it.</summary>
     public TimeSpan? LastCommit { get; set; }
 
-    /// <summary>Up to here the state machine was given entries.</summary>
+    /// <summary>The last index sent to the state machine.</summary>
     public LogIndex Applying { get; set; }
 
     public LogIndex Applied { get; set; }
@@ -177,12 +181,12 @@ internal sealed class NodeState
 
     public WriteBuffers Buffers => field ??= new WriteBuffers(Options);
 
-    /// <summary>Of all entries that the state machine was given since the start.</summary>
+    /// <summary>The size of all entries sent to the state machine since the start.</summary>
     public long BytesFed { get; set; }
 
     public List<RequestSnapshot> SnapshotRequests { get; } = [];
 
-    /// <summary>Bytes that the state machine was given since the last snapshot was begun.</summary>
+    /// <summary>The size of the entries sent to the state machine since the last snapshot began.</summary>
     public long BytesSinceSnapshot { get; set; }
 
     /// <summary>Where the last snapshot was taken or tried: the next interval counts from here.</summary>
@@ -197,8 +201,8 @@ internal sealed class NodeState
     public bool IsRestoring { get; set; }
 
     /// <summary>
-    /// The state machine restores a snapshot, perhaps one that still comes. It is given nothing else, and has no state
-    /// to read.
+    /// The state machine restores a snapshot, perhaps one that is still arriving. It is given nothing else, and has no
+    /// state to read.
     /// </summary>
     public bool IsMachineTaken => IsRestoring || Incoming is { FeedsMachine: true };
 
@@ -213,7 +217,9 @@ internal sealed class NodeState
     /// <summary>A leader's latest reading of the <see cref="GroupClock"/>. It outlives that leader's term.</summary>
     public (Term Term, TimeSpan Clock) ClockReading { get; set; }
 
-    /// <summary>The newest format that a node reads, told in any term; the first if it is not here.</summary>
+    /// <summary>
+    /// The highest readable format that each peer has reported, in any term. A peer without an entry reads format 1.
+    /// </summary>
     public SortedDictionary<NodeId, int> FormatsRead { get; } = [];
 
     public LogIndex LeaderCommit { get; set; }
@@ -227,7 +233,7 @@ internal sealed class NodeState
 
     public long CampaignRound { get; set; }
 
-    /// <summary>A leader asked this node to stand (thesis 3.10).</summary>
+    /// <summary>A leader asked this node to campaign (thesis 3.10).</summary>
     public bool CampaignIsTransfer { get; set; }
 
     /// <summary>Campaigns since this node last heard a leader, or led.</summary>
@@ -266,7 +272,7 @@ internal sealed class NodeState
 }
 
 /// <summary>
-/// What journals and snapshot store hold when a node starts. The state machine stands where the snapshot ends; the
+/// What journals and snapshot store hold when a node starts. The state machine is at the snapshot's last index; the
 /// first configuration is that of index 0.
 /// </summary>
 internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration FirstConfiguration,
@@ -301,13 +307,13 @@ internal sealed class IncomingSnapshot(NodeId from, TransferId transfer, StoredS
 
     public StoredSnapshot Snapshot => snapshot;
 
-    /// <summary>The first byte that has not come.</summary>
+    /// <summary>The offset of the first byte not yet received.</summary>
     public long Next { get; set; }
 
-    /// <summary>The first byte that the store has not taken.</summary>
+    /// <summary>The offset of the first byte not yet stored.</summary>
     public long Stored { get; set; }
 
-    /// <summary>The state machine takes it in while it comes.</summary>
+    /// <summary>The state machine restores it while it arrives.</summary>
     public bool FeedsMachine { get; set; }
 
     /// <summary>The leader was told what is missing, and has not sent it since.</summary>

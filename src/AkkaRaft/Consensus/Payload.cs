@@ -29,7 +29,7 @@ internal sealed class Payload : IEquatable<Payload>
 
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>CRC-32, made by the proposer: no deserializer sees damaged bytes.</summary>
+    /// <summary>CRC-32, made by the proposer: no deserializer sees corrupt bytes.</summary>
     public uint Checksum { get; }
 
     /// <summary>An upper bound of its bytes on the wire.</summary>

@@ -3,14 +3,14 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Stands for a payload that is too large for a message or an entry, and whose bytes travel in pieces. It is a payload
-/// itself, with the same manifest, so that sessions, retries and refusals need to know nothing of it.
+/// A placeholder for a payload that is too large for a message or an entry, and whose bytes travel in pieces. It is a
+/// payload itself, with the same manifest, so that sessions, retries and refusals need to know nothing of it.
 /// </summary>
-/// <param name="SerializerId">Of the large payload, like the next three.</param>
+/// <param name="SerializerId">The large payload's serializer.</param>
 /// <param name="Manifest">Its manifest.</param>
 /// <param name="Length">Its bytes.</param>
 /// <param name="Checksum">Its CRC-32.</param>
-/// <param name="Number">Under which a node keeps an answer; 0 for commands and queries.</param>
+/// <param name="Number">The number under which a node keeps a large answer; 0 for commands and queries.</param>
 internal readonly record struct PayloadReference(
     int SerializerId, string Manifest, int Length, uint Checksum, long Number)
 {
@@ -38,6 +38,6 @@ internal readonly record struct PayloadReference(
             BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]));
     }
 
-    /// <summary>If the bytes are not the right ones, it is not intact, and no codec decodes it.</summary>
+    /// <summary>The large payload. If the bytes fail the checksum, it is not intact, and no codec decodes it.</summary>
     public Payload With(ReadOnlyMemory<byte> bytes) => new(SerializerId, Manifest, bytes, Checksum);
 }

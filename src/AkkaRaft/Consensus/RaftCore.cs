@@ -15,7 +15,7 @@ internal sealed class RaftCore
     /// <summary>Only the rules change it.</summary>
     public NodeState State => _node;
 
-    /// <summary>Handles one input, and adds what is to be done, in order. Monotonic time must never go back.</summary>
+    /// <summary>Handles one input, and adds what is to be done, in order. Monotonic time must never decrease.</summary>
     public void Step(Instant now, Input input, Effects effects)
     {
         _node.Now = now;

@@ -1,12 +1,14 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace AkkaRaft;
 
 /// <summary>
-/// A Raft safety invariant is violated, by a bug here or by a peer. The node stops rather than go on with data that it
-/// cannot trust; what it acknowledged is in its journals and at its peers.
+/// A Raft safety invariant is violated, by a bug here or by a peer. The node stops rather than continue with data that
+/// it cannot trust; what it acknowledged is in its journals and at its peers.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftInvariantException : Exception
 {
     /// <summary>Makes the exception.</summary>

@@ -23,7 +23,7 @@ internal enum ElectionKind
 internal sealed record VoteRequest(NodeId From, Term Term, ElectionKind Kind, long Round, EntryId LastEntry)
     : RaftMessage(From, Term)
 {
-    /// <summary>The leader asked for this election (thesis 3.10): that it lives is no reason to refuse.</summary>
+    /// <summary>The leader asked for this election (thesis 3.10): a live leader is no reason to refuse.</summary>
     public bool IsTransfer { get; init; }
 
     /// <summary>The storage that the candidate's log names for the receiving voter; null if none.</summary>
@@ -99,7 +99,7 @@ internal enum AppendOutcome
 /// <param name="Outcome">Decides which fields below count.</param>
 /// <param name="Round">The newest round seen of this leader.</param>
 /// <param name="Match">Accepted: up to here the follower's DURABLE log equals the leader's.</param>
-/// <param name="Verified">Accepted: up to here its log in memory does; a crash may take the rest.</param>
+/// <param name="Verified">Accepted: up to here its log in memory does; a crash may lose the rest.</param>
 /// <param name="Rejected">Conflict: the entry that it lacks.</param>
 /// <param name="Hint">Conflict: the logs agree nowhere above this (<see cref="RaftLog.LastPossibleMatch"/>).</param>
 internal sealed record AppendEntriesReply(
@@ -128,16 +128,15 @@ internal sealed record AppendEntriesReply(
 }
 
 /// <summary>
-/// InstallSnapshot (Raft 7): a chunk for a follower that needs compacted entries; without bytes it asks how far the
-/// follower is. Chunks of two transfers are never mixed (B59).
+/// InstallSnapshot (Raft 7): a chunk for a follower that needs compacted entries; without bytes it probes the
+/// follower's progress. Chunks of two transfers are never mixed (B59).
 /// </summary>
 internal sealed record InstallSnapshot(
     NodeId From, Term Term, TransferId Transfer, StoredSnapshot Snapshot, long Offset, ReadOnlyMemory<byte> Bytes)
         : RaftMessage(From, Term)
 {
     /// <summary>
-    /// The leader wants an answer after each so many bytes of the snapshot. Leaders before format 4 say 0: after each
-    /// chunk.
+    /// The leader wants a reply each time this many bytes are stored. Leaders before format 4 send 0: after each chunk.
     /// </summary>
     public int ReportEvery { get; init; }
 
@@ -184,7 +183,7 @@ internal sealed record InstallSnapshotReply(
         : RaftMessage(From, Term);
 
 /// <summary>
-/// TimeoutNow (thesis 3.10): a voter is to stand for election at once. It obeys only in this term, and only if its
-/// durable log ends with <paramref name="Last"/>, as the leader's does.
+/// TimeoutNow (thesis 3.10): a voter is to campaign at once. It obeys only in this term, and only if its durable log
+/// ends with <paramref name="Last"/>, as the leader's does.
 /// </summary>
 internal sealed record TimeoutNow(NodeId From, Term Term, EntryId Last) : RaftMessage(From, Term);

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A command's place in a client's session: it is applied once, however often it is in the log (thesis 6.3). A retry
+/// A command's position in a client's session: it is applied once, however often it is in the log (thesis 6.3). A retry
 /// keeps the <paramref name="Sequence"/>, which counts from 1. The client needs no results below
 /// <paramref name="LowestUnanswered"/>.
 /// </summary>
@@ -15,12 +15,12 @@ internal readonly record struct SessionStamp(LogIndex Session, long Sequence, lo
 /// Part of the entry that opens the session, so that all nodes decide alike whatever their settings say.
 /// </summary>
 /// <param name="Timeout">The session ends when the log's time has moved this far since its last entry.</param>
-/// <param name="MaxSessions">With as many, the one that was silent longest ends; in format 1 none is opened.</param>
-/// <param name="MaxResults">The most unanswered commands.</param>
+/// <param name="MaxSessions">At this number, the longest idle session is evicted; in format 1 none is opened.</param>
+/// <param name="MaxResults">The maximum number of unanswered commands.</param>
 /// <param name="MaxResultBytes">Above it the oldest results are forgotten, but never that they were applied.</param>
 internal sealed record SessionLimits(TimeSpan Timeout, int MaxSessions, int MaxResults, int MaxResultBytes);
 
-/// <summary>About the session itself, instead of a command.</summary>
+/// <summary>A request that opens, keeps or closes a session.</summary>
 internal abstract record SessionRequest;
 
 internal sealed record OpenSession(SessionLimits Limits) : SessionRequest;
@@ -31,7 +31,7 @@ internal sealed record KeepSession(LogIndex Session, long LowestUnanswered, bool
 internal sealed record OpenSessionEntry(EntryId Id, DateTimeOffset Time, SessionLimits Limits) : LogEntry(Id, Time)
 {
     /// <summary>
-    /// Drawn by the leader: after a recovery the log may use an index again, and a name must never stand for two
+    /// Drawn by the leader: after a recovery the log may use an index again, and a name must never identify two
     /// clients. Null in format 1, where the entry's index is the name.
     /// </summary>
     public LogIndex? Name { get; init; }

@@ -3,7 +3,9 @@ using System.Diagnostics.Metrics;
 
 namespace AkkaRaft.Metrics;
 
-/// <summary>What a node with scheduled backups tells the <see cref="RaftMeter"/>, until it is disposed of.</summary>
+/// <summary>
+/// The measurements of a node's scheduled backups for the <see cref="RaftMeter"/>, until it is disposed of.
+/// </summary>
 internal sealed class BackupMetrics : IDisposable
 {
     static readonly ConcurrentDictionary<BackupMetrics, bool> Nodes = [];

@@ -3,21 +3,21 @@ using AkkaRaft.Node;
 
 namespace AkkaRaft.Metrics;
 
-/// <summary>Says in one sentence what happened.</summary>
+/// <summary>Describes a node's event in one sentence, for its activity log.</summary>
 internal static class EventText
 {
-    /// <summary>Null for what a later event says better.</summary>
-    public static (RaftHappeningKind Kind, string Text)? Of(RaftEvent happened)
+    /// <summary>Null for an event that a later one describes better.</summary>
+    public static (RaftHappeningKind Kind, string Text)? Of(RaftEvent @event)
     {
-        var me = $"Node {happened.Node}";
-        return happened switch
+        var me = $"Node {@event.Node}";
+        return @event switch
         {
             RoleChanged { To: RaftRole.PreCandidate } stands =>
                 (RaftHappeningKind.Election, $"{me} asks for votes: {stands.Reason}."),
             RoleChanged { To: RaftRole.Stopping } stops => (RaftHappeningKind.Node, $"{me} stops: {stops.Reason}."),
             RoleChanged { From: RaftRole.Leader } ends =>
                 (RaftHappeningKind.Election, $"{me} does not lead any more: {ends.Reason}."),
-            LeaderChanged { Leader: { } leader } found => (RaftHappeningKind.Election, leader == happened.Node
+            LeaderChanged { Leader: { } leader } found => (RaftHappeningKind.Election, leader == @event.Node
                 ? $"{me} leads in term {found.Term}."
                 : $"{me} follows node {leader} in term {found.Term}."),
             ConfigurationChanged { Configuration: var members } =>

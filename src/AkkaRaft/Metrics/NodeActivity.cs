@@ -3,21 +3,21 @@ using AkkaRaft.Events;
 namespace AkkaRaft.Metrics;
 
 /// <summary>
-/// Remembers what a node did, in bounded memory, for whoever looks later. It outlives the node's actor.
+/// A node's activity log: recent events and counts of commands, in bounded memory. It outlives the node's actor.
 /// </summary>
 internal sealed class NodeActivity
 {
     const int MaxEvents = 100;
     const int MaxTextLength = 400;
 
-    // With all else, the answer must fit into the smallest frame.
+    // The entire reply must fit into the smallest frame.
     const int MaxTextBytes = 16 * 1024;
 
     static readonly TimeSpan Together = TimeSpan.FromSeconds(1);
 
     readonly List<RaftHappening> _events = [];
 
-    // By the number of what goes on and on, such as a node that nobody votes for.
+    // Repeating events, such as failed campaigns, by their number.
     readonly Dictionary<long, (string Text, DateTimeOffset Since, int Times)> _repeated = [];
 
     readonly TimeSteps _commitTimes = new();
@@ -39,16 +39,16 @@ internal sealed class NodeActivity
         _commitTimes.Add(took, commands);
     }
 
-    /// <summary>Commands that ended otherwise. <see cref="Gather"/> makes events of them.</summary>
+    /// <summary>Counts commands that did not succeed. <see cref="Gather"/> makes events of them.</summary>
     public void Ended(ClientOutcome outcome, int commands) => _ended[(int)outcome] += commands;
 
-    public void Note(RaftEvent happened)
+    public void Note(RaftEvent @event)
     {
-        if (EventText.Of(happened) is not var (kind, text)) return;
+        if (EventText.Of(@event) is not var (kind, text)) return;
         text = Cut(text);
-        var place = _events.FindLastIndex(happening => happening.Kind == kind);
-        if (place >= 0 && TextOf(_events[place]) == text) Repeat(place, happened.At);
-        else Add(new RaftHappening(0, happened.At, kind, text)
+        var position = _events.FindLastIndex(entry => entry.Kind == kind);
+        if (position >= 0 && TextOf(_events[position]) == text) Repeat(position, @event.At);
+        else Add(new RaftHappening(0, @event.At, kind, text)
         {
             Leader = (happened as LeaderChanged)?.Leader,
             Term = (happened as LeaderChanged)?.Term,
@@ -56,21 +56,21 @@ internal sealed class NodeActivity
         });
     }
 
-    /// <summary>One event for all commands that ended alike within a second.</summary>
+    /// <summary>Adds one event for all commands with the same outcome within a second.</summary>
     public void Gather(DateTimeOffset now)
     {
         for (var outcome = 0; outcome < _ended.Length; outcome++)
         {
             ref var told = ref _told[outcome];
             if (_ended[outcome] == told.Told) continue;
-            var place = now - told.Since < Together
-                ? _events.FindLastIndex(happening => happening.Number == _told[outcome].Number)
+            var position = now - told.Since < Together
+                ? _events.FindLastIndex(entry => entry.Number == _told[outcome].Number)
                 : -1;
-            if (place < 0) told = (_lastNumber + 1, now, told.Told, 0);
+            if (position < 0) told = (_lastNumber + 1, now, told.Told, 0);
             told.Told = _ended[outcome];
             var text = EventText.Of((ClientOutcome)outcome, told.Told - told.Before);
-            if (place < 0) Add(new RaftHappening(0, now, RaftHappeningKind.Request, text));
-            else Replace(place, text);
+            if (position < 0) Add(new RaftHappening(0, now, RaftHappeningKind.Request, text));
+            else Replace(position, text);
         }
     }
 
@@ -92,46 +92,46 @@ internal sealed class NodeActivity
     }
 
     /// <summary>Gives it the next number.</summary>
-    void Add(RaftHappening happening)
+    void Add(RaftHappening entry)
     {
-        _events.Add(happening with { Number = ++_lastNumber, At = InMilliseconds(happening.At) });
-        _textBytes += Encoding.UTF8.GetByteCount(happening.Text);
+        _events.Add(entry with { Number = ++_lastNumber, At = InMilliseconds(entry.At) });
+        _textBytes += Encoding.UTF8.GetByteCount(entry.Text);
         while (_events.Count > MaxEvents || _textBytes > MaxTextBytes) Forget();
     }
 
-    string TextOf(RaftHappening happening) =>
-        _repeated.TryGetValue(happening.Number, out var repeated) ? repeated.Text : happening.Text;
+    string TextOf(RaftHappening entry) =>
+        _repeated.TryGetValue(entry.Number, out var repeated) ? repeated.Text : entry.Text;
 
-    void Repeat(int place, DateTimeOffset at)
+    void Repeat(int position, DateTimeOffset at)
     {
-        var happening = _events[place];
-        var (text, since, times) = _repeated.GetValueOrDefault(happening.Number, (happening.Text, happening.At, 1));
-        _repeated[happening.Number] = (text, since, ++times);
-        Replace(place, string.Create(CultureInfo.InvariantCulture,
+        var entry = _events[position];
+        var (text, since, times) = _repeated.GetValueOrDefault(entry.Number, (entry.Text, entry.At, 1));
+        _repeated[entry.Number] = (text, since, ++times);
+        Replace(position, string.Create(CultureInfo.InvariantCulture,
             $"{text} This has happened {times} times since {since.UtcDateTime:HH:mm:ss} UTC."));
         // It is the newest now.
-        happening = _events[place] with { At = InMilliseconds(at) };
-        _events.RemoveAt(place);
-        _events.Add(happening);
+        entry = _events[position] with { At = InMilliseconds(at) };
+        _events.RemoveAt(position);
+        _events.Add(entry);
     }
 
     static string Cut(string text) =>
         text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), " ...") : text;
 
-    // So a flood of one kind leaves the few others.
+    // Evicts an event of the most frequent kind, so that a flood of one kind does not displace the others.
     void Forget()
     {
-        var most = _events.CountBy(happening => happening.Kind).MaxBy(kind => kind.Value).Key;
-        var place = _events.FindIndex(happening => happening.Kind == most);
-        _textBytes -= Encoding.UTF8.GetByteCount(_events[place].Text);
-        _repeated.Remove(_events[place].Number);
-        _events.RemoveAt(place);
+        var most = _events.CountBy(entry => entry.Kind).MaxBy(kind => kind.Value).Key;
+        var position = _events.FindIndex(entry => entry.Kind == most);
+        _textBytes -= Encoding.UTF8.GetByteCount(_events[position].Text);
+        _repeated.Remove(_events[position].Number);
+        _events.RemoveAt(position);
     }
 
-    void Replace(int place, string text)
+    void Replace(int position, string text)
     {
-        _textBytes += Encoding.UTF8.GetByteCount(text) - Encoding.UTF8.GetByteCount(_events[place].Text);
-        _events[place] = _events[place] with { Text = text };
+        _textBytes += Encoding.UTF8.GetByteCount(text) - Encoding.UTF8.GetByteCount(_events[position].Text);
+        _events[position] = _events[position] with { Text = text };
     }
 
     static DateTimeOffset InMilliseconds(DateTimeOffset time) =>

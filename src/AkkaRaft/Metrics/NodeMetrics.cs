@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace AkkaRaft.Metrics;
 
 /// <summary>
-/// What a node tells the <see cref="RaftMeter"/>. The node's thread calls the methods, listeners' threads read the
-/// gauges. Without a listener a method does little more than to count, and none reads a clock.
+/// One node's measurements for the <see cref="RaftMeter"/>. The node's thread calls the methods, listeners' threads
+/// read the gauges. Without a listener a method only counts, and none reads a clock.
 /// </summary>
 internal sealed class NodeMetrics(RaftSettings settings)
 {
@@ -138,7 +138,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public void Failed(int commands) => Interlocked.Add(ref _failed, commands);
 
-    /// <summary>A leader that was silent and is heard again is no new one.</summary>
+    /// <summary>Counts leader changes. Regaining contact with the same leader is not one.</summary>
     public void Follows(Term term)
     {
         if (term <= _led) return;

@@ -11,10 +11,10 @@ internal static class RaftMeter
 {
     static readonly Meter Meter = new("AkkaRaft", RaftReleaseStatus.Current);
 
-    // Weak: a simulated crash drops a node without a word.
+    // Weak: a simulated crash drops a node without removing it.
     static readonly ConditionalWeakTable<NodeMetrics, object?> Nodes = new();
 
-    // From a quick disk to a time-out. The default buckets are made for milliseconds.
+    // From a fast disk to a timeout. The default buckets are made for milliseconds.
     static readonly InstrumentAdvice<double> Seconds = new()
     {
         HistogramBucketBoundaries =
@@ -44,7 +44,7 @@ internal static class RaftMeter
         "akkaraft.commands.failed", () => OfAll(node => node.FailedCommands), "{command}",
         "Commands whose handler threw on a node.");
 
-    // Not among the gauges that need a look at each tick: it changes seldom.
+    // Not among the gauges that are sampled at each tick: it changes seldom.
     public static readonly ObservableGauge<int> Diverged = Meter.CreateObservableGauge<int>("akkaraft.state.diverged",
         () => OfAll(node => node.Diverged), "{node}",
         "1 while a node knows that replicas of its group differ, else 0.");
@@ -98,7 +98,7 @@ internal static class RaftMeter
         Meter.CreateObservableGauge("akkaraft.backup.overdue",
         () => BackupMetrics.Delays, "s", "Time since the next backup was due in a node's backup folder, else 0.");
 
-    /// <summary>Whether somebody wants what a node tells at each tick.</summary>
+    /// <summary>Whether a listener needs the gauges that are sampled at each tick.</summary>
     public static bool WantsLook => ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
 
     /// <summary>Shows the node's gauges, until <see cref="Remove"/>.</summary>

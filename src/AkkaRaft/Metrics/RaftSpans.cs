@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace AkkaRaft.Metrics;
 
 /// <summary>
-/// Begins and ends the spans of docs/monitoring.md. Neither leaves its mark in <see cref="Activity.Current"/>: actors
-/// share their threads, and callers have spans of their own.
+/// Begins and ends the spans of docs/monitoring.md. Neither changes <see cref="Activity.Current"/>: actors share their
+/// threads, and callers have spans of their own.
 /// </summary>
 internal static class RaftSpans
 {
@@ -12,7 +12,7 @@ internal static class RaftSpans
 
     public static bool HasListeners => Source.HasListeners();
 
-    /// <summary>Null if nobody wants it. Without a parent it belongs to the caller's span.</summary>
+    /// <summary>Null if no listener samples it. Without a parent it belongs to the caller's span.</summary>
     /// <param name="name">The span's name.</param>
     /// <param name="kind">Its kind.</param>
     /// <param name="parent">The span that it is a part of.</param>

@@ -24,7 +24,7 @@ internal sealed class StorageStall
 
     public void Recovered() => Volatile.Write(ref _failingSince, Never);
 
-    /// <summary>At each tick. A busy node always has a write under way, so only progress counts.</summary>
+    /// <summary>At each tick. A busy node always has a write in flight, so only progress counts.</summary>
     public void Look(NodeState state)
     {
         var (now, durable) = (state.Now.Monotonic, state.Log.Durable);

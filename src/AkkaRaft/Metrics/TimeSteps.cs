@@ -1,6 +1,6 @@
 namespace AkkaRaft.Metrics;
 
-/// <summary>Counts times in steps that each end a fifth later than the one before, up to 100 s.</summary>
+/// <summary>A latency histogram whose buckets grow by 20 % each, up to 100 s.</summary>
 internal sealed class TimeSteps
 {
     const int StepsPerDoubling = 4;
@@ -9,7 +9,7 @@ internal sealed class TimeSteps
 
     readonly long[] _counts = new long[20 * StepsPerDoubling + 1];
 
-    /// <summary>Longer times count in the last step.</summary>
+    /// <summary>Longer times count in the last bucket.</summary>
     public void Add(TimeSpan time, int times)
     {
         var step = time <= Shortest ? 0 : (int)Math.Ceiling(Math.Log2(time / Shortest) * StepsPerDoubling);

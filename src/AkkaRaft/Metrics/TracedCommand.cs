@@ -22,7 +22,7 @@ internal sealed class TracedCommand(Activity leader)
 
 /// <summary>
 /// The commands of traced clients at one node. Its thread calls the methods. A trace is never in the log, so other
-/// nodes tell nothing of it.
+/// nodes record no spans for it.
 /// </summary>
 internal sealed class TracedCommands(RaftSettings settings, Func<Instant> now)
 {
@@ -68,7 +68,7 @@ internal sealed class TracedCommands(RaftSettings settings, Func<Instant> now)
         }
     }
 
-    /// <summary>The next leader may cut off what was appended here.</summary>
+    /// <summary>The next leader may truncate what was appended here.</summary>
     public void LeadershipLost()
     {
         foreach (var command in _unstored) End(command.Journal, now().Utc);

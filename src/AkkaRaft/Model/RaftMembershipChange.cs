@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>When a membership change goes through a joint configuration (Raft 6).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftJointUse
 {
     /// <summary>When more than one voter changes.</summary>
@@ -13,7 +16,7 @@ public enum RaftJointUse
     AlwaysAndStay,
 }
 
-/// <summary>A member as the group shall have it.</summary>
+/// <summary>A member of the desired configuration.</summary>
 /// <param name="Member">Its name and canonical address.</param>
 /// <param name="Role">A voter or a learner.</param>
 public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
@@ -22,7 +25,7 @@ public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
     public bool PromoteWhenCaughtUp { get; init; }
 }
 
-/// <summary>All members that a group shall have.</summary>
+/// <summary>The desired membership of a group.</summary>
 /// <param name="Members">1 to 64, each name and address once, and at least one voter.</param>
 /// <param name="ExpectedIndex">
 /// The <see cref="RaftConfiguration.Index"/> of the configuration to change. If another one is in force, nothing

@@ -3,7 +3,7 @@ namespace AkkaRaft.Consensus;
 /// <summary>
 /// Initial members with empty logs elect a first leader among themselves. If their cluster exists already, with another
 /// list of initial members, that makes a second cluster of the same name, and both accept writes. So a node that has
-/// heard of the existing one takes no part in such an election. It still follows a leader.
+/// seen the existing one takes no part in such an election. It still follows a leader.
 /// </summary>
 internal static class Bootstrapping
 {
@@ -16,8 +16,8 @@ internal static class Bootstrapping
 
     /// <summary>
     /// Auto-join: the configuration is only in this node's memory until it wins an election and writes it to the log.
-    /// That election is in a later term than any that a member knew before, so nothing that an earlier attempt's leader
-    /// said counts any more.
+    /// That election is in a later term than any that a member knew before, so all messages of an earlier attempt's
+    /// leader are stale.
     /// </summary>
     public static void OnBootstrap(NodeState node, Bootstrap bootstrap, Effects effects)
     {

@@ -6,9 +6,9 @@ internal static class Election
     /// <summary>No leader was heard in time (Raft 5.2), or a <see cref="Campaign"/> came.</summary>
     public static void OnElectionTimeout(NodeState node, Effects effects)
     {
-        // A request to stand does not end the promise to a leader.
+        // A request to campaign does not end the promise to a leader.
         if (node.LeaderIsAlive) return;
-        // A leader silent for so long sends no more chunks. A restore that has begun goes on.
+        // A leader that has been silent this long sends no more chunks. A restore that has begun continues.
         SnapshotReceiving.Abandon(node, effects);
         if (!node.MayCampaign || node.IsRestoring || Bootstrapping.IsRefused(node))
         {
@@ -22,7 +22,7 @@ internal static class Election
             return;
         }
 
-        // A candidate's log must be durable (B12, B26). The next tick tries again.
+        // A candidate's log must be durable (B12, B26). The next tick retries.
         if (node.Log.IsWriting || !node.TermAndVote.IsVoteDurable) return;
 
         RoleChanges.BecomePreCandidate(node, $"no leader was heard in term {node.Term}", effects);
@@ -31,7 +31,7 @@ internal static class Election
         Decide(node, effects);
     }
 
-    /// <summary>Voter's half (Raft 5.2, 5.4.1).</summary>
+    /// <summary>The voter's side (Raft 5.2, 5.4.1).</summary>
     public static void OnVoteRequest(NodeState node, VoteRequest request, Effects effects)
     {
         var refusal = RefusalOf(node, request);
@@ -73,7 +73,7 @@ internal static class Election
         }
     }
 
-    /// <summary>Candidate's half: each voter counts once, and only for this very campaign (B06, B07).</summary>
+    /// <summary>The candidate's side: each voter counts once, and only for this very campaign (B06, B07).</summary>
     public static void OnVoteReply(NodeState node, VoteReply reply, Effects effects)
     {
         node.LastCampaign?.Note(reply, node.Now.Monotonic);
@@ -100,7 +100,8 @@ internal static class Election
 
     static VoteRefusal RefusalOf(NodeState node, VoteRequest request)
     {
-        // Neither node need be a member here: the configuration that made it one may still come (thesis 4.1; B22, B23).
+        // Neither node need be a member here: the configuration that made it one may still be in flight (thesis 4.1;
+        // B22, B23).
         var over = request.Kind == ElectionKind.PreVote ? request.ElectionTerm <= node.Term : request.Term < node.Term;
         if (over) return VoteRefusal.StaleTerm;
         if (node.LeaderIsAlive && !request.IsTransfer) return VoteRefusal.LeaderAlive;
@@ -114,8 +115,8 @@ internal static class Election
     }
 
     /// <summary>
-    /// Two that stand at the same moment would each vote for themselves, and a whole election timeout would be lost. So
-    /// one of them gives way; but only for a moment, since the other one may be unable to win.
+    /// Two nodes that campaign at the same moment would each vote for themselves, and waste an election timeout. So one
+    /// of them yields, but only briefly, since the other one may be unable to win.
     /// </summary>
     static bool GoesFirst(NodeState node, VoteRequest request) =>
         request.Kind == ElectionKind.PreVote && node.Role == RaftRole.PreCandidate
@@ -125,8 +126,9 @@ internal static class Election
 
     /// <summary>
     /// A node whose state machine cannot serve leaves the others time for several elections. Then it campaigns too: its
-    /// log may be the only one that can win, and it hands over once a healthy voter has that log. A diverged node
-    /// goes before the others: it applies entries, so it can lead the state check that ends their doubt and its own.
+    /// log may be the only one that can win, and it transfers leadership once a healthy voter has that log. A diverged
+    /// node goes before the others: it applies entries, so it can lead the state check that ends their doubt and its
+    /// own.
     /// </summary>
     static bool YieldsToHealthyNodes(NodeState node) => node.Machine != RaftMachineCondition.Healthy
         && !node.IsOnlyVoter && node.Now.Monotonic - node.LeaderContact

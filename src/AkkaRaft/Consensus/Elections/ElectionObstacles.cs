@@ -1,6 +1,8 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The conditions under which <see cref="Timeouts.OnTick"/> starts an election, without its effects.</summary>
+/// <summary>
+/// Why <see cref="Timeouts.OnTick"/> would not start an election now. For diagnosis only; it has no effects.
+/// </summary>
 internal static class ElectionObstacles
 {
     public static RaftElectionObstacle Of(NodeState node, TimeSpan now)
@@ -18,7 +20,7 @@ internal static class ElectionObstacles
         if (node.Role is RaftRole.PreCandidate or RaftRole.Candidate)
             return node.TermAndVote.IsVoteDurable ? RaftElectionObstacle.None : RaftElectionObstacle.VoteBeingWritten;
         if (node.LeaderIsAlive) return RaftElectionObstacle.LeaderAlive;
-        // The disk holds up only a timer that has run out (B12, B26).
+        // The disk is an obstacle only once the timer has expired (B12, B26).
         if (now < node.ElectionDeadline) return RaftElectionObstacle.TimerRunning;
         if (node.Log.IsWriting) return RaftElectionObstacle.LogBeingWritten;
         return node.TermAndVote.IsVoteDurable ? RaftElectionObstacle.None : RaftElectionObstacle.VoteBeingWritten;

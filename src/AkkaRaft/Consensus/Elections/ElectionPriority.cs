@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Changes how long a node waits, never who may vote or lead: no rule of safety depends on it. Each campaign without a
-/// new leader halves it, in case the preferred nodes are gone (B24).
+/// Biases a node's election timeout, but never who may vote or lead: no safety rule depends on it. Each failed campaign
+/// halves the bias, in case the preferred nodes are gone (B24).
 /// </summary>
 internal static class ElectionPriority
 {

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Thesis 3.10: the leader takes no more proposals, lets a voter catch up, and tells it to stand at once. After an
-/// election timeout without success it leads on.
+/// Leadership transfer (thesis 3.10): the leader stops accepting proposals, lets a voter catch up, and tells it to
+/// campaign at once. After an election timeout without success it resumes normal operation.
 /// </summary>
 internal static class LeadershipTransfer
 {
@@ -73,7 +73,9 @@ internal static class LeadershipTransfer
         Advance(node, effects);
     }
 
-    /// <summary>Whether this node leads, and could begin to hand over to a voter that has said it is healthy.</summary>
+    /// <summary>
+    /// Whether this node leads, and could begin a transfer to a voter that has reported itself healthy.
+    /// </summary>
     public static bool HasSuccessor(NodeState node) => node.Leadership is { Transfer: null } leader
         && MostUpToDate(node, leader) is { } target && leader.Peers[target].HasAnswered;
 
@@ -89,7 +91,7 @@ internal static class LeadershipTransfer
 
         if (GetsSnapshot(leader, transfer.Target))
         {
-            // That may take minutes, and the target does not stand before: proposals must not wait.
+            // That may take minutes, and the target does not campaign meanwhile: proposals must not wait.
             End(leader, TransferOutcome.NoTarget, $"node {transfer.Target} is being sent a snapshot", effects);
             return;
         }
@@ -98,7 +100,7 @@ internal static class LeadershipTransfer
         // meanwhile.
         if (peer.Match < node.Log.Last.Index) return;
 
-        // We still answer this term's proposals if that is soon: no later leader could tell the outcome.
+        // Wait briefly to answer this term's proposals, since no later leader could report their outcome.
         if (node.Applied < node.Log.Last.Index && now < transfer.SettleUntil) return;
         if (now < transfer.NextCall) return;
 
@@ -108,7 +110,7 @@ internal static class LeadershipTransfer
         effects.Send(transfer.Target, new TimeoutNow(node.Self, node.Term, node.Log.Last));
     }
 
-    /// <summary>A transfer may take one election timeout; then proposals go on (B82).</summary>
+    /// <summary>A transfer may take one election timeout; then proposals resume (B82).</summary>
     public static void OnTick(NodeState node, Effects effects)
     {
         if (node.Leadership is not { Transfer: { } transfer } leader) return;
@@ -124,15 +126,15 @@ internal static class LeadershipTransfer
     }
 
     /// <summary>
-    /// The target stands without a pre-vote (thesis 3.10), but only for its own leader, in that term, and with exactly
-    /// the log that the leader meant: a call is void when the leader has gone on.
+    /// The target campaigns without a pre-vote (thesis 3.10), but only for its own leader, in that term, and with
+    /// exactly the log that the leader meant: the request is stale once the leader has appended more.
     /// </summary>
     public static void OnTimeoutNow(NodeState node, TimeoutNow call, Effects effects)
     {
         if (call.Term != node.Term || node.Role != RaftRole.Follower || node.Leader != call.From) return;
         if (!node.MayCampaign || node.IsInstalling || node.Machine != RaftMachineCondition.Healthy) return;
 
-        // The call waited while this process stood still; the leader has given up long since (B91).
+        // The request waited during a process pause, and the leader has abandoned the transfer (B91).
         if (node.Now.Monotonic - node.LastTick > node.Options.PauseThreshold) return;
         if (node.Log.Last != call.Last || node.Log.IsWriting || !node.TermAndVote.IsVoteDurable) return;
         RoleChanges.BecomeCandidateByTransfer(node, $"node {call.From} transfers its leadership", effects);
@@ -211,11 +213,11 @@ internal enum TransferOutcome
 
     NotAVoter,
 
-    /// <summary>No voter can take over: none is heard, or it is being sent a snapshot.</summary>
+    /// <summary>No voter can take over: none is reachable, or it is being sent a snapshot.</summary>
     NoTarget,
 
     Busy,
 
-    /// <summary>The target did not lead within an election timeout; the old leader leads on.</summary>
+    /// <summary>The target did not lead within an election timeout; the old leader remains in office.</summary>
     TimedOut,
 }

@@ -9,7 +9,7 @@ public enum RaftElectionObstacle
     /// <summary>It leads.</summary>
     Leads,
 
-    /// <summary>It hears a leader (Raft 5.2).</summary>
+    /// <summary>It has a live leader (Raft 5.2).</summary>
     LeaderAlive,
 
     /// <summary>
@@ -17,7 +17,7 @@ public enum RaftElectionObstacle
     /// </summary>
     TimerRunning,
 
-    /// <summary>It is no voter in the present configuration, nor in the last committed one (Raft 6).</summary>
+    /// <summary>It is a voter in neither the current configuration nor the last committed one (Raft 6).</summary>
     NotAVoter,
 
     /// <summary>It receives or restores a snapshot (Raft 7).</summary>

@@ -4,7 +4,7 @@ namespace AkkaRaft.Consensus;
 internal static class RoleChanges
 {
     /// <summary>
-    /// Raft 5.1, 5.2. The election timer runs on unless this node led: only a grant or a valid leader restarts it
+    /// Raft 5.1, 5.2. The election timer keeps running unless this node led: only a grant or a valid leader restarts it
     /// (B13).
     /// </summary>
     public static void BecomeFollower(NodeState node, Term term, string reason, Effects effects)
@@ -111,7 +111,7 @@ internal static class RoleChanges
         node.RestartElectionTimer();
     }
 
-    /// <summary>What one term's leader has said is not true of the next one.</summary>
+    /// <summary>What was learned from one term's leader does not hold for the next one.</summary>
     static void ForgetTermKnowledge(NodeState node)
     {
         node.Verified = LogIndex.Zero;
@@ -128,7 +128,7 @@ internal static class RoleChanges
             (_, RaftRole.Follower) => true,
             (RaftRole.Follower or RaftRole.PreCandidate or RaftRole.Candidate, RaftRole.PreCandidate) => true,
             (RaftRole.PreCandidate, RaftRole.Candidate) => true,
-            (RaftRole.Follower, RaftRole.Candidate) => true,   // when the leader hands over (thesis 3.10)
+            (RaftRole.Follower, RaftRole.Candidate) => true,   // in a leadership transfer (thesis 3.10)
             (RaftRole.Candidate, RaftRole.Leader) => true,
             _ => false,
         };

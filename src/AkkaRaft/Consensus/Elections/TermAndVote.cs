@@ -15,10 +15,10 @@ internal sealed class TermAndVote(Term term, NodeId? votedFor)
 
     public Term DurableTerm { get; private set; } = term;
 
-    /// <summary>Before, no message and no entry of this term may exist.</summary>
+    /// <summary>Until then, no message and no entry of this term may exist.</summary>
     public bool IsTermDurable => DurableTerm == Term;
 
-    /// <summary>Before, the vote must not be announced.</summary>
+    /// <summary>Until then, the vote must not be announced.</summary>
     public bool IsVoteDurable => IsTermDurable && _durableVote == VotedFor;
 
     public void Raise(Term term)

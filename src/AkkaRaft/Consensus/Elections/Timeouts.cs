@@ -7,8 +7,8 @@ internal static class Timeouts
         var (now, before) = (node.Now.Monotonic, node.LastTick);
         var late = IsLate(node);
         if (late) node.Pauses.Note(before, now);
-        // The process stood still (GC, VM): that silence was ours, not the leader's (B91). Several late ticks in a row
-        // are a slow machine, which must be able to stand too: their time counts in full.
+        // The process was paused (GC, VM), so the silence is not the leader's fault (B91). Several late ticks in a row
+        // mean a slow machine, which must be able to campaign too: their time counts in full.
         if (late && !node.LastTickWasLate) node.ElectionDeadline += now - Max(before, node.ElectionTimerStarted);
         node.LastTick = now;
         node.LastTickWasLate = late;
@@ -35,8 +35,8 @@ internal static class Timeouts
     }
 
     /// <summary>
-    /// A leader whose process stood still checks its quorum before it handles an input: answers that waited in the
-    /// mailbox would look new (B91).
+    /// After a process pause, a leader checks its quorum before it handles an input: replies that waited in the mailbox
+    /// would look fresh (B91).
     /// </summary>
     public static void OnInput(NodeState node, Effects effects)
     {
@@ -47,7 +47,7 @@ internal static class Timeouts
 
     static bool IsLate(NodeState node) => node.Now.Monotonic - node.LastTick > node.Options.PauseThreshold;
 
-    /// <summary>Silence counts up to here: what came later may wait in the mailbox behind a late tick (B91).</summary>
+    /// <summary>Silence counts up to here: later messages may wait in the mailbox behind a late tick (B91).</summary>
     static TimeSpan HeardAllUntil(NodeState node, TimeSpan lastTick) =>
         Min(node.Now.Monotonic, lastTick + node.Options.LongestTickInterval);
 
@@ -73,9 +73,8 @@ internal static class Timeouts
     }
 
     /// <summary>
-    /// A leader whose log journal stands still steps down: nothing that needs its disk would ever end, but its
-    /// heartbeats would prevent an election (B90). It does not stand again while the write hangs. Its term and vote are
-    /// durable already.
+    /// A leader whose log journal hangs steps down: no write would ever complete, but its heartbeats would prevent an
+    /// election (B90). It does not campaign while the write hangs. Its term and vote are durable already.
     /// </summary>
     static void CheckJournal(NodeState node, Effects effects)
     {

@@ -11,7 +11,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     /// <summary>A configuration must always fit into one message.</summary>
     public const int MaxMembers = 64;
 
-    /// <summary>So many removals are remembered, in 8 bytes each.</summary>
+    /// <summary>This many removals are remembered, in 8 bytes each.</summary>
     public const int MaxRemoved = 1024;
 
     const int BootstrapBits = 40;
@@ -65,14 +65,15 @@ internal sealed class Configuration : IEquatable<Configuration>
     public bool StaysJoint { get; init; }
 
     /// <summary>
-    /// The fence between histories: 0 since the founding, another number since a recovery without a majority, a restore
-    /// from a backup or a bootstrap by auto-join. Later configurations keep it; nodes with another mark are ignored.
+    /// The fencing epoch: 0 after a bootstrap from fixed members, and a new number after a forced recovery, a restore
+    /// from a backup or a bootstrap by auto-join. Later configurations keep it, and nodes with another epoch are
+    /// ignored.
     /// </summary>
     public ulong RecoveryEpoch { get; init; }
 
     /// <summary>
     /// From format 5 on: hashes of the storages that were members, oldest first. Auto-join does not add them again.
-    /// They decide no quorum, and are no part of equality.
+    /// They affect neither quorums nor equality.
     /// </summary>
     public ImmutableArray<ulong> Removed { get; init; } = [];
 
@@ -87,7 +88,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     /// <summary>
     /// Whether a history began with a recovery or a restore, and not with a bootstrap of either kind.
     /// </summary>
-    public static bool IsRecovery(ulong mark) => mark != 0 && mark >> BootstrapBits != BootstrapPrefix;
+    public static bool IsRecovery(ulong epoch) => epoch != 0 && epoch >> BootstrapBits != BootstrapPrefix;
 
     public bool IsVoter(NodeId node) => Quorum.Contains(node);
 
@@ -152,7 +153,7 @@ internal sealed class Configuration : IEquatable<Configuration>
         Members.Aggregate(HashCode.Combine(Voters.Length, Outgoing.Length),
             (hash, member) => HashCode.Combine(hash, member));
 
-    /// <summary>Tells different first configurations apart; never 0.</summary>
+    /// <summary>A checksum that distinguishes initial configurations; never 0.</summary>
     public uint Fingerprint => Math.Max(1, Crc32.HashToUInt32(Encoding.UTF8.GetBytes(ToString())));
 
     public override string ToString() =>

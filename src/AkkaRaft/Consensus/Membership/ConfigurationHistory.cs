@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Oldest first. The last one is in force as soon as it is appended (Raft 6); if its entry is cut off, the one before
-/// is in force again (B65).
+/// The configurations in the log, oldest first. The last one takes effect as soon as it is appended (Raft 6); if its
+/// entry is truncated, the previous one is in force again (B65).
 /// </summary>
 internal sealed class ConfigurationHistory
 {
@@ -12,14 +12,13 @@ internal sealed class ConfigurationHistory
     readonly bool _isInitialMember;
 
     /// <summary>
-    /// The <paramref name="first"/> one is where the log begins; the disk was <paramref name="founded"/> with the
-    /// other.
+    /// The log begins with <paramref name="first"/>; the storage was bootstrapped with <paramref name="initial"/>.
     /// </summary>
-    public ConfigurationHistory(LogIndex index, Configuration first, Configuration founded)
+    public ConfigurationHistory(LogIndex index, Configuration first, Configuration initial)
     {
         Add(index, first);
-        _isInitialMember = !founded.Members.IsEmpty;
-        foreach (var member in founded.Members) _initialMembers.Add(member.Id);
+        _isInitialMember = !initial.Members.IsEmpty;
+        foreach (var member in initial.Members) _initialMembers.Add(member.Id);
     }
 
     public Configuration Effective => _history[^1].Configuration;
@@ -47,7 +46,7 @@ internal sealed class ConfigurationHistory
     }
 
     /// <summary>
-    /// A node that catches up passes through old configurations, in which its name may stand for the storage that it
+    /// A node that catches up passes through old configurations, in which its id may denote the storage that it
     /// replaces. If that was the only voter, it would elect itself beside the real leader. A first configuration names
     /// no storages, and means the disks that began with it.
     /// </summary>
@@ -56,14 +55,16 @@ internal sealed class ConfigurationHistory
             ? named == storage
             : _isInitialMember || configuration.Members.Any(member => member.Storage is not null)));
 
-    /// <summary>Keeps the newest configuration at or below <paramref name="index"/>: a cut may bring it back.</summary>
+    /// <summary>
+    /// Keeps the newest configuration at or below <paramref name="index"/>: a truncation may bring it back.
+    /// </summary>
     public void CompactTo(LogIndex index)
     {
         var first = _history.FindLastIndex(h => h.Index <= index);
         if (first > 0) _history.RemoveRange(0, first);
     }
 
-    /// <summary>The log begins anew after a snapshot with this configuration (B57).</summary>
+    /// <summary>The log restarts after a snapshot with this configuration (B57).</summary>
     public void Restart(LogIndex index, Configuration first)
     {
         _history.Clear();

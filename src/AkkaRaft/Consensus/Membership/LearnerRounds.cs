@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// When a learner has caught up (thesis 4.2.1): a round, up to where the log ended when it began, took at most the
-/// shortest election timeout. As a voter it would hold up no node.
+/// Decides when a learner has caught up (thesis 4.2.1). A round replicates the log up to where it ended when the round
+/// began. If that takes at most the minimum election timeout, the learner would not delay commits as a voter.
 /// </summary>
 internal sealed class LearnerRounds
 {
@@ -17,7 +17,7 @@ internal sealed class LearnerRounds
         {
             if (learner is not { PromoteWhenCaughtUp: true, Id: var id } || !MemberStorages.IsKnown(node, learner))
                 continue;
-            // A leader that is a learner for a while lacks nothing.
+            // A leader that is temporarily a learner has the entire log.
             if (id == node.Self || leader.Learners.Look(node, leader.Peers[id])) return id;
         }
 
@@ -35,7 +35,7 @@ internal sealed class LearnerRounds
     public static bool IsClose(NodeState node, Progress peer) =>
         peer is { State: ProgressState.Replicate } && node.Log.Last.Index - peer.Match <= node.Options.MaxAppendEntries;
 
-    /// <returns>Whether the last round was short, and the learner is still there and close.</returns>
+    /// <returns>Whether the last round was short, and the learner is still reachable and close.</returns>
     bool Look(NodeState node, Progress peer)
     {
         var now = node.Now.Monotonic;

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// After a majority is lost for good, which no rule of Raft repairs, an operator makes one survivor the only voter.
-/// What only the lost nodes had is gone; what the survivor has counts, committed or not. So the new configuration has a
-/// mark that keeps out all nodes of the time before.
+/// Forced recovery. After the permanent loss of a majority, which Raft cannot repair, an operator makes one survivor
+/// the only voter. Entries that only the lost nodes had are gone, and all of the survivor's entries count as committed.
+/// So the new configuration has a recovery epoch that fences out the nodes of the old history.
 /// </summary>
 internal static class ManualRecovery
 {
@@ -15,10 +15,10 @@ internal static class ManualRecovery
     /// learners that vote when they have caught up.
     /// </summary>
     /// <exception cref="ArgumentException">The survivor is not among them, or one of them is no member.</exception>
-    public static ConfigurationEntry Plan(NodeState state, IReadOnlyCollection<NodeId> survivors, ulong mark,
+    public static ConfigurationEntry Plan(NodeState state, IReadOnlyCollection<NodeId> survivors, ulong epoch,
         DateTimeOffset now)
     {
-        Invariant.Holds(mark != 0 && mark != state.Configuration.RecoveryEpoch && state.Storage is not null);
+        Invariant.Holds(epoch != 0 && epoch != state.Configuration.RecoveryEpoch && state.Storage is not null);
         if (!survivors.Contains(state.Self))
             throw new ArgumentException($"Node {state.Self}, whose data this is, is not among the survivors "
                 + $"({string.Join(", ", survivors)}). Nothing was changed. Name it too.", nameof(survivors));
@@ -46,7 +46,7 @@ internal static class ManualRecovery
             stamp = state.Log[last.Index].Time;
         var term = new Term(state.Term.Value + TermsAhead);
         return new ConfigurationEntry(new EntryId(last.Index.Next, term), stamp,
-            new Configuration([self], others) { RecoveryEpoch = mark, Removed = state.Configuration.Removed })
+            new Configuration([self], others) { RecoveryEpoch = epoch, Removed = state.Configuration.Removed })
             { Moment = state.LastMoment };
     }
 }

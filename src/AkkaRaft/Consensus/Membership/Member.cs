@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The <c>host:port</c> is letter for letter that of Akka.Remote (public-hostname, public-port).</summary>
+/// <summary>The <c>host:port</c> is exactly that of Akka.Remote (public-hostname, public-port).</summary>
 internal sealed record Member(NodeId Id, string Address)
 {
     /// <summary>

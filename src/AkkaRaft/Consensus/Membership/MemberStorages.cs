@@ -17,15 +17,16 @@ internal static class MemberStorages
     }
 
     /// <summary>
-    /// A founder with other storage than before neither votes for this node nor gets its vote: a leader not heard here
-    /// yet may have committed what the first storage acknowledged (B71).
+    /// An initial member whose storage has changed neither votes for this node nor gets its vote: a leader that this
+    /// node has not seen yet may have committed what the first storage acknowledged (B71).
     /// </summary>
     public static bool IsOfAnother(NodeState node, RaftMessage message) =>
         message.FromStorage is { } storage && IsBootstrapping(node)
         && node.MetInitialMembers.TryGetValue(message.From, out var met) && met != storage;
 
     /// <summary>
-    /// The first configuration, founded or restored, is in force: the first leader names at least its own storage.
+    /// The initial configuration, bootstrapped or restored, is in force: the first leader names at least its own
+    /// storage.
     /// </summary>
     public static bool IsBootstrapping(NodeState node) =>
         !node.Configuration.Members.IsEmpty && node.Configuration.Members.All(member => member.Storage is null);
@@ -62,8 +63,8 @@ internal static class MemberStorages
 
     /// <summary>
     /// The no-op, and in the same write the storages that the log lacks. They change no quorum, so they need not wait
-    /// for the no-op: the founders are bound before anything is committed. After a bootstrap by auto-join no other node
-    /// has the configuration at all.
+    /// for the no-op: the initial members are bound before anything is committed. After a bootstrap by auto-join no
+    /// other node has the configuration at all.
     /// </summary>
     public static IReadOnlyList<LogEntry> FirstEntries(NodeState node, NoOpEntry noOp)
     {
@@ -84,9 +85,9 @@ internal static class MemberStorages
             : 1;
 
     /// <summary>
-    /// A voter without a log may have lost it. It votes for a candidate whose log names this very storage; a founder
-    /// also for one without a log, as when a cluster begins. Any other candidate may lack what the lost log
-    /// acknowledged (B71). A node that waits to be added is no founder.
+    /// A voter without a log may have lost it. It votes for a candidate whose log names this very storage; an initial
+    /// member also for one without a log, as when a cluster begins. Any other candidate may lack what the lost log
+    /// acknowledged (B71). A node that waits to be added is not an initial member.
     /// </summary>
     public static bool MayVote(NodeState node, VoteRequest request) =>
         node.Storage is null || node.Log.Last != EntryId.Zero || request.VoterStorage == node.Storage

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The leader's half (Raft 6, thesis 4): one change at a time, each an entry. If more than one voter changes, a joint
-/// configuration stands between, so that two majorities never decide side by side.
+/// Membership changes at the leader (Raft 6, thesis 4): one change at a time, each an entry. If more than one voter
+/// changes, a joint configuration comes in between, so that two majorities never decide side by side.
 /// </summary>
 internal static class Membership
 {
@@ -39,7 +39,7 @@ internal static class Membership
 
         EndRequest(node, leader, effects);
         // A configuration that is still joint here is meant to stay: nobody is promoted, but a leader without a vote
-        // hands over.
+        // transfers leadership.
         var isJoint = node.Configuration.IsJoint;
         if (!isJoint && LearnerRounds.CaughtUp(node, leader) is { } learner)
             Append(node, Promote(node.Configuration, learner), effects);
@@ -68,15 +68,15 @@ internal static class Membership
         if (leader.Change is not null) return (MembershipOutcome.Busy, "another change is in progress");
         if (leader.Transfer is { } transfer)
             return (MembershipOutcome.Busy, $"leadership is being handed over to node {transfer.Target}");
-        // Before, a leader cannot know whether the configuration before its newest one was ever agreed on (Ongaro 2015;
-        // B63).
+        // Until then, a leader cannot know whether the configuration before its newest one was ever agreed on (Ongaro
+        // 2015; B63).
         if (node.CommitIndex < leader.FirstIndex)
             return (MembershipOutcome.Busy,
                 $"node {node.Self} has not committed an entry of its own term {node.Term} yet");
         var (index, current) = (node.Configurations.EffectiveIndex, node.Configuration);
         if (index > node.CommitIndex)
             return (MembershipOutcome.Busy, $"the change of index {index} is not committed yet");
-        // Before the index is compared: a client that asks again learns that the change is done.
+        // Before the index is compared: a client that retries learns that the change is done.
         if (!current.IsJoint && IsTarget(current, request)) return (MembershipOutcome.Unchanged, "");
         if (request.Expected is { } expected && expected != index)
             return (MembershipOutcome.Conflict,
@@ -117,7 +117,7 @@ internal static class Membership
 
         var missing = target.Voters.Where(voter => WhyNotReady(node, leader, voter.Id) is not null).ToList();
         if (target.Quorum.Holds(voter => missing.TrueForAll(other => other.Id != voter))) return default;
-        // A new leader does not know yet which voters are there.
+        // A new leader does not know yet which voters are reachable.
         if (missing.Exists(voter => leader.Peers.GetValueOrDefault(voter.Id) is { Leaves: null,
             HasAnswered: false } peer && node.Now.Monotonic - peer.LastContact <= node.Options.ElectionTimeoutMax))
             return (MembershipOutcome.Busy,
@@ -209,15 +209,15 @@ internal enum MembershipOutcome
 
     NotLeader,
 
-    /// <summary>Another change, a transfer or a new leader's first entry is under way.</summary>
+    /// <summary>Another change, a transfer or a new leader's first entry is in progress.</summary>
     Busy,
 
     /// <summary>Another configuration is in force than the request expects.</summary>
     Conflict,
 
-    /// <summary>The configuration would be no good.</summary>
+    /// <summary>The configuration is invalid, or would lose the quorum.</summary>
     Refused,
 
-    /// <summary>The leader was deposed: the change may still come, or not.</summary>
+    /// <summary>The leader was deposed: the change may or may not take effect.</summary>
     Interrupted,
 }

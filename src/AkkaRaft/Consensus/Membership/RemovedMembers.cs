@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A leader that loses its vote leads until that is committed and known, then hands over and follows (thesis 4.2.2;
-/// B69). A removed peer is sent entries until it knows that, for a bounded time (B70); later it is told when it asks
-/// for votes (B23).
+/// A leader that loses its vote leads until that is committed and known, then transfers leadership and steps down
+/// (thesis 4.2.2; B69). A removed peer is sent entries until it knows that, for a bounded time (B70); later it is told
+/// when it asks for votes (B23).
 /// </summary>
 internal static class RemovedMembers
 {
@@ -51,7 +51,7 @@ internal static class RemovedMembers
         }
     }
 
-    /// <summary>A removed peer is forgotten when it knows of its removal, or has had its time.</summary>
+    /// <summary>A removed peer is forgotten when it knows of its removal, or after a timeout.</summary>
     public static void OnTick(NodeState node, LeaderState leader, Effects effects)
     {
         if (leader.Peers.Values.All(peer => peer.Leaves is null)) return;
@@ -73,9 +73,9 @@ internal static class RemovedMembers
     }
 
     /// <summary>
-    /// Whether the candidate is surely no member: the committed configuration here lacks it, and its log cannot have a
-    /// newer one, since it ends within what is committed here, or in a term before that configuration. If it has been
-    /// added again, a leader will contact it.
+    /// Whether the candidate is certainly not a member: the committed configuration here lacks it, and its log cannot
+    /// have a newer one, since it ends within what is committed here, or in a term before that configuration. If it has
+    /// been added again, a leader will contact it.
     /// </summary>
     public static bool IsRemoved(NodeState node, VoteRequest request)
     {
@@ -87,8 +87,8 @@ internal static class RemovedMembers
 }
 
 /// <summary>
-/// A leader without a vote stops leading when the <paramref name="round"/> has told the others and one has taken over,
-/// or at the <paramref name="deadline"/>.
+/// A leader without a vote stops leading when the <paramref name="round"/> has informed the others and one has taken
+/// over, or at the <paramref name="deadline"/>.
 /// </summary>
 internal sealed class PendingRetirement(long round, TimeSpan deadline)
 {

@@ -21,7 +21,7 @@ internal static class FollowerReads
 
     /// <summary>
     /// The leader's commit index is from after the request left. So it holds for every read that came before, and a
-    /// late or second answer harms nothing (B76).
+    /// late or duplicate reply is harmless (B76).
     /// </summary>
     public static void OnReply(NodeState node, ReadIndexReply reply, Effects effects)
     {

@@ -17,7 +17,8 @@ internal sealed class LeaderLease
 
     public void Sent(long round, TimeSpan now)
     {
-        // Rounds within one grain count from the first, which is never too late: this bounds the queue.
+        // Rounds within one grain share the first one's send time, which only shortens the lease. This bounds the
+        // queue.
         if (_newest is { } newest && now - newest < Grain) return;
         _sent.Enqueue((round, now));
         _newest = now;
@@ -35,7 +36,7 @@ internal sealed class LeaderLease
 
     public bool Holds(TimeSpan now, TimeSpan duration) => !IsGivenUp && _since is { } since && now - since < duration;
 
-    /// <summary>Another majority counts from now on: only later rounds say anything of it.</summary>
+    /// <summary>The quorum has changed, so only later rounds can establish a lease.</summary>
     public void Restart()
     {
         _sent.Clear();
@@ -44,8 +45,8 @@ internal sealed class LeaderLease
     }
 
     /// <summary>
-    /// Another node may be elected while this leader lives. For good: a TimeoutNow may arrive long after its transfer
-    /// was given up (B79).
+    /// Another node may be elected while this leader is alive. This is permanent: a TimeoutNow may arrive long after
+    /// its transfer was abandoned (B79).
     /// </summary>
     public void GiveUp() => IsGivenUp = true;
 }

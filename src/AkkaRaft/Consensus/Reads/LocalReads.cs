@@ -49,7 +49,9 @@ internal static class LocalReads
         return read.MaxStaleness is not { } most || (FreshAt(node) is { } at && node.Now.Monotonic - at <= most);
     }
 
-    /// <summary>The newest moment of which this node has applied all that a leader knew to be committed.</summary>
+    /// <summary>
+    /// The latest time at which a leader's commit index was no higher than this node's applied index.
+    /// </summary>
     public static TimeSpan? FreshAt(NodeState node)
     {
         // A leader's state is as new as the last moment when a majority surely followed it.
@@ -59,7 +61,7 @@ internal static class LocalReads
         return node.Freshness.At;
     }
 
-    // Answers may have waited while the process stood still, and another node may lead by now (B91).
+    // Replies may have waited during a process pause, and another node may lead by now (B91).
     static TimeSpan MajorityFollowed(NodeState node, LeaderState leader)
     {
         var now = node.Now.Monotonic;

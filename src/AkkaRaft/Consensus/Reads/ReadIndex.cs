@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Linearizable reads, the leader's half (thesis 6.4). A read may be answered once (1) the leader knows what is
-/// committed, (2) a majority has confirmed, after the read came, that it still leads, and (3) the state machine that
-/// answers has applied what was committed when the read came.
+/// Linearizable reads at the leader (thesis 6.4). A read may be answered once (1) the leader knows what is committed,
+/// (2) a majority has confirmed, after the read came, that it still leads, and (3) the state machine that answers has
+/// applied what was committed when the read came.
 /// </summary>
 internal static class ReadIndex
 {
@@ -32,7 +32,7 @@ internal static class ReadIndex
 
     public static void OnRequest(NodeState node, ReadIndexRequest request, Effects effects)
     {
-        // Only the leader of the asker's term can answer; the asker tries again, and limits its reads itself.
+        // Only the leader of the asker's term can answer; the asker retries, and limits its reads itself.
         if (node.Leadership is not { } leader || request.Term != node.Term) return;
         if (request.ByLease && HasLease(node, leader))
             Answer(node, request.From, request.Request, node.CommitIndex, effects);
@@ -48,7 +48,9 @@ internal static class ReadIndex
         BeginRound(node, effects);
     }
 
-    /// <summary>A majority may have answered: its rounds' reads go on, and the lease grows (thesis 6.4.1).</summary>
+    /// <summary>
+    /// A majority may have answered: the reads of its rounds proceed, and the lease is extended (thesis 6.4.1).
+    /// </summary>
     public static void AnswerConfirmed(NodeState node, Effects effects)
     {
         var leader = node.Leadership!;
@@ -93,8 +95,8 @@ internal static class ReadIndex
 
     /// <summary>
     /// Whether no other node can have led and committed by now. Judged by the time of this very step: the lease may
-    /// have run out while the process stood still (B91). A leader without a vote has none: an only voter that restarts
-    /// stands at once, since it has promised nothing (<see cref="NodeState.IsOnlyVoter"/>).
+    /// have expired during a process pause (B91). A leader without a vote has none: an only voter that restarts
+    /// campaigns at once, since it has promised nothing (<see cref="NodeState.IsOnlyVoter"/>).
     /// </summary>
     static bool HasLease(NodeState node, LeaderState leader) =>
         node.Options.LeaseReads && node.Quorum.Contains(node.Self) && node.CommitIndex >= leader.FirstIndex

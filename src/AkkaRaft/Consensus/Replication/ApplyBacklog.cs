@@ -2,7 +2,7 @@ namespace AkkaRaft.Consensus;
 
 /// <summary>
 /// The bytes of the entries that a follower has received and not yet applied. They are in memory and cannot be
-/// compacted, so a follower whose state machine lags must push back on its leader.
+/// compacted, so a follower whose state machine lags must apply backpressure to its leader.
 /// </summary>
 internal sealed class ApplyBacklog
 {

@@ -17,10 +17,10 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
 
     public int Count => _slots.Count;
 
-    public LogEntry this[int place] =>
-        _slots[place] is PackedCommands packed ? packed.At(_first + place) : _slots[place];
+    public LogEntry this[int slot] =>
+        _slots[slot] is PackedCommands packed ? packed.At(_first + slot) : _slots[slot];
 
-    /// <summary>A copy of some of the entries; what is packed stays so.</summary>
+    /// <summary>A copy of some of the entries; packed entries stay packed.</summary>
     public static EntryList Of(IReadOnlyList<LogEntry> entries, Range range)
     {
         var (from, count) = range.GetOffsetAndLength(entries.Count);
@@ -34,7 +34,7 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
         return copy;
     }
 
-    public bool IsPacked(int place) => _slots[place] is PackedCommands;
+    public bool IsPacked(int slot) => _slots[slot] is PackedCommands;
 
     public void Add(LogEntry entry)
     {
@@ -58,10 +58,10 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
         bool IsNew((int, string) kind) => kind != lastKind && kinds.Add((lastKind = kind).Value);
     }
 
-    public void RemoveRange(int place, int count)
+    public void RemoveRange(int slot, int count)
     {
-        _slots.RemoveRange(place, count);
-        if (place == 0) _first += count;
+        _slots.RemoveRange(slot, count);
+        if (slot == 0) _first += count;
     }
 
     public void Clear() => _slots.Clear();
@@ -72,16 +72,16 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
     /// </summary>
     public IEnumerable<LogEntry> Landmarks()
     {
-        for (var place = 0; place < _slots.Count; place++)
+        for (var slot = 0; slot < _slots.Count; slot++)
         {
             // The landmarks of an event that began before this list may be gone.
-            if (_slots[place] is not PackedCommands packed || packed.Index.Value < _first) yield return this[place];
+            if (_slots[slot] is not PackedCommands packed || packed.Index.Value < _first) yield return this[slot];
         }
     }
 
     public IEnumerator<LogEntry> GetEnumerator()
     {
-        for (var place = 0; place < _slots.Count; place++) yield return this[place];
+        for (var slot = 0; slot < _slots.Count; slot++) yield return this[slot];
     }
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Follower's half of log replication (Raft 5.3).</summary>
+/// <summary>The follower's side of log replication (Raft 5.3).</summary>
 internal static class FollowerReplication
 {
     public static void OnAppendEntries(NodeState node, AppendEntries request, Effects effects)
@@ -30,7 +30,7 @@ internal static class FollowerReplication
         }
 
         var appended = node.Log.AppendAfter(request.Previous, request.Entries, node.CommitIndex);
-        // A leader never takes back what it sent (Raft 5.3).
+        // A leader never overwrites what it has sent (Raft 5.3).
         Invariant.Holds(appended is null || appended.Previous.Index >= node.Verified);
         node.Verified = LogIndex.Max(node.Verified, request.LastIndex);
         node.LeaderCommit = LogIndex.Max(node.LeaderCommit, request.CommitIndex);
@@ -58,7 +58,10 @@ internal static class FollowerReplication
             Acknowledge(node, effects);
     }
 
-    /// <summary>What is taken counts as the leader's log: no leader sends gaps, or entries of later terms.</summary>
+    /// <summary>
+    /// Accepted entries are taken for the leader's log, so validate them: no leader sends gaps, or entries of later
+    /// terms.
+    /// </summary>
     static void CheckForm(AppendEntries request)
     {
         for (var i = 0; i < request.Entries.Count; i++)
@@ -79,8 +82,8 @@ internal static class FollowerReplication
 
     public static void NoteContact(NodeState node, TimeSpan at)
     {
-        // The leader's lease counts from before this came, so the promise may count from here. Silence since then is
-        // the leader's, not our disk's.
+        // The leader's lease began before this message arrived, so the promise may begin at its arrival. The election
+        // timer also starts there, however long the message then waited for our disk.
         node.LeaderContact = at;
         node.Promise(at);
         node.FruitlessCampaigns = 0;
@@ -96,7 +99,8 @@ internal static class FollowerReplication
         SnapshotReceiving.OnCommitted(node, effects);
     }
 
-    // Never stored: after a cut or a new term it would speak for other entries (B34, B37, B38).
+    // Computed when it is sent, never stored: after a truncation or a new term it would acknowledge other entries (B34,
+    // B37, B38).
     static void Acknowledge(NodeState node, Effects effects) =>
         effects.Send(node.Leader!.Value, Signed(node, AppendEntriesReply.Accepted(
             node.Self, node.Term, node.LastRound, LogIndex.Min(node.Verified, node.Log.Durable),

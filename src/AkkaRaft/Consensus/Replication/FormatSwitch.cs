@@ -1,12 +1,12 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The leader goes over to a newer format when every member reads it: an older release reads none of the entries behind
-/// that, so no member may be left behind.
+/// The leader switches to a newer format only when every member reads it, because an older release cannot read any
+/// entry after the switch.
 /// </summary>
 internal static class FormatSwitch
 {
-    /// <summary>Each node says what it reads at least once after each start.</summary>
+    /// <summary>Each node reports its highest readable format at least once after each start.</summary>
     public static void OnTold(NodeState node, ReadsFormat told, Effects effects)
     {
         node.FormatsRead[told.Node] = told.Newest;
@@ -37,7 +37,7 @@ internal static class FormatSwitch
             Origin = format >= Formats.Tables ? OriginOf(node) : 0,
         };
 
-    // A restore has another cluster id, and a forced recovery another mark. Both, and a start that accepts lost rows,
+    // A restore has another cluster id, and a forced recovery another epoch. Both, and a start that accepts lost rows,
     // also skip a million terms. Half as many elections would only hold the timers and messages without need.
     static ulong OriginOf(NodeState node) => node.Options.ClusterHash
         ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
@@ -45,7 +45,7 @@ internal static class FormatSwitch
 
     /// <summary>
     /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one that
-    /// all members that have spoken read, from format 5 on. No data can be rolled back yet, and a late member of an
+    /// all members that have reported read, from format 5 on. No data can be rolled back yet, and a late member of an
     /// older release refuses the entries by name.
     /// </summary>
     public static int OfFirstEntry(NodeState node) =>
@@ -55,7 +55,7 @@ internal static class FormatSwitch
             ? shared
             : node.LastMoment.Format;
 
-    /// <summary>Whether all members read a newer format, so that the switch only waits to hear them.</summary>
+    /// <summary>Whether all members read a newer format, so that the switch only waits for contact with them.</summary>
     public static bool IsPending(NodeState node) => node.LastMoment.Format < node.Options.MaxFormat
         && node.Configuration.Members.All(member => member.Id == node.Self
             || node.FormatsRead.GetValueOrDefault(member.Id, Formats.First) > node.LastMoment.Format);
@@ -78,7 +78,7 @@ internal static class FormatSwitch
         return waiting.Count == 0 ? null : $"format {next} waits for {string.Join(", ", waiting)}";
     }
 
-    // A member that is away may come back as an older release.
+    // An unreachable member may come back as an older release.
     static bool IsThereAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>
         node.FormatsRead.GetValueOrDefault(member, Formats.First) >= format
         && leader.Peers.GetValueOrDefault(member) is { Leaves: null, HasAnswered: true } peer

@@ -18,7 +18,7 @@ internal sealed class Inflights(int maxAppends, int maxBytes)
         _bytes += bytes;
     }
 
-    /// <summary>Acknowledgements are cumulative: the next one makes good a lost one (B48).</summary>
+    /// <summary>Acknowledgements are cumulative: the next one covers a lost one (B48).</summary>
     public void FreeUpTo(LogIndex acknowledged)
     {
         while (_appends.TryPeek(out var oldest) && oldest.Last <= acknowledged)

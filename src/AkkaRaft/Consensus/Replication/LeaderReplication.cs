@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Leader's half of log replication (Raft 5.3).</summary>
+/// <summary>The leader's side of log replication (Raft 5.3).</summary>
 internal static class LeaderReplication
 {
     /// <summary>The leader's journal and the peers get new entries at the same time (thesis 10.2.1).</summary>
@@ -46,12 +46,12 @@ internal static class LeaderReplication
         }
     }
 
-    /// <summary>The heartbeat of every interval goes to all peers (Raft 5.2) that do not rest.</summary>
+    /// <summary>The periodic heartbeat (Raft 5.2), to all peers that are not quiescent.</summary>
     public static void SendHeartbeats(NodeState node, Effects effects)
     {
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
-        // Pulses stand for the heartbeats of a group that rests, but for those who are away: no majority answers such a
-        // round.
+        // A quiescent group uses coalesced heartbeats, so only unreachable peers get one here. They are a minority, so
+        // such a round confirms nothing.
         if (node.Quiescence.IsQuiescent) BeginRound(node, peer => Quiescence.IsAway(node, peer), effects, isForLease: false);
         else BeginRound(node, _ => true, effects);
     }
@@ -72,8 +72,8 @@ internal static class LeaderReplication
         var clock = GroupClock.Next(node).Clock;
         foreach (var peer in leader.Peers.Values.Where(takesPart))
         {
-            // A compacted entry cannot be named. The place before the first entry matches everywhere, so a peer that
-            // lacks entries would never say so: it gets a snapshot.
+            // A compacted entry has no id to send. Index 0 matches every log, so a peer that lacks entries would never
+            // reject it: it gets a snapshot instead.
             if (!node.Log.TryGetId(peer.Next.Previous, out var previous))
             {
                 if (peer.State != ProgressState.Snapshot && peer.Leaves is null)

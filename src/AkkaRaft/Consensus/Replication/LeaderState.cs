@@ -28,7 +28,7 @@ internal sealed class LeaderState
 
     public long UnsettledBytes { get; private set; }
 
-    /// <summary>While writes are under way: since when the leader's journal has confirmed none.</summary>
+    /// <summary>While writes are in flight: since when the leader's journal has confirmed none.</summary>
     public TimeSpan LastWriteProgress { get; set; }
 
     /// <summary>Since when there are uncommitted entries. No rule reads it.</summary>
@@ -68,7 +68,10 @@ internal sealed class LeaderState
         foreach (var entry in entries) UnsettledBytes += entry.Size;
     }
 
-    /// <summary>Entries that wait for the leader's own disk are in memory, even if a majority has them.</summary>
+    /// <summary>
+    /// Releases the proposal budget of entries that are applied and durable here. Entries that wait for the leader's
+    /// own disk still occupy memory, even if a majority has them.
+    /// </summary>
     public void Settle(NodeState node)
     {
         var upTo = LogIndex.Min(node.Applied, node.Log.Durable);
@@ -79,7 +82,7 @@ internal sealed class LeaderState
 
     /// <summary>
     /// Call this before a TimeoutNow leaves: another node may then be elected while this leader is alive (thesis 3.10).
-    /// There is no new lease in this leadership, even if the transfer is given up (B79).
+    /// There is no new lease in this leadership, even if the transfer is abandoned (B79).
     /// </summary>
     public void DropLease() => Lease.GiveUp();
 }

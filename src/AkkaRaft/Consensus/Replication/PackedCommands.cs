@@ -2,7 +2,7 @@ namespace AkkaRaft.Consensus;
 
 /// <summary>
 /// The entries of one stored event as bytes, which were decoded once without an error. In an <see cref="EntryList"/> it
-/// stands in for each of its commands, and it never leaves that list.
+/// is the placeholder for each of its commands, and it never leaves that list.
 /// </summary>
 /// <param name="Id">Of the event's first entry.</param>
 /// <param name="Bytes">Of each entry.</param>

@@ -2,7 +2,7 @@ namespace AkkaRaft.Consensus;
 
 internal enum ProgressState
 {
-    /// <summary>The leader searches where the logs part, with one append at a time.</summary>
+    /// <summary>The leader searches for the last common entry, with one append at a time.</summary>
     Probe,
 
     /// <summary>The leader sends one append after the other without waiting for answers.</summary>
@@ -13,8 +13,8 @@ internal enum ProgressState
 }
 
 /// <summary>
-/// What a leader knows of one peer in one term (Raft figure 2). Messages come late, twice or never, so only
-/// <see cref="Next"/> ever goes back, and never to or below <see cref="Match"/> (B35), unless the peer reports a loss.
+/// What a leader knows of one peer in one term (Raft figure 2). Messages may be delayed, duplicated or lost, so only
+/// <see cref="Next"/> ever decreases, and never to or below <see cref="Match"/> (B35), unless the peer reports a loss.
 /// </summary>
 internal sealed class Progress
 {
@@ -40,7 +40,7 @@ internal sealed class Progress
     /// <summary>The peer's last answer; before the first, when this leadership or its membership began.</summary>
     public TimeSpan LastContact { get; private set; }
 
-    /// <summary>When a resting leader heard anything else of it.</summary>
+    /// <summary>When a quiescent leader last got any other message from it.</summary>
     public TimeSpan SpokeAt { get; set; }
 
     /// <summary>The last moment at which the peer surely followed this leader.</summary>
@@ -96,7 +96,7 @@ internal sealed class Progress
 
     public void Heard(TimeSpan now) => (LastContact, HasAnswered) = (now, true);
 
-    /// <summary>Its process was heard, and says that the peer rests.</summary>
+    /// <summary>A coalesced heartbeat reports the peer as quiescent.</summary>
     public void HeardBy(TimeSpan at)
     {
         if (at > LastContact) LastContact = at;
@@ -165,7 +165,7 @@ internal sealed class Progress
     /// <summary>
     /// The peer lacks <paramref name="rejected"/>; the logs agree nowhere above <paramref name="hint"/>.
     /// </summary>
-    /// <returns>False for an answer that later ones have overtaken.</returns>
+    /// <returns>False for a stale reply.</returns>
     public bool Rejected(LogIndex rejected, LogIndex hint)
     {
         if (rejected <= Match) return false;
@@ -186,7 +186,7 @@ internal sealed class Progress
     /// </summary>
     public bool FollowsSnapshot { get; private set; }
 
-    /// <summary>The peer has caught up, or has had its time.</summary>
+    /// <summary>The peer has caught up, or has taken too long: the log is no longer retained for it.</summary>
     public void FollowsAsOthers() => FollowsSnapshot = false;
 
     /// <summary>Without a <paramref name="transfer"/> it waits for one.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Only a leader takes commands (Raft 5.3), and no more than may wait at one time.</summary>
+/// <summary>Appends proposals at the leader (Raft 5.3), up to the limits on pending entries and bytes.</summary>
 internal static class Proposals
 {
     public static void OnPropose(NodeState node, Propose propose, Effects effects)
@@ -23,8 +23,8 @@ internal static class Proposals
         var entries = new List<LogEntry>(propose.Proposals.Count);
         var (time, moment) = (Stamp(node), GroupClock.Next(node));
         var next = node.Log.Last.Index.Next;
-        // Entries count until they are applied and durable here: so a slow state machine or own disk pushes back too,
-        // and memory stays bounded.
+        // Entries count until they are applied and durable here: so a slow state machine or local disk also causes
+        // backpressure, and memory stays bounded.
         var waiting = next.Previous - LogIndex.Max(leader.Settled, leader.FirstIndex);
         var bytes = leader.UnsettledBytes;
         foreach (var proposal in propose.Proposals)
@@ -68,7 +68,7 @@ internal static class Proposals
 
     static LogIndex DrawName(NodeState node) => new(LowestDrawnName.Value | (long)(node.Random.Next() >> 9));
 
-    /// <summary>The leader's wall clock in whole milliseconds; it never falls along the log (B84).</summary>
+    /// <summary>The leader's wall clock in whole milliseconds; it never decreases along the log (B84).</summary>
     public static DateTimeOffset Stamp(NodeState node)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(node.Now.Utc.ToUnixTimeMilliseconds());

@@ -1,26 +1,29 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A group without work rests: its nodes send each other nothing. Instead their processes tell each other which nodes
-/// rest, in one message for all groups, and that counts as a heartbeat, or as the answer to one. A leader says first
-/// that it rests; then its followers do; and each that has work says so no more, which wakes the others.
+/// An idle group becomes quiescent: its nodes send each other nothing. Instead each process sends one coalesced
+/// heartbeat for all its groups, which lists its quiescent nodes and counts as their heartbeat or heartbeat reply. The
+/// leader announces quiescence first, then its followers. A node that has work stops announcing it, which wakes the
+/// others.
 /// </summary>
 internal static class Quiescence
 {
-    /// <summary>What others' processes last said; before each step of a resting node, which has few ticks.</summary>
+    /// <summary>
+    /// Takes the latest coalesced heartbeats. Runs before each step of a quiescent node, which gets few ticks.
+    /// </summary>
     public static void OnHeartbeats(NodeState node, HeartbeatsHeard heard)
     {
-        var rest = node.Quiescence;
-        if (rest.IsQuiescent && heard.RanUntil > node.LastTick) node.LastTick = heard.RanUntil;
-        rest.Heartbeats = heard.Peers;
+        var state = node.Quiescence;
+        if (state.IsQuiescent && heard.RanUntil > node.LastTick) node.LastTick = heard.RanUntil;
+        state.Heartbeats = heard.Peers;
         foreach (var heartbeat in heard.Peers)
         {
-            if (node.Leadership is { } leader) OnFollower(rest, leader, heartbeat);
+            if (node.Leadership is { } leader) OnFollower(state, leader, heartbeat);
             else if (node.Leader == heartbeat.Node && IsIdle(node)) OnLeader(node, heartbeat);
         }
     }
 
-    /// <summary>A peer that was away has to hear from its leader.</summary>
+    /// <summary>A peer that was unreachable is back, and needs heartbeats from its leader.</summary>
     public static void OnSpoke(NodeState node, NodeId from)
     {
         if (node.Leadership is { } leader && leader.Peers.TryGetValue(from, out var peer))
@@ -31,36 +34,38 @@ internal static class Quiescence
     public static void Settle(NodeState node)
     {
         if (node.Options.QuiesceAfter is not { } after) return;
-        var rest = node.Quiescence;
+        var state = node.Quiescence;
         var isIdle = IsIdle(node);
         if (node.Leadership is { } leader)
         {
-            // Who answers a later round knows that all is committed.
-            if (!isIdle) (rest.BusyAt, rest.QuietFrom) = (node.Now.Monotonic, leader.Round + 1);
-            rest.TellsOthers = isIdle && node.Now.Monotonic - rest.BusyAt >= after && MayQuiesce(node, leader);
-            rest.IsQuiescent = rest.TellsOthers
+            // A peer that answers a later round knows that the entire log is committed.
+            if (!isIdle) (state.BusyAt, state.QuietFrom) = (node.Now.Monotonic, leader.Round + 1);
+            state.TellsOthers = isIdle && node.Now.Monotonic - state.BusyAt >= after && MayQuiesce(node, leader);
+            state.IsQuiescent = state.TellsOthers
                 && leader.Peers.Values.All(peer => IsAway(node, peer) || Rests(node, peer.Node));
         }
         else
         {
-            rest.TellsOthers = rest.IsQuiescent = isIdle && node.Role == RaftRole.Follower
+            state.TellsOthers = state.IsQuiescent = isIdle && node.Role == RaftRole.Follower
                 && node.Leader is { } known && Rests(node, known);
         }
     }
 
-    /// <summary>Whether it matters to this node what the others' processes say.</summary>
+    /// <summary>Whether this node needs the coalesced heartbeats of other processes.</summary>
     public static bool Listens(NodeState node) =>
         node.Options.QuiesceAfter is not null && (node.Quiescence.TellsOthers
             || (node.Role == RaftRole.Follower && node.Leader is { } leader && ReadsCoalesced(node, leader)
                 && IsIdle(node)));
 
-    /// <summary>Whose rest lets this node rest: for a follower the leader, for a leader all who are there.</summary>
+    /// <summary>
+    /// The peers that must be quiescent for this node to be: a follower's leader, or a leader's reachable peers.
+    /// </summary>
     public static IEnumerable<NodeId> ReliesOn(NodeState node) =>
         node.Leadership is { } leader
             ? leader.Peers.Values.Where(peer => !IsAway(node, peer)).Select(peer => peer.Node)
         : node.Leader is { } known ? [known] : [];
 
-    /// <summary>To whom this node's process says that it rests: to those who rely on that.</summary>
+    /// <summary>The peers to which this node announces its quiescence: those that rely on it.</summary>
     public static IEnumerable<NodeId> ToldTo(NodeState node) => node.Quiescence.TellsOthers ? ReliesOn(node) : [];
 
     public static bool IsAway(NodeState node, Progress peer) =>
@@ -68,22 +73,23 @@ internal static class Quiescence
             > node.Options.ElectionTimeoutMax;
 
     /// <summary>
-    /// The leader's process sent this when the node had the whole log, all of it committed: as a heartbeat says it.
+    /// Counts as a heartbeat: the leader sent it when this node had the entire log, and all of it was committed.
     /// </summary>
     static void OnLeader(NodeState node, PeerHeartbeat heartbeat)
     {
         if (heartbeat.Arrival.Latest <= node.LeaderContact) return;
         FollowerReplication.NoteContact(node, heartbeat.Arrival.Latest);
         node.Freshness.Heard(heartbeat.Arrival.Earliest, new EntryId(node.CommitIndex, node.Term));
-        // Both times are of the leader's monotonic clock, by which the group clock goes.
-        if (node.Quiescence.LeaderClock is { Clock: var clock, At: var at } && clock > TimeSpan.Zero && heartbeat.SentAt > at)
+        // Both times are of the leader's monotonic clock, which drives the group clock.
+        if (node.Quiescence.LeaderClock is { Clock: var clock, At: var at } && clock > TimeSpan.Zero
+            && heartbeat.SentAt > at)
             GroupClock.OnHeard(node, clock + (heartbeat.SentAt - at));
     }
 
-    // The follower had answered this leadership before it was told that it may rest.
-    static void OnFollower(QuiescenceState rest, LeaderState leader, PeerHeartbeat heartbeat)
+    // The follower had answered this leadership before the leader announced quiescence.
+    static void OnFollower(QuiescenceState state, LeaderState leader, PeerHeartbeat heartbeat)
     {
-        if (!rest.TellsOthers || !leader.Peers.TryGetValue(heartbeat.Node, out var peer)) return;
+        if (!state.TellsOthers || !leader.Peers.TryGetValue(heartbeat.Node, out var peer)) return;
         peer.HeardBy(heartbeat.Arrival.Latest);
         peer.Followed(heartbeat.Arrival.Earliest);
     }
@@ -98,8 +104,8 @@ internal static class Quiescence
         && node.Leadership is null or { Transfer: null, Change: null, Retires: null };
 
     /// <summary>
-    /// Each peer has all there is and can rest, or is away. Those who are there are a majority, or the leader must not
-    /// sleep through the time in which it has to step down.
+    /// Each peer has the entire log and supports quiescence, or is unreachable. The reachable ones must be a majority:
+    /// otherwise the leader needs its ticks to step down in time.
     /// </summary>
     static bool MayQuiesce(NodeState node, LeaderState leader) =>
         leader.Peers.Values.All(peer => peer is { Leaves: null, Transfer: null }
@@ -114,12 +120,13 @@ internal static class Quiescence
     static bool ReadsCoalesced(NodeState node, NodeId peer) =>
         node.FormatsRead.GetValueOrDefault(peer, Formats.First) >= Formats.OwnLog;
 
-    // In time for the node's own ticks to go on before anybody may stand for election.
+    // The timeout is short enough for normal ticks to resume before any node may campaign.
     static bool Rests(NodeState node, NodeId peer)
     {
         foreach (var heartbeat in node.Quiescence.Heartbeats)
         {
-            if (heartbeat.Node == peer) return node.Now.Monotonic - heartbeat.Arrival.Latest <= node.Options.CoalescedTimeout;
+            if (heartbeat.Node == peer)
+                return node.Now.Monotonic - heartbeat.Arrival.Latest <= node.Options.CoalescedTimeout;
         }
 
         return false;
@@ -128,13 +135,13 @@ internal static class Quiescence
 
 internal sealed class QuiescenceState
 {
-    /// <summary>The node's process says so in its pulses.</summary>
+    /// <summary>The process lists this node as quiescent in its coalesced heartbeats.</summary>
     public bool TellsOthers { get; set; }
 
     /// <summary>The node needs few ticks, and a leader sends no heartbeats.</summary>
     public bool IsQuiescent { get; set; }
 
-    /// <summary>Of peers that say that they rest.</summary>
+    /// <summary>The latest heartbeat of each peer that announces quiescence.</summary>
     public IReadOnlyList<PeerHeartbeat> Heartbeats { get; set; } = [];
 
     /// <summary>When this leader last had work.</summary>

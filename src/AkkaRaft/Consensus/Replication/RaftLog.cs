@@ -52,8 +52,8 @@ internal sealed class RaftLog
         id.Index < Base.Index || (TryGetId(id.Index, out var mine) && mine.Term == id.Term);
 
     /// <summary>
-    /// The last entry at or below <paramref name="id"/> whose term is not above its term. Terms never fall along a log,
-    /// so no logs agree between the two: both sides jump over a whole term (Raft 5.3).
+    /// The last entry at or below <paramref name="id"/> whose term is not above its term. Terms never decrease along a
+    /// log, so no logs agree between the two: both sides jump over a whole term (Raft 5.3).
     /// </summary>
     public EntryId LastPossibleMatch(EntryId id)
     {
@@ -89,7 +89,7 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Takes a leader's entries. Only a real conflict cuts off the rest (Raft 5.3; B29), and never what is committed.
+    /// Takes a leader's entries. Only a real conflict truncates the rest (Raft 5.3; B29), and never what is committed.
     /// </summary>
     /// <returns>What must be made durable; null if all was there.</returns>
     public AppendToLog? AppendAfter(EntryId previous, IReadOnlyList<LogEntry> entries, LogIndex committed)
@@ -109,8 +109,8 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Decided only now (B38): a write from before the newest cut says nothing about the log as it is. The cutting
-    /// write is still to be confirmed, and covers everything before it.
+    /// Decided only now (B38): a write from before the latest truncation does not confirm the current log. The
+    /// truncating write is still to be confirmed, and covers everything before it.
     /// </summary>
     /// <returns>Whether more is durable than before.</returns>
     public bool Confirm(EntriesPersisted write)
@@ -132,10 +132,10 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// If this log holds the snapshot's last entry, what follows stays: a majority may depend on this copy (B53). Else
-    /// the log is another one, and nothing of it may come back (Raft 7; B55).
+    /// If this log holds the snapshot's last entry, what follows stays: a majority may depend on this copy (B53).
+    /// Otherwise the log has diverged, and none of it may reappear (Raft 7; B55).
     /// </summary>
-    /// <returns>What the LogJournal must be told; null if the log goes on as it is.</returns>
+    /// <returns>What the LogJournal must be told; null if the log stays as it is.</returns>
     public RestartLog? Install(EntryId snapshot)
     {
         Invariant.Holds(snapshot.Index > Base.Index);
@@ -157,8 +157,8 @@ internal sealed class RaftLog
         if (first <= committed || first <= Base.Index)
             Invariant.Broken($"a leader's log conflicts at index {first} with entries that are committed up to "
                 + $"{committed} here");
-        var place = PlaceOf(first);
-        _entries.RemoveRange(place, _entries.Count - place);
+        var slot = PlaceOf(first);
+        _entries.RemoveRange(slot, _entries.Count - slot);
         Durable = LogIndex.Min(Durable, first.Previous);
         _lastCut = _lastWrite + 1;
     }

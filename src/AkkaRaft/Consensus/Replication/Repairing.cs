@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A node that has lost part of its log gets it again by ordinary replication. Raft's safety rests on this: a committed
-/// entry is on a majority, each election needs a vote from that majority, and no node votes for a log that is less up
-/// to date than its own. A node that has lost acknowledged entries would break the last step. So it stores a
+/// A node that has lost part of its log gets it again by ordinary replication. Raft's safety depends on this: a
+/// committed entry is on a majority, each election needs a vote from that majority, and no node votes for a log that is
+/// less up to date than its own. A node that has lost acknowledged entries would break the last step. So it stores a
 /// <see cref="VoteFloor"/> before it discards anything, and treats that as the end of its log in elections: it votes
 /// only for logs that reach the floor, and does not campaign before its own log does. It then refuses every candidate
 /// that it would have refused with its log intact (Alagappan et al., Protocol-Aware Recovery, FAST 2018).
@@ -11,8 +11,8 @@ namespace AkkaRaft.Consensus;
 internal static class Repairing
 {
     /// <summary>
-    /// The leader's half: what the peer acknowledged before is void, and so is each reply that it sent before. Else the
-    /// leader would ignore its rejections for ever (B35).
+    /// At the leader: the peer's earlier acknowledgements no longer hold, and its earlier replies are stale. Otherwise
+    /// the leader would ignore its rejections forever (B35).
     /// </summary>
     public static void OnReport(NodeState node, Progress peer, ulong repair, Effects effects)
     {
@@ -65,5 +65,5 @@ internal sealed class RepairState(VoteFloor floor, ulong id)
     public bool IsAnswered { get; set; }
 }
 
-/// <summary>Where the leader's log ended when it heard of the repair with this id.</summary>
+/// <summary>Where the leader's log ended when it learned of the repair with this id.</summary>
 internal readonly record struct RepairAnswer(ulong Id, EntryId Last);

@@ -1,6 +1,8 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>A window of bytes on their way to one peer; what is missing there goes again.</summary>
+/// <summary>
+/// A snapshot transfer to one peer: a sliding window of bytes in flight, with go-back-N retransmission.
+/// </summary>
 internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snapshot, TimeSpan now)
 {
     public TransferId Transfer => transfer;
@@ -15,7 +17,7 @@ internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snaps
 
     public long Sent { get; private set; }
 
-    /// <summary>When the peer last stored more, or was last asked how far it is.</summary>
+    /// <summary>When the peer last stored more, or was last probed.</summary>
     public TimeSpan LastProgress { get; private set; } = now;
 
     public bool HasMore => Sent < snapshot.Length;
@@ -35,7 +37,7 @@ internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snaps
         LastProgress = at;
     }
 
-    /// <summary>What was sent and not acknowledged goes again.</summary>
+    /// <summary>Rewinds to retransmit all unacknowledged bytes.</summary>
     public void GoBack(TimeSpan at)
     {
         Sent = Acknowledged;

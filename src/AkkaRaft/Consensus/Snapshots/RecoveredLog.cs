@@ -2,7 +2,7 @@ namespace AkkaRaft.Consensus;
 
 /// <summary>
 /// The log at a node's start. It <paramref name="MustRestart"/> if the node crashed while it installed the snapshot:
-/// the stored log is another one (B55).
+/// the stored log does not match the snapshot (B55).
 /// </summary>
 internal sealed record RecoveredLog(EntryId Base, IReadOnlyList<LogEntry> Entries, bool MustRestart)
 {

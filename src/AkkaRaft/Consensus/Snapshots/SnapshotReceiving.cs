@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Follower's half of InstallSnapshot (Raft 7).</summary>
+/// <summary>The follower's side of InstallSnapshot (Raft 7).</summary>
 internal static class SnapshotReceiving
 {
     public static void OnInstallSnapshot(NodeState node, InstallSnapshot request, Effects effects)
@@ -44,7 +44,7 @@ internal static class SnapshotReceiving
         Tell(node, incoming.From, incoming.Transfer, InstallOutcome.Receiving, incoming.Stored, effects);
     }
 
-    /// <summary>What came is void, and the leader's next chunk begins the transfer anew.</summary>
+    /// <summary>Discards the received chunks. The leader's next chunk restarts the transfer.</summary>
     public static void OnNotReceived(NodeState node, SnapshotNotReceived failed, Effects effects)
     {
         if (node.Incoming?.Transfer == failed.Transfer) Forget(node, effects);
@@ -61,8 +61,8 @@ internal static class SnapshotReceiving
     }
 
     /// <summary>
-    /// A whole snapshot is of committed entries, whoever leads by now. So it counts if it covers more than is known to
-    /// be committed here: the next start would find it in the store.
+    /// A complete snapshot holds only committed entries, whoever leads by now. So it is installed if it covers more
+    /// than is known to be committed here: the next start would find it in the store.
     /// </summary>
     public static void OnReceived(NodeState node, SnapshotReceived received, Effects effects)
     {
@@ -81,7 +81,7 @@ internal static class SnapshotReceiving
     public static void OnRestored(NodeState node, MachineRestored restored, Effects effects)
     {
         Invariant.Holds(node.IsRestoring && restored.Index <= node.Applying);
-        if (restored.Index < node.Applying) return;   // a newer snapshot is on its way to it already
+        if (restored.Index < node.Applying) return;   // it is restoring a newer snapshot already
         node.IsRestoring = false;
         node.Applied = restored.Index;
         MachineFeed.Feed(node, effects);
@@ -105,8 +105,8 @@ internal static class SnapshotReceiving
     static IncomingSnapshot Begin(NodeState node, InstallSnapshot request, Effects effects)
     {
         StopFeeding(node, effects);
-        // One that has a state keeps it until the snapshot is durable: the node may go on with it.
-        // Tables on disk are read from the stored snapshot.
+        // A machine that has state keeps it until the snapshot is durable, in case the transfer fails. Tables on disk
+        // are read from the stored snapshot.
         var isEmpty = node.Applying == LogIndex.Zero && !node.IsRestoring && !node.Options.TablesOnDisk;
         node.Incoming = new IncomingSnapshot(request.From, request.Transfer, request.Snapshot)
             { FeedsMachine = isEmpty };
@@ -115,7 +115,7 @@ internal static class SnapshotReceiving
         return node.Incoming;
     }
 
-    /// <returns>Whether the machine had taken something in.</returns>
+    /// <returns>Whether the machine had begun to restore the snapshot.</returns>
     static bool StopFeeding(NodeState node, Effects effects)
     {
         if (node.Incoming is not { FeedsMachine: true } incoming) return false;
@@ -131,7 +131,7 @@ internal static class SnapshotReceiving
         if (wasFed) GoOnWithout(node, effects);
     }
 
-    // The log may have what the snapshot has.
+    // Continues without the snapshot: the log may have the same entries.
     static void GoOnWithout(NodeState node, Effects effects)
     {
         MachineFeed.Feed(node, effects);
@@ -149,7 +149,7 @@ internal static class SnapshotReceiving
         }
         else if (request.Offset > incoming.Next)
         {
-            // Told once: else each chunk behind the missing one would have it all sent again.
+            // Report a gap only once: otherwise each chunk after the missing one would trigger a retransmission.
             if (!incoming.GapTold)
                 Tell(node, request.From, incoming.Transfer, InstallOutcome.Gap, incoming.Next, effects);
             incoming.GapTold = true;
@@ -170,7 +170,7 @@ internal static class SnapshotReceiving
         SnapshotTaking.Retain(node, effects);
         if (restart is null && !isTakenIn)
         {
-            // The log has all of it, and goes on. A leader commits by its own no-op; other nodes know now that this
+            // The log has all of it, and is kept. A leader commits by its own no-op; other nodes know now that this
             // much is committed.
             if (node.Role != RaftRole.Leader) Commitment.RaiseTo(node, snapshot.Last.Index, effects);
             SnapshotTaking.Compact(node, effects);

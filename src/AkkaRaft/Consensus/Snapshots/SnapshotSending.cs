@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Leader's half of InstallSnapshot (Raft 7).</summary>
+/// <summary>The leader's side of InstallSnapshot (Raft 7).</summary>
 internal static class SnapshotSending
 {
     /// <summary>Enough that chunks never stop flowing; each costs both nodes a message.</summary>
@@ -76,7 +76,7 @@ internal static class SnapshotSending
         Begin(node, peer, effects);
     }
 
-    /// <summary>Lost chunks go again, and a silent peer is asked how far it is (B48).</summary>
+    /// <summary>Retransmits lost chunks, and probes a silent peer (B48).</summary>
     public static void OnTick(NodeState node, Effects effects)
     {
         foreach (var peer in node.Leadership!.Peers.Values)
@@ -85,8 +85,8 @@ internal static class SnapshotSending
                 || node.Now.Monotonic - transfer.LastProgress < node.Options.ElectionTimeoutMin) continue;
             if (node.Now.Monotonic - peer.LastContact > 2 * node.Options.ElectionTimeoutMax)
             {
-                // A peer that is away holds up neither the log nor the next snapshot, and gets the newest when it is
-                // back.
+                // An unreachable peer must block neither compaction nor the next snapshot. It gets the newest one when
+                // it returns.
                 peer.GiveUpTransfer();
                 SnapshotTaking.Retain(node, effects);
                 SnapshotTaking.Compact(node, effects);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>When a node takes a snapshot, and what its log may then forget (Raft 7, thesis 5.1).</summary>
+/// <summary>When a node takes a snapshot, and how far it then compacts its log (Raft 7, thesis 5.1).</summary>
 internal static class SnapshotTaking
 {
     /// <summary>The newest and one being sent: with one being written the store is full.</summary>
@@ -62,7 +62,7 @@ internal static class SnapshotTaking
 
     /// <summary>
     /// A snapshot must not hold what is not durable here (B41). When one is due, the state machine waits for a leader's
-    /// slow disk: under load the log would else grow for ever.
+    /// slow disk: under load the log would otherwise grow without bound.
     /// </summary>
     public static bool WaitsForDisk(NodeState node) => node.Applying > node.Log.Durable && IsDue(node);
 
@@ -94,7 +94,7 @@ internal static class SnapshotTaking
         AnswerRequests(node, effects);
     }
 
-    /// <summary>The log still has it all. The next try comes after another interval, or on request.</summary>
+    /// <summary>The log still has it all. The next attempt comes after another interval, or on request.</summary>
     public static void OnFailed(NodeState node, SnapshotMeta at, Effects effects)
     {
         Invariant.Holds(at == node.Taking);
@@ -113,8 +113,8 @@ internal static class SnapshotTaking
     public static void Retain(NodeState node, Effects effects) => effects.Add(new RetainSnapshots(Kept(node)));
 
     /// <summary>
-    /// The log forgets what a durable snapshot covers (B61), but for some entries for followers that lag a little, and
-    /// what a peer needs after a snapshot that it gets, or has just got.
+    /// Compacts the entries that a durable snapshot covers (B61). It keeps some for followers that lag a little, and
+    /// those that a peer needs after a snapshot that it is receiving or has just received.
     /// </summary>
     public static void Compact(NodeState node, Effects effects)
     {
@@ -140,8 +140,8 @@ internal static class SnapshotTaking
         return index;
     }
 
-    // A peer that has just got a snapshot needs some log behind it: under load it would else need one snapshot after
-    // the other.
+    // A peer that has just got a snapshot needs some log behind it: under load it would otherwise need one snapshot
+    // after the other.
     static List<Progress> Following(NodeState node, StoredSnapshot snapshot)
     {
         var following = node.Leadership?.Peers.Values.Where(peer => peer.FollowsSnapshot).ToList() ?? [];
@@ -163,7 +163,7 @@ internal static class SnapshotTaking
     {
         // Random: if all nodes took theirs at once, the whole group would be slow.
         var share = 0.5 + (node.SnapshotShare / 2);
-        // A flush is cheap, and no transfer may hold it up: the state machine would soon wait.
+        // A flush is cheap, and no transfer may delay it: the state machine would soon wait.
         if (node.Options.TablesOnDisk)
             return MayTake(node)
                 && (IsAskedFor(node) || HaveGone(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
@@ -191,7 +191,7 @@ internal static class SnapshotTaking
         node is { Snapshot: { } snapshot, ReplaceSnapshotAt: null } && snapshot.Last.Index >= request.AtLeast;
 
     /// <summary>
-    /// A peer that gets its snapshot more slowly than the log grows would hold up the next one, and the log, for ever.
+    /// A peer that gets its snapshot more slowly than the log grows would block the next one, and compaction, forever.
     /// It is sent the newest one instead, once the log since then is larger than the snapshot.
     /// </summary>
     static void EndSlowTransfers(NodeState node, Effects effects)

@@ -46,7 +46,7 @@ internal static class ExplanationReport
         if (state.CommitIndex >= state.Log.Last.Index) return evidence;
 
         var first = state.Log[state.CommitIndex.Next];
-        // Not the entry's own time: that comes from a wall clock, and never falls.
+        // Not the entry's own time: that comes from a wall clock, and never decreases.
         var age = now.Monotonic - leader.WaitingSince;
         return evidence with
             { FirstUncommitted = first.Id, WaitingFor = evidence.CommitRoseAgo is { } rose && rose < age ? rose : age };

@@ -18,7 +18,7 @@ internal sealed class JournalLatency
 
     public long Count { get; private set; }
 
-    /// <summary>Of very many writes the newest are not measured: the oldest say more.</summary>
+    /// <summary>With too many writes in flight the newest are not measured: the oldest reveal a stall.</summary>
     public void Began(long writeId, TimeSpan now)
     {
         if (_underWay.Count < MaxInFlight) _underWay.Enqueue((writeId, now));
@@ -63,6 +63,6 @@ internal sealed class JournalLatency
         place = place.Second == second && place.Max > took ? place : (second, took);
     }
 
-    // From 1: empty places of the ring have second 0.
+    // From 1: empty slots of the ring have second 0.
     static long SecondOf(TimeSpan now) => Math.Max(0, (long)now.TotalSeconds) + 1;
 }

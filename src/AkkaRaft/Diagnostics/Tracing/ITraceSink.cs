@@ -4,5 +4,5 @@ namespace AkkaRaft.Diagnostics;
 internal interface ITraceSink
 {
     /// <summary>Returns when the event is written, or the sink has given up. A real node's sink never throws.</summary>
-    void Write(NodeId node, TraceEvent happened);
+    void Write(NodeId node, TraceEvent @event);
 }

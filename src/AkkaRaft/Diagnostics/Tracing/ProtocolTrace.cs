@@ -18,7 +18,7 @@ internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
         _self = core.State.Self;
         _term = vote.DurableTerm;
         _last = log.Last;
-        // Not stored: it starts anew from the snapshot.
+        // The commit index is volatile, and restarts at the snapshot.
         _commit = core.State.CommitIndex;
         _snapshot = core.State.Snapshot?.Last ?? EntryId.Zero;
         _voidBefore = 0;
@@ -85,12 +85,12 @@ internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
     void OnTermRose(TermPersisted written)
     {
         _term = written.Term;
-        // _last, from the journal: this step may already have cut the log in memory.
+        // _last, from the journal: this step may already have truncated the log in memory.
         if (written.VotedFor == _self) Tell(new StoodForElection(_term, _last));
         else Tell(new TermRose(_term));
     }
 
-    void Tell(TraceEvent happened) => sink.Write(_self, happened);
+    void Tell(TraceEvent @event) => sink.Write(_self, @event);
 
     static List<EntryId> RunsOf(RaftLog log, LogIndex after)
     {

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>The length of a trace's whole lines, and the last stamp.</summary>
+/// <summary>The length of a trace's complete lines, and the last stamp.</summary>
 internal readonly record struct TraceEnd(long Length, long Stamp)
 {
     const byte LineFeed = (byte)'\n';

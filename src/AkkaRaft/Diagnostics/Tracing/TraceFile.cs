@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaRaft.Diagnostics;
 
 /// <summary>
-/// A real node's trace. Each line is one unbuffered write(2): the kernel has it before the node goes on. A failed write
-/// ends the trace, not the node.
+/// A real node's trace. Each line is one unbuffered write(2): the kernel has it before the node continues. A failed
+/// write ends the trace, not the node.
 /// </summary>
 internal sealed class TraceFile : ITraceSink, IDisposable
 {
@@ -31,8 +31,9 @@ internal sealed class TraceFile : ITraceSink, IDisposable
     public string Path { get; }
 
     /// <summary>
-    /// Opens the file to append. Cuts off an incomplete last line, as the killed node never acted on that event.
-    /// Renames a file from an earlier boot, as the clock began anew. <paramref name="report"/> gets a message for each.
+    /// Opens the file to append. Truncates an incomplete last line, as the killed node never acted on that event.
+    /// Renames a file from an earlier boot, as the clock has restarted. <paramref name="report"/> gets a message for
+    /// each.
     /// </summary>
     /// <exception cref="IOException">The file is unusable, in use, or no trace.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
@@ -74,10 +75,10 @@ internal sealed class TraceFile : ITraceSink, IDisposable
     }
 
     /// <inheritdoc />
-    public void Write(NodeId node, TraceEvent happened)
+    public void Write(NodeId node, TraceEvent @event)
     {
         if (_ended) return;
-        var line = _lines.Next(node, happened);
+        var line = _lines.Next(node, @event);
         var problem = TryWrite(line);
         if (problem is null) _length += line.Length;
         else End(node, line, problem);
@@ -122,7 +123,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            // The next start cuts off the partial line.
+            // The next start truncates the partial line.
         }
 
         _file.Dispose();

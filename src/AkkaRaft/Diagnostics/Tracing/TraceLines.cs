@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Lines of JSON (docs/trace.md) whose stamps never fall. All nodes of the trace share the clock.</summary>
+/// <summary>
+/// Lines of JSON (docs/trace.md) whose timestamps never decrease. All nodes of the trace share the clock.
+/// </summary>
 internal sealed class TraceLines(TimeProvider time, long after = 0)
 {
     const long NanosecondsPerSecond = 1_000_000_000;
@@ -18,7 +20,7 @@ internal sealed class TraceLines(TimeProvider time, long after = 0)
         (long)((Int128)time.GetTimestamp() * NanosecondsPerSecond / time.TimestampFrequency);
 
     /// <summary>Valid until the next call.</summary>
-    public ReadOnlySpan<byte> Next(NodeId node, TraceEvent happened)
+    public ReadOnlySpan<byte> Next(NodeId node, TraceEvent @event)
     {
         Newest = Math.Max(Newest, Now(time));
         _bytes.ResetWrittenCount();
@@ -26,16 +28,16 @@ internal sealed class TraceLines(TimeProvider time, long after = 0)
         _json.WriteStartObject();
         _json.WriteNumber("ts", Newest);
         _json.WriteString("n", node.Value);
-        Write(happened);
+        Write(@event);
         _json.WriteEndObject();
         _json.Flush();
         _bytes.Write("\n"u8);
         return _bytes.WrittenSpan;
     }
 
-    void Write(TraceEvent happened)
+    void Write(TraceEvent @event)
     {
-        switch (happened)
+        switch (@event)
         {
             case StoodForElection { Term: var term, Last: var last }:
                 Begin("cand", term);
@@ -71,7 +73,7 @@ internal sealed class TraceLines(TimeProvider time, long after = 0)
                 Write(found);
                 break;
             default:
-                throw new ArgumentOutOfRangeException(nameof(happened), happened,
+                throw new ArgumentOutOfRangeException(nameof(@event), @event,
                     "The trace does not know this event.");
         }
     }

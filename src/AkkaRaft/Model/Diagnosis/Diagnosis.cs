@@ -1,13 +1,13 @@
 namespace AkkaRaft.Model;
 
-/// <summary>Combines the evidence of all nodes. Pure.</summary>
+/// <summary>Combines the explanations of all nodes into a diagnosis. Pure.</summary>
 internal static class Diagnosis
 {
     public static RaftDiagnosis Of(IEnumerable<RaftExplanation> answers, IEnumerable<RaftSilentNode> silent)
     {
         var evidence = new GroupEvidence([.. answers.OrderBy(answer => answer.Status.Node)],
             [.. silent.OrderBy(node => node.Node)]);
-        // What one cluster's nodes say of votes and majorities means nothing beside another's.
+        // With two clusters, evidence about votes and majorities is meaningless.
         var noLeader = ClustersDiagnosis.Of(evidence) ?? JoinDiagnosis.Of(evidence) ?? LeaderDiagnosis.Of(evidence);
         return new RaftDiagnosis(noLeader, CommitDiagnosis.Of(evidence, noLeader), evidence.Answers, evidence.Silent)
             { OddNodes = NodesDiagnosis.Of(evidence, noLeader) };

@@ -22,7 +22,7 @@ internal static class JoinDiagnosis
         ]);
     }
 
-    /// <summary>Survivors may go by different configurations; one with a majority left can still elect.</summary>
+    /// <summary>Survivors may have different configurations; one with a majority left can still elect.</summary>
     static RaftAnswer? LostMajority(GroupEvidence group, List<RaftStatus> nodes)
     {
         var survivors = group.Answers.Where(answer => answer.Status.Configuration is { Members.Count: > 0 })

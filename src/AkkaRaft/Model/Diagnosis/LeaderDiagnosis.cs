@@ -110,7 +110,7 @@ internal static class LeaderDiagnosis
             : $"reads its journals{(answer.Status.Uptime is { } up ? $", up for {Diagnosis.In(up)}" : "")}",
     };
 
-    /// <summary>Nodes that cannot stand for election themselves.</summary>
+    /// <summary>Nodes that cannot campaign themselves.</summary>
     static IEnumerable<RaftFinding> HeldUp(GroupEvidence group)
     {
         var stopped = group.Answers.Where(a => a.WhyStopped is not null || a.Status.Role == RaftRole.Stopping).ToList();
@@ -172,7 +172,7 @@ internal static class LeaderDiagnosis
             && a.LastCampaign is { } c && c.BeganAgo <= 4 * a.ElectionTimeoutMax)
             .SelectMany(a => a.LastCampaign!.Answers.Select(answer => (Candidate: a, Answer: answer))).ToList();
 
-        // A reply may still be on its way.
+        // A reply may still be in flight.
         var unheard = asked.Where(x => x.Answer.Answer == RaftVoteAnswer.NoAnswer
             && group.Active.Any(a => a.Status.Node == x.Answer.Voter)
             && x.Candidate.LastCampaign!.BeganAgo > x.Candidate.ElectionTimeoutMin / 4).ToList();

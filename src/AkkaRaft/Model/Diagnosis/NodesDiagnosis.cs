@@ -1,12 +1,12 @@
 namespace AkkaRaft.Model;
 
-/// <summary>Looks at each node for itself: a group hides the troubles of a minority.</summary>
+/// <summary>Diagnoses each node separately, because a working group masks the faults of a minority.</summary>
 internal static class NodesDiagnosis
 {
     public static RaftAnswer Of(GroupEvidence group, RaftAnswer noLeader)
     {
-        // Of these nodes it is said already that they take no part.
-        var told = noLeader.Findings.Where(finding => finding.Cause is RaftCause.NoMajority or RaftCause.NodeStopped
+        // Nodes that the leader diagnosis has reported as not participating.
+        var reported = noLeader.Findings.Where(finding => finding.Cause is RaftCause.NoMajority or RaftCause.NodeStopped
                 or RaftCause.NodeRecovering or RaftCause.LeaderNotReachedFromHere or RaftCause.NodeWaitsToJoin
                 or RaftCause.MajorityLost)
             .SelectMany(finding => finding.Evidence).Select(fact => fact.Node).ToHashSet();
@@ -15,18 +15,18 @@ internal static class NodesDiagnosis
         List<RaftFinding> findings =
         [
             .. group.Silent.Select(silent => silent.Node)
-                .Where(node => !told.Contains(node) && (members is null || members.Find(node) is not null))
+                .Where(node => !reported.Contains(node) && (members is null || members.Find(node) is not null))
                 .Select(node => Silent(group, node)),
-            .. group.Answers.SelectMany(answer => Odd(answer, told.Contains(answer.Status.Node)))
-                .Where(odd => odd.Cause != RaftCause.BootstrapRefused
-                    || noLeader.Findings.All(finding => finding.Cause != odd.Cause)),
+            .. group.Answers.SelectMany(answer => Odd(answer, reported.Contains(answer.Status.Node)))
+                .Where(own => own.Cause != RaftCause.BootstrapRefused
+                    || noLeader.Findings.All(finding => finding.Cause != own.Cause)),
             .. Diverged(group),
             .. group.Answers.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions.Findings() ?? [],
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch
         {
-            0 => told.Count > 0 ? "No other node is unhealthy." : "No node is unhealthy.",
+            0 => reported.Count > 0 ? "No other node is unhealthy." : "No node is unhealthy.",
             1 => "One node is unhealthy.",
             _ => $"{count} nodes are unhealthy.",
         }, findings);

@@ -14,7 +14,7 @@ public enum RaftOutcome
 }
 
 /// <summary>
-/// Every error of an operation: a <see cref="RaftException"/> or <see cref="ClientClosedException"/>. To try again, use
+/// Every error of an operation: a <see cref="RaftException"/> or <see cref="ClientClosedException"/>. To retry, use
 /// <c>catch (Exception error) when (error is IRaftFailure { IsSurelyNotApplied: true })</c>.
 /// </summary>
 public interface IRaftFailure
@@ -65,7 +65,7 @@ public sealed class OverloadedException : RaftException
         : base(RaftOutcome.NotApplied, message) => RetryAfter = retryAfter;
 
     /// <summary>
-    /// When to try again, as the leader estimates: about half of what waits is done by then. 10 ms to 5 s; null if the
+    /// When to retry, as the leader estimates: about half of its backlog is done by then. 10 ms to 5 s; null if the
     /// leader cannot tell, or the client's own limits were reached.
     /// </summary>
     public TimeSpan? RetryAfter { get; }
@@ -96,7 +96,7 @@ public sealed class CommandFailedException : RaftException
     /// <summary>Makes the exception.</summary>
     /// <param name="outcome">What is known of the command's changes.</param>
     /// <param name="message">What happened, what is known, what to do.</param>
-    /// <param name="index">The command's place in the log.</param>
+    /// <param name="index">The command's log index.</param>
     /// <param name="exceptionType">The full name of what the handler threw.</param>
     /// <param name="exceptionMessage">Its message.</param>
     /// <param name="cause">The exception itself, where it was thrown in this process.</param>
@@ -104,7 +104,7 @@ public sealed class CommandFailedException : RaftException
         string exceptionMessage, Exception? cause = null) : base(outcome, message, cause) =>
         (Index, ExceptionType, ExceptionMessage) = (index, exceptionType, exceptionMessage);
 
-    /// <summary>The command's place in the log.</summary>
+    /// <summary>The command's log index.</summary>
     public LogIndex Index { get; }
 
     /// <summary>The full name of what the handler threw, such as <c>System.InvalidOperationException</c>.</summary>
@@ -140,7 +140,7 @@ public sealed class CommandNotAgreedException : RaftException
 
 /// <summary>
 /// The operation was sent, and its outcome is not known. A command may have been applied, or may still be. A query
-/// changes nothing: ask again.
+/// changes nothing, so it is safe to retry.
 /// </summary>
 public sealed class OutcomeUnknownException : RaftException
 {
@@ -197,7 +197,7 @@ public sealed class QueryFailedException : RaftException
     /// <summary>Whether its size was the reason.</summary>
     public bool IsTooLarge { get; init; }
 
-    /// <summary>Whether the node has an older version of its type. Ask again when the nodes are upgraded.</summary>
+    /// <summary>Whether the node has an older version of its type. Retry when the nodes are upgraded.</summary>
     public bool AwaitsUpgrade { get; init; }
 }
 
@@ -267,7 +267,9 @@ public enum LeadershipTransferFailure
     TimedOut,
 }
 
-/// <summary>Leadership was not handed over (thesis 3.10). The old leader leads on, and nothing is lost.</summary>
+/// <summary>
+/// Leadership was not handed over (thesis 3.10). The old leader remains in office, and nothing is lost.
+/// </summary>
 public sealed class LeadershipTransferException : RaftException
 {
     /// <summary>Makes the exception.</summary>

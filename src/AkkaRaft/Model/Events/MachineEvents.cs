@@ -1,7 +1,7 @@
 namespace AkkaRaft.Events;
 
 /// <summary>
-/// A command's handler threw on this node, and the group goes on. A node publishes at most one in ten seconds.
+/// A command's handler threw on this node, and the group continues. A node publishes at most one in ten seconds.
 /// </summary>
 /// <param name="Entry">The command's entry.</param>
 /// <param name="CommandType">Its type.</param>

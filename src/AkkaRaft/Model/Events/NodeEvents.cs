@@ -7,7 +7,7 @@ namespace AkkaRaft.Events;
 public sealed record NodeReady(string Address, Term Term, EntryId LastEntry) : RaftEvent;
 
 /// <summary>The node has stopped, and does not start again in this ActorSystem.</summary>
-/// <param name="Cause">Why it could not go on; null if it was asked to stop.</param>
+/// <param name="Cause">Why it could not continue; null if it was asked to stop.</param>
 public sealed record NodeStopped(Exception? Cause) : RaftEvent;
 
 /// <summary>

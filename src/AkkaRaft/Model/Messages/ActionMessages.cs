@@ -31,7 +31,10 @@ internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long Request
     public long Changed { get; init; }
 }
 
-/// <summary>To any node. It answers as soon as it has changes after this place, and otherwise after a while.</summary>
+/// <summary>
+/// To any node. It answers as soon as it has changes after this position, and otherwise after
+/// <see cref="FeedProtocol.LongestWait"/>.
+/// </summary>
 internal sealed record ChangesRequest(
     ClusterId Cluster, GroupId Group, long Reader, string Feed, ulong History, ActionOrdinal After) : IRefusable
 {
@@ -51,7 +54,7 @@ internal enum ChangesOutcome
     TooLarge,
 }
 
-/// <summary>The changes that directly follow a place. A request can have several replies in a row.</summary>
+/// <summary>The changes that directly follow a position. A request can have several replies in a row.</summary>
 internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal After, ChangesOutcome Outcome) : INodeReply
 {
     public ulong History { get; init; }

@@ -17,16 +17,16 @@ internal sealed record BackupRequest(ClusterId Cluster, GroupId Group, long Requ
 
 internal enum BackupOutcome
 {
-    /// <summary>The snapshot stays for a while for the client that reads it.</summary>
+    /// <summary>The snapshot is ready, and is retained for a while for this client.</summary>
     Ready,
 
-    /// <summary>The snapshot is being taken: ask again.</summary>
+    /// <summary>The snapshot is being taken: retry.</summary>
     Working,
 
-    /// <summary>This node cannot give one now.</summary>
+    /// <summary>This node cannot provide a snapshot now.</summary>
     NotNow,
 
-    /// <summary>The state machine takes no snapshots, on no node.</summary>
+    /// <summary>The state machine does not support snapshots.</summary>
     NoSnapshots,
 }
 
@@ -58,7 +58,9 @@ internal readonly record struct SnapshotName(EntryId Last, long Length, ulong Ch
     public static SnapshotName Of(StoredSnapshot snapshot) => new(snapshot.Last, snapshot.Length, snapshot.Checksum);
 }
 
-/// <summary>Has no bytes if the snapshot <paramref name="IsGone"/>, or the node itself.</summary>
+/// <summary>
+/// A chunk of a backup. It is empty if the snapshot <paramref name="IsGone"/>, or if the node has stopped.
+/// </summary>
 internal sealed record BackupChunk(NodeId From, long RequestId, bool IsGone, long Offset, ReadOnlyMemory<byte> Bytes)
     : INodeReply
 {

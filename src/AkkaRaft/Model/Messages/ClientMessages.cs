@@ -3,7 +3,7 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Requests that travel together; each is answered.</summary>
+/// <summary>Client requests that are sent in one message. Each gets a reply.</summary>
 internal interface IClientBatch : IRefusable
 {
     IEnumerable<long> RequestIds { get; }
@@ -41,7 +41,7 @@ internal enum SessionAct
 {
     Open,
 
-    /// <summary>The session is to last, though no command is sent.</summary>
+    /// <summary>A keep-alive for an idle session.</summary>
     Keep,
 
     Close,
@@ -59,10 +59,10 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
     public int HighestFormat { get; init; } = Formats.First;
 }
 
-/// <summary>What a query demands of its answer.</summary>
+/// <summary>The consistency options of a query.</summary>
 internal sealed record QueryTerms(ReadConsistency Consistency)
 {
-    /// <summary>The limit of all times here.</summary>
+    /// <summary>The upper bound of each duration in this record.</summary>
     public static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
 
     /// <summary>Linearizable, answered by the leader.</summary>
@@ -123,11 +123,11 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// <summary>Set if a session was opened, whose name is <see cref="Index"/>.</summary>
     public SessionGrant? Session { get; init; }
 
-    /// <summary>Overloaded: when another try may succeed, at least 1 ms; null if unknown.</summary>
+    /// <summary>Overloaded: when a retry may succeed, at least 1 ms; null if unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>
-    /// Set if the command's handler threw. The outcome is then what a client of release 0.2 can best make of it.
+    /// Set if the command's handler threw. The outcome is then the closest one that a client of release 0.2 knows.
     /// </summary>
     public CommandFailure? Failure { get; init; }
 
@@ -146,17 +146,17 @@ internal enum ClientOutcome
     /// <summary>The command was committed and applied, or the query answered.</summary>
     Ok,
 
-    /// <summary>Surely not appended: this node does not lead.</summary>
+    /// <summary>Definitely not appended: this node does not lead.</summary>
     NotLeader,
 
-    /// <summary>Surely not appended: too much is waiting here.</summary>
+    /// <summary>Definitely not appended: too much is waiting here.</summary>
     Overloaded,
 
     /// <summary>Appended; this node cannot say whether it will be committed.</summary>
     Unknown,
 
     /// <summary>
-    /// Surely not appended, and another try would end alike: too large, damaged, of unknown type, or no handler.
+    /// Definitely not appended, and a retry would fail too: too large, corrupt, of unknown type, or no handler.
     /// </summary>
     Rejected,
 
@@ -167,14 +167,14 @@ internal enum ClientOutcome
     QueryFailed,
 
     /// <summary>
-    /// The session is not known, or no longer. This copy was not applied; what became of others is forgotten.
+    /// The session is unknown or has expired. This attempt was not applied; the outcome of earlier ones is unknown.
     /// </summary>
     SessionExpired,
 
-    /// <summary>The node's state did not get as new as the query wants. The reply's index says how far it is.</summary>
+    /// <summary>The node's state is staler than the query allows. The reply's index is its applied index.</summary>
     TooStale,
 
-    /// <summary>Surely not appended: some members must be updated before they can apply the command.</summary>
+    /// <summary>Definitely not appended: some members must be updated before they can apply the command.</summary>
     NotAgreed,
 }
 
@@ -184,7 +184,7 @@ internal sealed record WhoLeadsRequest(ClusterId Cluster, GroupId Group) : IRefu
         new LeaderReply(from, leader, QuotedError.Short(why));
 }
 
-/// <summary><paramref name="WhyNone"/> is set by a node that is gone: it will know no leader.</summary>
+/// <summary><paramref name="WhyNone"/> is set by a stopped node, which will never know a leader.</summary>
 internal sealed record LeaderReply(NodeId From, LeaderHint Leader, string? WhyNone = null) : IRaftWireMessage
 {
     /// <summary>A removed node knows no leader, but perhaps members that do.</summary>

@@ -9,7 +9,9 @@ internal interface IGroupRequest : IRaftWireMessage
     GroupId Group { get; }
 }
 
-/// <summary>A node that cannot take it says so at once, and the client asks another node.</summary>
+/// <summary>
+/// A request that a node refuses at once if it cannot serve it, so that the client can try another node.
+/// </summary>
 internal interface IRefusable : IGroupRequest
 {
     /// <summary>The refusal; <paramref name="why"/> is a sentence, such as "Node 2 is recovering."</summary>
@@ -21,7 +23,7 @@ internal interface INodeReply : IRaftWireMessage
 {
     NodeId From { get; }
 
-    /// <summary>The leader that the node knows; null in replies that do not tell.</summary>
+    /// <summary>The leader that the node knows; null in replies without a hint.</summary>
     LeaderHint? Leader => null;
 }
 

@@ -3,7 +3,7 @@ using AkkaRaft.Protocol;
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// Auto-join: a node without a leader tells its peers what it has, and asks to be added. The header's receiver means
+/// Auto-join: a node without a leader reports its data to its peers, and asks to be added. The header's receiver means
 /// nothing, since discovery gives addresses without ids.
 /// </summary>
 internal sealed record JoinProbe(PeerHeader Header, bool IsReply, JoinReport Report) : IRaftWireMessage
@@ -20,7 +20,9 @@ internal sealed record JoinProbe(PeerHeader Header, bool IsReply, JoinReport Rep
 
 /// <summary>What a storage durably holds.</summary>
 /// <param name="Data">Whether it has entries.</param>
-/// <param name="History">The mark of its entries; if it is empty, that of the attempt that it accepted last.</param>
+/// <param name="History">
+/// The recovery epoch of its entries; if it is empty, that of the attempt that it accepted last.
+/// </param>
 /// <param name="Attempts">How many bootstrap attempts it has accepted.</param>
 /// <param name="Term">Its term.</param>
 internal sealed record JoinReport(JoinData Data, ulong History, int Attempts, Term Term)

@@ -11,7 +11,7 @@ internal sealed record MembershipRequest(
 {
     public JointUse Joint { get; init; }
 
-    /// <summary>A majority may be nodes that are away, or lack the log.</summary>
+    /// <summary>Make the change even if a majority is unreachable or lacks the log.</summary>
     public bool Force { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// Between a leader and a member that reads format 6, until it is answered: these committed commands, in log order,
-/// threw here. What did they do there?
+/// Asks what these committed commands, which threw at the sender, did at the receiver. Sent between a leader and a
+/// member that reads format 6, and retried until it is answered. The commands are in log order.
 /// </summary>
 internal sealed record OutcomeRequest(
     ClusterId Cluster, GroupId Group, NodeId From, Term Term, IReadOnlyList<LogIndex> Commands) : IGroupRequest;

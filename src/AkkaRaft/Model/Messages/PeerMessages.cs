@@ -3,17 +3,19 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>What every message between nodes has besides itself.</summary>
+/// <summary>The header of every message between nodes.</summary>
 /// <param name="Cluster">Messages of another cluster are dropped and counted.</param>
 /// <param name="Group">The sender's group.</param>
 /// <param name="To">The receiver: an address may have passed to another node.</param>
 /// <param name="From">The sender.</param>
-/// <param name="FromStorage">Tells a wiped node from the one that had its name.</param>
+/// <param name="FromStorage">Distinguishes a wiped node from its predecessor with the same id.</param>
 /// <param name="FromAddress">Where replies go, <c>host:port</c>.</param>
 /// <param name="Incarnation">Drawn at each start of the sender.</param>
-/// <param name="InitialMembers"><see cref="Configuration.Fingerprint"/> of the configuration that the sender's cluster was founded
-/// with; 0 if unknown. Nodes that were started with different lists are different clusters, whatever their names:
-/// together they could undo what one of them acknowledged.</param>
+/// <param name="InitialMembers">
+/// <see cref="Configuration.Fingerprint"/> of the configuration that the sender's cluster was bootstrapped with; 0 if
+/// unknown. Nodes that were started with different lists are different clusters, whatever their names: together they
+/// could undo what one of them acknowledged.
+/// </param>
 internal sealed record PeerHeader(
     ClusterId Cluster, GroupId Group, NodeId To, NodeId From, StorageId FromStorage, string FromAddress,
     ulong Incarnation, uint InitialMembers)
@@ -29,7 +31,7 @@ internal sealed record PeerHeader(
     /// </summary>
     public LogIndex Configuration { get; init; }
 
-    /// <summary>That of the sender's history (<see cref="Configuration.RecoveryEpoch"/>).</summary>
+    /// <summary>The sender's recovery epoch (<see cref="Configuration.RecoveryEpoch"/>).</summary>
     public ulong RecoveryEpoch { get; init; }
 
     /// <summary>The newest format that the sender reads (docs/formats.md).</summary>
@@ -39,7 +41,8 @@ internal sealed record PeerHeader(
     public bool HasData { get; init; }
 
     /// <summary>
-    /// The sender has no history yet: it founded none, no configuration in its log names it, and it has no data.
+    /// The sender has no history yet: it has bootstrapped no cluster, no configuration in its log names it, and it has
+    /// no data.
     /// </summary>
     public bool IsNewcomer => InitialMembers == 0 && Configuration == LogIndex.Zero && !HasData;
 }
@@ -47,7 +50,7 @@ internal sealed record PeerHeader(
 internal sealed record PeerMessage(PeerHeader Header, RaftMessage Message) : IRaftWireMessage;
 
 /// <summary>
-/// Sent when a node starts: Akka.Remote keeps a restarted peer's side closed for seconds until that peer speaks first.
+/// Sent when a node starts: Akka.Remote keeps a restarted peer's side gated for seconds, unless that peer sends first.
 /// A reply is not answered again.
 /// </summary>
 internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMessage
@@ -65,7 +68,7 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
     public string? WhyStopped { get; init; }
 }
 
-/// <summary>What a node must have stored, since it said so.</summary>
+/// <summary>What a node has acknowledged, and therefore must have stored.</summary>
 internal sealed record Confirmed(Term Term)
 {
     /// <summary>It voted for the sender in that term.</summary>
@@ -75,14 +78,15 @@ internal sealed record Confirmed(Term Term)
     public LogIndex Stored { get; init; }
 
     /// <summary>
-    /// The start before which it said so (<see cref="PeerHeader.Incarnation"/>): a late reply may reach the next one.
+    /// The incarnation before which it acknowledged this (<see cref="PeerHeader.Incarnation"/>): a late reply may reach
+    /// the next one.
     /// </summary>
     public ulong Incarnation { get; init; }
 }
 
 /// <summary>
-/// Each process tells the others in every heartbeat interval which of its nodes rest, whatever their groups are: that
-/// takes the place of their heartbeats (<see cref="Quiescent"/>).
+/// One heartbeat per interval between two processes, for all groups. It lists the sender's quiescent nodes, and
+/// replaces their individual heartbeats (<see cref="Quiescence"/>).
 /// </summary>
 /// <param name="From">The process, <c>host:port</c>.</param>
 /// <param name="Start">Drawn at each start of the process.</param>
@@ -92,10 +96,12 @@ internal sealed record CoalescedHeartbeat(string From, ulong Start, TimeSpan Sen
     : IRaftWireMessage;
 
 /// <summary>
-/// Told to a node whose name stands for other storage, by the committed configuration of this index: its disk was
-/// wiped, its name is used twice, or it was removed and its name given away (B71).
+/// Sent to a node whose id belongs to other storage, by the committed configuration of this index: its disk was wiped,
+/// its name is used twice, or it was removed and its name given away (B71).
 /// </summary>
 internal sealed record IdentityRefused(PeerHeader Header, StorageId Storage, LogIndex Index) : IRaftWireMessage;
 
-/// <summary>It is counted, and logged once per kind; the connection lives on.</summary>
+/// <summary>
+/// Replaces a message that cannot be deserialized. It is counted, and logged once per kind; the connection stays open.
+/// </summary>
 internal sealed record UnreadableMessage(string Manifest, string Reason) : IRaftWireMessage;

@@ -3,7 +3,8 @@ using AkkaRaft.Protocol;
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// Whoever gets a <see cref="PayloadReference"/> pulls the bytes, and so decides how many are in flight and in memory.
+/// Requests a piece of a large payload. The receiver of a <see cref="PayloadReference"/> pulls the bytes, and so
+/// decides how many are in flight and in memory.
 /// </summary>
 /// <param name="Cluster">The cluster.</param>
 /// <param name="Group">The group.</param>

@@ -3,12 +3,14 @@ using System.Text.RegularExpressions;
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// An error inside another one, without its own request's outcome: the outer error may have to tell the opposite of
-/// another request or copy. Nodes of all releases use these sentences.
+/// Quotes one error inside another, without the inner one's statement of outcome, which may contradict the outcome of
+/// the outer request. Nodes of all releases use these sentences.
 /// </summary>
 internal static partial class QuotedError
 {
-    /// <summary>A user's handler may throw any text; one too long for a frame is lost with all beside it.</summary>
+    /// <summary>
+    /// A user's handler may throw any text; one that exceeds a frame would lose the entire batch of replies.
+    /// </summary>
     const int MaxLength = 2000;
 
     public static string Short(string error) =>

@@ -28,7 +28,7 @@ internal sealed record DigestRequest(ClusterId Cluster, GroupId Group, DigestRan
 
 internal sealed record DigestReply(NodeId From, DigestRange Range) : INodeReply
 {
-    /// <summary>Why the node has no digest, as what follows "node 2"; then the rest is empty.</summary>
+    /// <summary>Why the node has no digest, as a phrase that continues "node 2"; then the rest is empty.</summary>
     public string? WhyNone { get; init; }
 
     public ulong Contracts { get; init; }

@@ -2,7 +2,7 @@ using static AkkaRaft.Model.Diagnosis;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Writes the public records in one line, without what is normal.</summary>
+/// <summary>Formats the public status records as one line each, omitting normal values.</summary>
 internal static class LogText
 {
     public static string Of(RaftStatus status)

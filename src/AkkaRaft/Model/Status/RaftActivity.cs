@@ -6,19 +6,22 @@ namespace AkkaRaft;
 /// <param name="Uptime">The time since then, by its monotonic clock.</param>
 public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpan Uptime)
 {
-    /// <summary>The last events, at most 100, the newest last. Those of a frequent kind go first.</summary>
+    /// <summary>
+    /// The last events, at most 100, the newest last. Those of the most frequent kind are evicted first.
+    /// </summary>
     public IReadOnlyList<RaftHappening> Happenings { get; init; } = [];
 
-    /// <summary>What clients got of it.</summary>
+    /// <summary>Counts and latencies of its clients' commands.</summary>
     public RaftTraffic Traffic { get; init; } = new();
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
 }
 
-/// <summary>Something that happened at a node.</summary>
-/// <param name="Number">From 1 since the node's start. What happens again keeps its number, and gets another time and
-/// text.</param>
+/// <summary>An event in a node's activity log.</summary>
+/// <param name="Number">
+/// From 1 since the node's start. A repeated event keeps its number, and gets another time and text.
+/// </param>
 /// <param name="At">When, by the node's wall clock, in whole milliseconds.</param>
 /// <param name="Kind">What it is about.</param>
 /// <param name="Text">One sentence.</param>
@@ -56,7 +59,7 @@ public enum RaftHappeningKind
     /// <summary>The connection to another node.</summary>
     Peer,
 
-    /// <summary>The node's start and end, and what only newer releases know.</summary>
+    /// <summary>The node's start and stop, and kinds that only newer releases know.</summary>
     Node,
 }
 
@@ -72,15 +75,16 @@ public sealed record RaftTraffic
     /// <summary>Commands that were in its log when it lost its leadership.</summary>
     public long Unknown { get; init; }
 
-    /// <summary>How long the committed ones took from the leader's append to the commit; ordered, without empty
-    /// steps.</summary>
+    /// <summary>
+    /// How long the committed ones took from the leader's append to the commit; ordered, without empty buckets.
+    /// </summary>
     public IReadOnlyList<RaftTimeCount> CommitTimes { get; init; } = [];
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
 }
 
-/// <summary>The number of times in one step of a scale.</summary>
-/// <param name="UpTo">The end of the step, which begins where the one before ends.</param>
+/// <summary>One bucket of a latency histogram.</summary>
+/// <param name="UpTo">The bucket's upper bound. It begins where the previous one ends.</param>
 /// <param name="Count">How many.</param>
 public readonly record struct RaftTimeCount(TimeSpan UpTo, long Count);

@@ -37,7 +37,7 @@ public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemb
 public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOnlyList<RaftConfigurationMember> Members)
 {
     /// <summary>0 until a recovery (<see cref="RaftOfflineNode.Recover"/>) or a restored backup.</summary>
-    /// <remarks>Nodes with another mark have another history, and are refused.</remarks>
+    /// <remarks>This is a fencing epoch: nodes with another one have another history, and are refused.</remarks>
     public ulong RecoveryMark { get; init; }
 
     /// <summary>Whether decisions need a majority of the old and one of the new voters.</summary>

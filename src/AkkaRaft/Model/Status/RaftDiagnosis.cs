@@ -11,8 +11,10 @@ public sealed record RaftDiagnosis(
     RaftAnswer NoLeader, RaftAnswer CommitStuck, IReadOnlyList<RaftExplanation> Explanations,
     IReadOnlyList<RaftSilentNode> Silent)
 {
-    /// <summary>Which nodes are not as they should be, though the group may do without them. It leaves out what the
-    /// findings of <see cref="NoLeader"/> say of a node.</summary>
+    /// <summary>
+    /// Which nodes are unhealthy, although the group may work without them. It leaves out what the findings of
+    /// <see cref="NoLeader"/> say of a node.
+    /// </summary>
     public RaftAnswer OddNodes { get; init; } = new("Nothing is said of single nodes.", []);
 
     /// <summary>Whether there is a leader, and commits progress. Some nodes may still be unhealthy.</summary>
@@ -43,7 +45,7 @@ public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<
     /// <summary>The verdict without <see cref="ToDo"/>.</summary>
     public string What { get; init; } = Verdict;
 
-    /// <summary>What an operator can do; null if nothing, or if it is plain.</summary>
+    /// <summary>What an operator can do; null if nothing, or if it is obvious.</summary>
     public string? ToDo { get; init; }
 
     /// <summary>One line for logs.</summary>
@@ -132,7 +134,7 @@ public enum RaftCause
     /// <summary>A member does not answer.</summary>
     NodeSilent,
 
-    /// <summary>A node cannot use its storage, and tries again.</summary>
+    /// <summary>A node cannot use its storage, and retries.</summary>
     StorageFails,
 
     /// <summary>A node takes no snapshots, so that its log grows (Raft 7).</summary>

@@ -27,7 +27,7 @@ public sealed record RaftExplanation(RaftStatus Status)
     /// <summary>The voters' logs, from a leader; else null.</summary>
     public RaftCommitEvidence? Commit { get; init; }
 
-    /// <summary>The node's setting. Shorter waits are no trouble yet.</summary>
+    /// <summary>The node's setting. Shorter waits are normal.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; }
 
     /// <summary>The node's setting; also how long a leader leads without a majority.</summary>

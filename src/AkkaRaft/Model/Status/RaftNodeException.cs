@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// A Raft node cannot start, or cannot go on. The message says what is known and what to do. What the node
+/// A Raft node cannot start, or cannot continue. The message says what is known and what to do. What the node
 /// acknowledged is in its journals.
 /// </summary>
 public sealed class RaftNodeException : Exception
@@ -27,7 +27,7 @@ public enum RaftNodeFailure
     /// <summary>None of the others.</summary>
     Other,
 
-    /// <summary>The node's data or surroundings do not fit its settings or its state machine.</summary>
+    /// <summary>The node's data or environment does not match its settings or its state machine.</summary>
     RefusedToStart,
 
     /// <summary>A journal failed too often, or in a way that no retry fixes.</summary>
@@ -42,6 +42,6 @@ public enum RaftNodeFailure
     /// <summary>The group knows this node's id with another storage: a wiped disk, or an id used twice.</summary>
     StorageReplaced,
 
-    /// <summary>The group was recovered without this node, whose data is of the time before.</summary>
+    /// <summary>The group was recovered without this node, whose data predates the recovery.</summary>
     RecoveredWithoutIt,
 }

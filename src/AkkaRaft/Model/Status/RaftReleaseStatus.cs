@@ -16,7 +16,7 @@ public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int Mac
 /// <param name="MachineVersion">The state machine's version, as far as the node has applied the log.</param>
 public sealed record RaftUpgradeStatus(int Format, int MachineVersion)
 {
-    /// <summary>From a leader: unused abilities of its newest members, with the members that lack them.</summary>
+    /// <summary>From a leader: unused capabilities of its newest members, with the members that lack them.</summary>
     public IReadOnlyList<string> HeldUp { get; init; } = [];
 
     /// <summary>One line for logs.</summary>

@@ -46,7 +46,7 @@ public sealed record RaftStatus(
     /// <summary>Its snapshots.</summary>
     public RaftSnapshotStatus Snapshot { get; init; } = RaftSnapshotStatus.None;
 
-    /// <summary>What waits in it.</summary>
+    /// <summary>Its pending work.</summary>
     public RaftPendingStatus Pending { get; init; } = RaftPendingStatus.None;
 
     /// <summary>Its log journal's speed and failures.</summary>

@@ -89,10 +89,10 @@ public sealed record RaftSnapshotStatus
     public string? Trouble { get; init; }
 }
 
-/// <summary>What waits in a node.</summary>
+/// <summary>The pending work of a node.</summary>
 public sealed record RaftPendingStatus
 {
-    /// <summary>Nothing waits.</summary>
+    /// <summary>No pending work.</summary>
     public static readonly RaftPendingStatus None = new();
 
     /// <summary>A leader's uncommitted entries.</summary>
@@ -117,7 +117,7 @@ public sealed record RaftJournalStatus
     /// <summary>Confirmed writes since the node joined.</summary>
     public long Writes { get; init; }
 
-    /// <summary>The mean time of a write; each new one counts for a sixteenth.</summary>
+    /// <summary>The mean time of a write; a moving average with weight 1/16.</summary>
     public TimeSpan Mean { get; init; }
 
     /// <summary>The longest write of the last minute.</summary>

@@ -30,7 +30,9 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
     public IReadOnlyList<Configuration>? Attempts { get; init; }
 }
 
-/// <summary>What a repair must know, and only the lost log would tell.</summary>
+/// <summary>
+/// What a repair needs to know, kept here because it is otherwise only in the log, which may be lost.
+/// </summary>
 /// <param name="History">The <see cref="Configuration.RecoveryEpoch"/> of the node's data.</param>
 /// <param name="IsOnlyVoter">Then no other node can lead, and give it what it has lost.</param>
 internal readonly record struct RepairBasis(ulong History, bool IsOnlyVoter);
@@ -55,10 +57,10 @@ internal sealed record LogCompacted(StorageId Storage, EntryId UpTo) : JournalEv
     public ulong Start { get; init; }
 }
 
-/// <summary>A snapshot covers <paramref name="Base"/>; earlier events are void.</summary>
+/// <summary>A snapshot covers <paramref name="Base"/>; earlier events are obsolete.</summary>
 internal sealed record LogRestarted(EntryId Base) : JournalEvent;
 
-/// <summary>Replaces all after <paramref name="Previous"/>: cut and write are one event (B30).</summary>
+/// <summary>Replaces all after <paramref name="Previous"/>: truncation and append are one event (B30).</summary>
 internal sealed record EntriesAppended(EntryId Previous, IReadOnlyList<LogEntry> Entries) : JournalEvent
 {
     /// <summary>The same entries, if the event was read from bytes.</summary>

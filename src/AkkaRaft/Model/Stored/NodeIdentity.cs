@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Never changes. Stored before the node greets a peer, with the configuration at index 0.</summary>
+/// <summary>Never changes. Stored before the node's first handshake, with the configuration at index 0.</summary>
 internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,
     Configuration FirstConfiguration);
 

@@ -2,12 +2,10 @@ using AkkaRaft.Journals;
 
 namespace AkkaRaft.Model;
 
-/// <summary>
-/// The node's snapshots in one row: a snapshot appears whole or not at all (B60). The highest version counts.
-/// </summary>
+/// <summary>The node's snapshots in one row: a snapshot appears atomically (B60). The highest version counts.</summary>
 internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlot> Slots) : JournalEvent
 {
-    /// <summary>Their rows are void after a restart.</summary>
+    /// <summary>Slots that are being written. Their rows are discarded after a restart.</summary>
     public IReadOnlyList<int> Open { get; init; } = [];
 
     /// <summary>No slot is used twice: a late write of an earlier run must not meet newer rows (B93).</summary>
@@ -19,7 +17,9 @@ internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlo
         slots.MaxBy(slot => (slot.Snapshot.Last.Index, slot.Number));
 }
 
-/// <summary>The place of a snapshot. Rows count from 1; all but the last have <paramref name="ChunkBytes"/>.</summary>
+/// <summary>
+/// Where a snapshot is stored. Rows count from 1; all but the last have <paramref name="ChunkBytes"/>.
+/// </summary>
 internal sealed record SnapshotSlot(int Number, StoredSnapshot Snapshot, int Chunks, int ChunkBytes)
 {
     /// <summary>Set if it has no rows of its own, and is a version in a file of tables.</summary>
