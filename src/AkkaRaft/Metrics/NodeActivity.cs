@@ -50,9 +50,9 @@ internal sealed class NodeActivity
         if (position >= 0 && TextOf(_events[position]) == text) Repeat(position, @event.At);
         else Add(new RaftHappening(0, @event.At, kind, text)
         {
-            Leader = (happened as LeaderChanged)?.Leader,
-            Term = (happened as LeaderChanged)?.Term,
-            MembersSince = (happened as ConfigurationChanged)?.Configuration.Index,
+            Leader = (@event as LeaderChanged)?.Leader,
+            Term = (@event as LeaderChanged)?.Term,
+            MembersSince = (@event as ConfigurationChanged)?.Configuration.Index,
         });
     }
 
