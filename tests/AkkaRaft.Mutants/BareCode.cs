@@ -26,7 +26,7 @@ internal sealed partial class BareCode
 
     public int PlaceOf(int character) => _places[character];
 
-    /// <summary>Where the source goes on after so many characters of <see cref="Text"/>.</summary>
+    /// <summary>The source offset after this many characters of <see cref="Text"/>.</summary>
     public int EndOf(int characters) => characters == 0 ? 0 : _places[characters - 1] + 1;
 
     public static string Of(string source) => new BareCode(source).Text;

@@ -102,7 +102,7 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
             var verdict = await stage.Run(_model, null, null, Unbounded, stop);
             if (verdict.Outcome == Outcome.Caught)
                 throw new MutantsException(
-                    $"The stage {stage.Name} fails without a mutant, in {verdict.By}. Mend that first: tests that fail anyway catch nothing.");
+                    $"The stage {stage.Name} fails without a mutant, in {verdict.By}. Fix that first: tests that fail anyway catch nothing.");
             await File.WriteAllTextAsync(passed, state, stop);
         }
     }

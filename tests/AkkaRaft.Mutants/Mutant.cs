@@ -36,7 +36,7 @@ internal sealed record Mutant(
     }
 }
 
-/// <summary>The run cannot go on, and no mutant is the reason.</summary>
+/// <summary>The run cannot continue, and no mutant is the reason.</summary>
 internal sealed class MutantsException(string message) : Exception(message);
 
 internal static class Hashing

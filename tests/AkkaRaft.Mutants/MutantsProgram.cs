@@ -29,7 +29,7 @@ internal static class MutantsProgram
     static async Task<int> Do(Request request, CancellationToken stop)
     {
         var repository = new Tree(FindRoot());
-        // A folder of its own, so that a long run may go on beside CI's.
+        // A folder of its own, so that a long run may continue beside CI's.
         var folder = repository.PathOf(request.Rotate ? "artifacts/mutants/rotated" : "artifacts/mutants");
         var all = Mutant.ReadAll(repository.PathOf("tests/mutants"));
         if (all.Count == 0) throw new MutantsException("tests/mutants has no patches.");

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.Mutants;
 
-/// <summary>Lets a stopped run go on. tests/mutants/results.json has what this machine has not tried.</summary>
+/// <summary>Lets an interrupted run resume. tests/mutants/results.json has what this machine has not tried.</summary>
 internal sealed class Results
 {
     static readonly JsonSerializerOptions Format = new() { WriteIndented = true };
@@ -45,7 +45,7 @@ internal sealed class Results
         lock (_results) return _results.TryGetValue(mutant.Name, out var known) && known.Patch == mutant.Hash ? known : null;
     }
 
-    /// <summary>As it is now, or before its code was written anew.</summary>
+    /// <summary>As it is now, or before its patch was rewritten.</summary>
     public bool WasCaught(Mutant mutant)
     {
         lock (_results) return _results.TryGetValue(mutant.Name, out var known) && known.IsCaught;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaRaft.Mutants;
 
-/// <summary>CI tries another mutant with each commit and each day.</summary>
+/// <summary>CI tries another mutant with each commit. A commit always gets the same one.</summary>
 internal static class Rotation
 {
     public static async Task<Mutant> Pick(Tree repository, IReadOnlyList<Mutant> mutants, CancellationToken stop)
@@ -10,10 +10,9 @@ internal static class Rotation
         var counted = await Command.Run(
             repository.Root, TimeSpan.FromMinutes(1), new Dictionary<string, string>(), stop, "git", "rev-list", "--count", "HEAD");
         var commits = counted.Succeeded ? long.Parse(counted.Output.Trim(), CultureInfo.InvariantCulture) : 0;
-        var day = (long)(DateTime.UtcNow - DateTime.UnixEpoch).TotalDays;
-        var place = (int)((commits + day) % mutants.Count);
-        Report.Say($"mutant {place + 1} of {mutants.Count} (commit {commits} + day {day}): {mutants[place].Name}");
-        Report.Say($"  {mutants[place].Broken} Rule: {mutants[place].Rule}");
-        return mutants[place];
+        var index = (int)(commits % mutants.Count);
+        Report.Say($"mutant {index + 1} of {mutants.Count} (commit {commits}): {mutants[index].Name}");
+        Report.Say($"  {mutants[index].Broken} Rule: {mutants[index].Rule}");
+        return mutants[index];
     }
 }

@@ -154,6 +154,8 @@ internal sealed partial class UnitStage : Stage
 /// </summary>
 internal sealed class SimulationStage(int seeds) : Stage
 {
+    static readonly string[] Actions = ["Actions", "Timers", "Outbox", "Feeds"];
+
     public override string Name => "sim";
 
     public override string Project => "AkkaRaft.Simulation.Tests";
@@ -168,14 +170,14 @@ internal sealed class SimulationStage(int seeds) : Stage
         new Dictionary<string, string>
         {
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),
-            ["AKKARAFT_HUNT_FAULTS"] = IsIn("Actions", tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
-            ["AKKARAFT_HUNT_MACHINES"] = IsIn("Actions", tree, mutant) ? "actions"
-                : IsIn("Tables", tree, mutant) ? "tables-on-disk,tables" : "map,tables",
+            ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
+            ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
+                : IsIn(["Tables"], tree, mutant) ? "tables-on-disk,tables" : "map,tables",
             ["AKKARAFT_SHRINK"] = "0",
         }, time, stop);
 
-    static bool IsIn(string folder, Tree tree, Mutant? mutant) => mutant?.Changes.Any(change =>
-        tree.SourceOf(change.File).StartsWith($"src/AkkaRaft/{folder}/", StringComparison.Ordinal)) == true;
+    static bool IsIn(string[] folders, Tree tree, Mutant? mutant) =>
+        mutant?.Changes.Any(change => tree.SourceOf(change.File).Split('/').Intersect(folders).Any()) == true;
 
     // What members agree on matters only where they differ.
     static string FaultsFor(Mutant? mutant) =>

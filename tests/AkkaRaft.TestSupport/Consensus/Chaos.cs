@@ -11,7 +11,8 @@ internal sealed partial class Chaos
     long _leaseRead;
 
     /// <summary>
-    /// With leases all clocks keep the drift bound; with spares the members change; a group that rests loses pulses.
+    /// With leases all clocks keep the drift bound; with spares the members change; a quiescent group loses coalesced
+    /// heartbeats.
     /// </summary>
     public Chaos(
         int nodes, Func<INodeObserver>? observer = null, int maxEventBytes = int.MaxValue, bool leases = false,
@@ -45,7 +46,7 @@ internal sealed partial class Chaos
 
     public int Elections { get; private set; }
 
-    /// <summary>Effects of nodes that rest.</summary>
+    /// <summary>Effects of quiescent nodes.</summary>
     public int Rested { get; private set; }
 
     public int ReadsAnswered { get; private set; }

@@ -9,10 +9,10 @@ internal sealed partial class CoreCluster
 
     readonly Dictionary<(int From, int To), PeerHeartbeat> _heartbeats = [];
 
-    /// <summary>Whether a pulse between two nodes is lost.</summary>
+    /// <summary>Whether a coalesced heartbeat between two nodes is lost.</summary>
     public Func<int, int, bool> LosesPulse { get; set; } = (_, _) => false;
 
-    /// <summary>In each heartbeat interval the node's process tells the others whether it rests.</summary>
+    /// <summary>In each heartbeat interval the node's process tells the others whether it is quiescent.</summary>
     void Pulse(ClusterNode from)
     {
         if (!from.IsRunning || !Rests(from) || from.Clock - from.PulsedAt < from.Options.HeartbeatInterval) return;
@@ -28,7 +28,7 @@ internal sealed partial class CoreCluster
         }
     }
 
-    /// <summary>A resting node has few ticks, unless a peer has fallen silent.</summary>
+    /// <summary>A quiescent node has few ticks, unless a peer has fallen silent.</summary>
     bool SleepsOn(ClusterNode node) => node.State.Quiescence.IsQuiescent && node.Clock - node.LastTick < QuiescentTick
         && node.State.Quiescence.Heartbeats.All(heartbeat => node.Clock - LastPulse(heartbeat.Node, node) <= node.Options.CoalescedTimeout);
 

@@ -14,7 +14,7 @@ public sealed class BootstrapTests
     }
 
     [Fact]
-    public void It_gives_up_a_campaign_that_it_has_begun()
+    public void It_abandons_a_campaign_that_it_has_begun()
     {
         var core = Core.Candidate(term: 1);
 

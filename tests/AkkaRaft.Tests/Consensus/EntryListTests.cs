@@ -29,7 +29,7 @@ public sealed class EntryListTests
     }
 
     [Fact]
-    public void Most_replayed_commands_are_no_objects()
+    public void Most_replayed_commands_are_not_objects()
     {
         var list = Replayed([[.. Enumerable.Range(1, 100).Select(index => Command(index, 1, "one kind"))]]);
 
@@ -37,7 +37,7 @@ public sealed class EntryListTests
     }
 
     [Fact]
-    public void A_log_that_is_compacted_and_cut_inside_of_events_keeps_the_rest()
+    public void A_log_that_is_compacted_and_truncated_inside_events_keeps_the_rest()
     {
         var log = new RaftLog(EntryId.Zero, Replayed(s_log.Chunk(10)));
         var replacing = Command(26, 2, "other");

@@ -8,7 +8,7 @@ public sealed class SnapshotFeedTests
     static readonly TransferId First = new(new Term(3), 1);
 
     [Fact]
-    public void The_machine_of_an_empty_node_takes_the_snapshot_in_while_it_comes_and_it_counts_when_it_is_durable()
+    public void The_machine_of_an_empty_node_restores_the_snapshot_while_it_arrives_and_it_counts_when_it_is_durable()
     {
         var node = Core.Follower(term: 3, log: "", commit: 0);
 
@@ -69,7 +69,7 @@ public sealed class SnapshotFeedTests
 
     /// <summary>The log has all of the snapshot; nobody knew that it is committed.</summary>
     [Fact]
-    public void A_log_that_holds_the_snapshots_last_entry_goes_on_behind_what_the_machine_took_in()
+    public void A_log_that_holds_the_snapshots_last_entry_continues_after_the_restored_state()
     {
         var node = Fed("1 1 3 3 3 3");
 

@@ -54,7 +54,7 @@ public sealed class SnapshotRequestTests
     }
 
     [Fact]
-    public void One_that_is_new_enough_already_is_told_at_once()
+    public void One_that_is_new_enough_already_is_reported_at_once()
     {
         var node = Core.FollowerWithSnapshot(term: 3, log: "1 1 3", snapshot: 3, options: Seldom);
 
@@ -82,7 +82,7 @@ public sealed class SnapshotRequestTests
     }
 
     [Fact]
-    public void One_that_could_not_be_stored_is_told_and_another_one_is_taken_for_whoever_asks_again()
+    public void One_that_could_not_be_stored_is_reported_and_another_one_is_taken_for_whoever_asks_again()
     {
         var node = Applied(3);
         node.Receives(Request(1, 3));

@@ -5,7 +5,7 @@ namespace AkkaRaft.Tests.Status;
 public sealed class DiagnosisTests
 {
     [Fact]
-    public void What_waits_for_the_leaders_state_machine_is_said()
+    public void What_waits_for_the_leaders_state_machine_is_reported()
     {
         var leader = ByLeader(commit: 9, stored: [9, 9, 9]);
         leader = leader with { Status = leader.Status with { Pending = new RaftPendingStatus { Unapplied = 4 } } };
@@ -15,7 +15,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_leader_that_is_heard_is_no_trouble()
+    public void A_leader_that_is_heard_is_healthy()
     {
         var told = Diagnosis.Of([ByLeader(commit: 9, stored: [9, 9, 9]), By(2).Follows(1), By(3).Follows(1)], Told.Nobody);
 
@@ -25,7 +25,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Who_takes_no_part_is_named_beside_the_leader()
+    public void A_node_that_does_not_participate_is_named_beside_the_leader()
     {
         var told = Diagnosis.Of([ByLeader(commit: 9, stored: [9, 9, 7]), By(2).Follows(1)], [Silent(3)]);
 
@@ -66,7 +66,7 @@ public sealed class DiagnosisTests
         Diagnosis.Of([], [Silent(1)]).NoLeader.Findings.ShouldHaveSingleItem().Evidence.ShouldBe([new RaftEvidence(Id(1), "does not answer at h:1")]);
 
     [Fact]
-    public void A_voter_that_was_never_heard_is_told_as_such() =>
+    public void A_voter_that_was_never_heard_is_reported_as_such() =>
         NoLeader(RaftCause.NoMajority, [By(1, peersHeardMsAgo: null)], Silent(2), Silent(3)).Evidence[1].Fact
             .ShouldBe("does not answer at h:3; node 1 never heard it since starting");
 
@@ -83,7 +83,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_leader_that_only_the_asker_does_not_reach_is_told_by_its_followers()
+    public void A_leader_that_only_the_asker_does_not_reach_is_reported_by_its_followers()
     {
         var told = Diagnosis.Of([By(2).Follows(1), By(3).Follows(1)], [Silent(1)]);
 
@@ -93,7 +93,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Voters_that_answer_here_and_not_each_other_are_cut_off_from_each_other()
+    public void Voters_that_answer_here_and_not_each_other_are_partitioned()
     {
         var finding = NoLeader(RaftCause.VotersDoNotHearEachOther, [
             By(1, peersHeardMsAgo: 4000).Asked((2, RaftVoteAnswer.NoAnswer), (3, RaftVoteAnswer.NoAnswer)), By(2, peersHeardMsAgo: 4000), By(3, peersHeardMsAgo: 4000)]);
@@ -104,7 +104,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void An_answer_that_may_still_be_under_way_is_not_missing()
+    public void An_answer_that_may_still_be_in_flight_is_not_missing()
     {
         var young = By(1).Asked((2, RaftVoteAnswer.NoAnswer), (3, RaftVoteAnswer.NoAnswer));
         young = young with { LastCampaign = young.LastCampaign! with { BeganAgo = Ms(20) } };
@@ -135,7 +135,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_disk_that_does_not_confirm_keeps_a_node_from_standing()
+    public void A_disk_that_does_not_confirm_keeps_a_node_from_campaigning()
     {
         var log = (By(1) with { Obstacle = RaftElectionObstacle.LogBeingWritten })
             .With(s => s with { DurableIndex = new LogIndex(4), Journal = new RaftJournalStatus { WritingFor = Ms(7000) } });
@@ -149,7 +149,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Who_installs_a_snapshot_does_not_stand()
+    public void A_node_that_installs_a_snapshot_does_not_campaign()
     {
         var installing = (By(1) with { Obstacle = RaftElectionObstacle.InstallingSnapshot })
             .With(s => s with { Snapshot = new RaftSnapshotStatus { Receiving = new RaftSnapshotTransfer(Id(2), default, 500, 400, 1000) } });
@@ -159,7 +159,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Who_has_no_vote_does_not_stand()
+    public void A_node_without_a_vote_does_not_campaign()
     {
         var stranger = By(4) with { Obstacle = RaftElectionObstacle.NotAVoter };
 
@@ -194,7 +194,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void An_election_that_is_under_way_is_no_trouble_that_anybody_could_mend() =>
+    public void An_election_in_progress_needs_no_remedy() =>
         NoLeader(RaftCause.ElectionUnderWay, [By(1), By(2).Asked((1, RaftVoteAnswer.Granted)), By(3)]).Evidence.Select(e => e.Fact)
             .ShouldBe(["is a follower in term 7; its election timer runs", "asks for votes in term 8", "is a follower in term 7; its election timer runs"]);
 
@@ -238,7 +238,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_voter_that_gets_a_snapshot_says_how_far_it_is()
+    public void A_voter_that_gets_a_snapshot_reports_its_progress()
     {
         var leader = ByLeader(stored: [9, 8, 0]).WithPeer(3, p => p with
         {
@@ -251,7 +251,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_voter_that_answers_and_lags_is_told_with_its_lag()
+    public void A_voter_that_answers_and_lags_is_reported_with_its_lag()
     {
         var leader = ByLeader(stored: [9, 3, 3])
             .WithPeer(2, p => p with { State = RaftPeerState.Replicate, Lag = 6, InflightAppends = 4 }).WithPeer(3, p => p with { State = RaftPeerState.Probe, Lag = 6 });
@@ -262,7 +262,7 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void Voters_that_stopped_or_recover_are_told_as_such()
+    public void Voters_that_stopped_or_recover_are_reported_as_such()
     {
         var stopped = By(2, RaftRole.Stopping) with { WhyStopped = "Node 2 has stopped." };
 

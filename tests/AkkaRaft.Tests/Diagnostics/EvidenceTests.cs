@@ -8,7 +8,7 @@ public sealed class EvidenceTests
     static readonly TimeSpan HeardTenMsAgo = TimeSpan.FromMilliseconds(10);
 
     [Fact]
-    public void A_candidate_tells_whom_it_asked_and_what_each_answered()
+    public void A_candidate_reports_whom_it_asked_and_what_each_answered()
     {
         var candidate = Core.Candidate(term: 5, log: "1 2", voters: 5);
         candidate.Later(30).Receives(Vote(candidate, 2, VoteRefusal.None), Vote(candidate, 3, VoteRefusal.AlreadyVoted));
@@ -43,7 +43,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Answers_to_another_campaign_and_of_strangers_are_no_evidence_of_this_one()
+    public void Answers_to_another_campaign_and_of_non_members_are_no_evidence_of_this_one()
     {
         var core = Core.PreCandidate(term: 4);
         core.Receives(
@@ -56,7 +56,7 @@ public sealed class EvidenceTests
 
     /// <summary>The next tick shows whether the obstacle is true.</summary>
     [Fact]
-    public void An_obstacle_is_told_exactly_while_the_rules_let_the_node_not_stand()
+    public void An_obstacle_is_reported_exactly_while_the_rules_let_the_node_not_campaign()
     {
         var hears = Core.Follower(term: 4, log: "1 2");
         Obstacle(hears).ShouldBe(RaftElectionObstacle.LeaderAlive);
@@ -93,7 +93,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void A_node_that_is_no_voter_says_so()
+    public void A_node_that_is_not_a_voter_says_so()
     {
         var core = Core.Follower(term: 4, log: "1 2", commit: 2);
         var others = new Configuration(Enumerable.Range(2, 3).Select(id => new Member(Entries.Node(id), $"h:{id}")));
@@ -110,7 +110,7 @@ public sealed class EvidenceTests
 
     /// <summary>Raft 5.4.2, figure 8.</summary>
     [Fact]
-    public void A_leader_tells_what_is_stored_where_and_that_only_an_earlier_terms_entries_are_on_a_majority()
+    public void A_leader_reports_what_is_stored_where_and_that_only_an_earlier_terms_entries_are_on_a_majority()
     {
         var leader = Core.Leader(term: 4, log: "1 2 4", commit: 1, durable: 3, voters: 5);
         leader.Receives(Messages.Accepted(2, 4, upTo: 2), Messages.Accepted(3, 4, upTo: 2));
@@ -131,7 +131,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void A_leader_tells_how_long_the_first_uncommitted_entry_waits_and_since_when_a_majority_is_silent()
+    public void A_leader_reports_how_long_the_first_uncommitted_entry_waits_and_since_when_a_majority_is_silent()
     {
         var leader = Core.Leader(term: 4, log: "1 4", commit: 2);
         leader.Later(500).Receives(Messages.Propose("a"));
@@ -146,7 +146,7 @@ public sealed class EvidenceTests
 
     /// <summary>An entry's own time is from a wall clock (B84).</summary>
     [Fact]
-    public void How_long_an_entry_waits_is_told_whatever_the_wall_clock_does()
+    public void How_long_an_entry_waits_is_reported_whatever_the_wall_clock_does()
     {
         var leader = Core.Leader(term: 4, log: "1 4", commit: 2);
         leader.Receives(Messages.Propose("a"));
@@ -186,7 +186,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void A_snapshot_on_its_way_is_told_on_both_sides_with_its_bytes()
+    public void A_snapshot_in_flight_is_reported_on_both_sides_with_its_bytes()
     {
         var follower = Core.Follower(term: 4, log: "1 2");
         follower.Receives(Messages.Piece(2, 4, Messages.Snapshot("9/4"), 0, 4));

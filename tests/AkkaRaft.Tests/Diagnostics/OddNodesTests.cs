@@ -8,7 +8,7 @@ public sealed class OddNodesTests
     static readonly RaftExplanation s_leader = ByLeader(commit: 9, stored: [9, 9, 9]);
 
     [Fact]
-    public void Nothing_is_said_of_nodes_that_are_well()
+    public void Healthy_nodes_are_not_reported()
     {
         var told = Diagnosis.Of([s_leader, By(2).Follows(1), By(3).Follows(1)], Told.Nobody).OddNodes;
 
@@ -16,7 +16,7 @@ public sealed class OddNodesTests
     }
 
     [Fact]
-    public void A_silent_follower_is_odd_though_the_group_is_well()
+    public void A_silent_follower_is_unhealthy_though_the_group_works()
     {
         var told = Diagnosis.Of([s_leader, By(2).Follows(1)], [Silent(3)]);
 
@@ -53,7 +53,7 @@ public sealed class OddNodesTests
     };
 
     [Theory, MemberData(nameof(Odd))]
-    public void Each_trouble_is_said_with_what_to_do(RaftCause cause, string text)
+    public void Each_problem_is_reported_with_a_remedy(RaftCause cause, string text)
     {
         var well = By(3).Follows(1);
         var odd = cause switch
@@ -75,7 +75,7 @@ public sealed class OddNodesTests
     }
 
     [Fact]
-    public void What_the_missing_leader_is_explained_by_is_not_said_twice()
+    public void What_the_missing_leader_is_explained_by_is_not_reported_twice()
     {
         var told = Diagnosis.Of([By(1)], [Silent(2), Silent(3)]);
 

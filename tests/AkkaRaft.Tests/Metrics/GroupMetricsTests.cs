@@ -38,7 +38,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
     static readonly string[] Nodes = ["group=default node=1", "group=default node=2", "group=default node=3"];
 
     [Fact]
-    public void Clients_tell_what_became_of_their_operations() =>
+    public void Clients_report_what_became_of_their_operations() =>
         group.Collector.Collect("akkaraft.client.operation.duration").ShouldBe(new Dictionary<string, double>
         {
             ["group=default operation=command outcome=ok"] = BusyGroup.Commands,
@@ -47,7 +47,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         }, ignoreOrder: true);
 
     [Fact]
-    public async Task Nodes_tell_what_they_have_done_and_how_far_they_are()
+    public async Task Nodes_report_what_they_have_done_and_how_far_they_are()
     {
         await Eventually.Holds("all nodes have applied all", async () =>
         {
@@ -79,7 +79,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
             return roles.SequenceEqual(["follower", "follower", "leader"]);
         });
 
-    /// <summary>Alerts and dashboards rest on these names.</summary>
+    /// <summary>Alerts and dashboards depend on these names.</summary>
     [Fact]
     public async Task Prometheus_sees_these_names()
     {

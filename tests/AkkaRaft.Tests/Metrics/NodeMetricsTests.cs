@@ -42,7 +42,7 @@ public sealed class NodeMetricsTests
     }
 
     [Fact]
-    public void A_leader_that_is_heard_again_is_no_change()
+    public void A_leader_that_is_heard_again_is_not_a_change()
     {
         using var collector = new Collector("changes");
         var metrics = new NodeMetrics(Settings("changes"));
@@ -53,7 +53,7 @@ public sealed class NodeMetricsTests
     }
 
     [Fact]
-    public void A_leader_tells_how_far_each_peer_is_behind_and_only_while_it_takes_part()
+    public void A_leader_reports_how_far_each_peer_is_behind_and_only_while_it_takes_part()
     {
         using var collector = new Collector("lags");
         var metrics = new NodeMetrics(Settings("lags"));

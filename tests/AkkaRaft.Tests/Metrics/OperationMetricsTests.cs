@@ -10,7 +10,7 @@ public sealed class OperationMetricsTests(ITestOutputHelper output) : ClientTest
     static readonly TimeSpan Endless = TimeSpan.FromMilliseconds(-1);
 
     [Fact]
-    public void A_command_takes_from_its_call_to_its_answer_with_a_time_out_or_without()
+    public void A_command_takes_from_its_call_to_its_answer_with_a_timeout_or_without()
     {
         using var collector = new Collector("answers");
         var client = ClientOf("answers");

@@ -3,7 +3,7 @@ using StorageFailed = AkkaRaft.Storage.StorageFailed;
 
 namespace AkkaRaft.Tests.Metrics;
 
-/// <summary>A follower's disk is trouble long before the follower lags.</summary>
+/// <summary>A follower's disk stalls long before the follower lags.</summary>
 [Collection(Collector.Alone)]
 public sealed class StorageStallTests(ITestOutputHelper output) : NodeTestKit(output)
 {

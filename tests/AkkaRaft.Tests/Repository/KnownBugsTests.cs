@@ -15,14 +15,14 @@ public sealed partial class KnownBugsTests
     internal static IReadOnlyList<string> WithoutMutant { get; } = [.. Reason().Matches(Page).Select(row => row.Groups["id"].Value)];
 
     [Fact]
-    public void Each_bug_has_one_row_and_tests_that_bear_its_mark()
+    public void Each_bug_has_one_row_and_tests_that_have_its_trait()
     {
         Ids.ShouldBe(Enumerable.Range(1, 95).Select(number => $"B{number:00}"));
         Marks.Select(mark => mark.Bug).Distinct().Order(StringComparer.Ordinal).ShouldBe(Ids);
     }
 
     [Fact]
-    public void The_test_that_a_row_names_bears_the_mark_of_its_bug() =>
+    public void The_test_that_a_row_names_has_the_trait_of_its_bug() =>
         Row().Matches(Page).Select(row => (row.Groups["id"].Value, row.Groups["test"].Value)).Except(Marks).ShouldBeEmpty();
 
     static IEnumerable<(string Bug, string Test)> MarksIn(string source) =>

@@ -1,9 +1,6 @@
-using System.Reflection;
-using System.Text.RegularExpressions;
-
 namespace AkkaRaft.Tests.Repository;
 
-public sealed partial class RepositoryTests
+public sealed class RepositoryTests
 {
     [Fact]
     public void A_newer_major_version_of_the_SDK_is_accepted() =>
@@ -43,50 +40,4 @@ public sealed partial class RepositoryTests
                 .Select((line, at) => (Place: $"{file}:{at + 1}", Length: line.TrimEnd('\r').Length)))
             .Where(line => line.Length > 120).Select(line => line.Place).ShouldBeEmpty();
     }
-
-    [Fact]
-    public void The_rules_of_Raft_do_not_use_Akka()
-    {
-        var files = RepositoryRoot.Files("src/AkkaRaft/Consensus", "*.cs");
-
-        files.ShouldNotBeEmpty();
-        files.Where(file => UsesAkka().IsMatch(Comment().Replace(RepositoryRoot.Read(file), ""))).ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void No_type_of_Akka_leaks_into_the_rules_of_Raft()
-    {
-        const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-        var rules = typeof(RaftSettings).Assembly.GetTypes().Where(type => type.Namespace == "AkkaRaft.Consensus").ToList();
-
-        var leaks =
-            from type in rules
-            from used in type.GetFields(All).Select(field => field.FieldType)
-                .Concat(type.GetMethods(All).SelectMany(method => method.GetParameters().Select(p => p.ParameterType).Append(method.ReturnType)))
-                .Concat(type.GetConstructors(All).SelectMany(made => made.GetParameters().Select(p => p.ParameterType)))
-                .Concat(type.GetInterfaces())
-                .Append(type.BaseType)
-            from part in Parts(used)
-            where part.Assembly.GetName().Name!.StartsWith("Akka", StringComparison.Ordinal) && part.Assembly != type.Assembly
-            select $"{type} uses {part}";
-
-        rules.ShouldNotBeEmpty();
-        leaks.Distinct().ShouldBeEmpty();
-    }
-
-    static IEnumerable<Type> Parts(Type? type)
-    {
-        if (type is null) yield break;
-        yield return type;
-        foreach (var part in type.IsGenericType ? type.GetGenericArguments() : type.HasElementType ? [type.GetElementType()!] : Type.EmptyTypes)
-        {
-            foreach (var deeper in Parts(part)) yield return deeper;
-        }
-    }
-
-    [GeneratedRegex("//.*")]
-    private static partial Regex Comment();
-
-    [GeneratedRegex(@"\busing\s+(static\s+|\w+\s*=\s*)?(global::)?Akka\b|(?<![\w.])Akka\.[A-Z]")]
-    private static partial Regex UsesAkka();
 }

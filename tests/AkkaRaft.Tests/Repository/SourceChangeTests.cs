@@ -47,7 +47,7 @@ public sealed class SourceChangeTests
             .Message.ShouldContain("does not have these lines");
 
     [Fact]
-    public void Code_that_is_there_twice_is_an_error() =>
+    public void Code_that_occurs_twice_is_an_error() =>
         Should.Throw<DoesNotApplyException>(() => Change("-    Leave();").ApplyTo(Source + Source))
             .Message.ShouldContain("in several places");
 

@@ -17,7 +17,7 @@ internal static class Messages
     public static VoteRequest VoteRequest(int from, long term, string last, long round = 1) =>
         new(Entries.Node(from), new Term(term), ElectionKind.Vote, round, Entries.Id(last));
 
-    /// <summary>The sender is still in <paramref name="term"/> and would stand in the next one.</summary>
+    /// <summary>The sender is still in <paramref name="term"/> and would campaign in the next one.</summary>
     public static VoteRequest PreVoteRequest(int from, long term, string last, long round = 1) =>
         new(Entries.Node(from), new Term(term), ElectionKind.PreVote, round, Entries.Id(last));
 

@@ -6,7 +6,7 @@ public sealed class IdentityStories
 {
     /// <summary>Thesis 4.2.3.</summary>
     [Fact, Trait("RaftBug", "B23")]
-    public void A_node_that_was_removed_while_it_was_cut_off_deposes_nobody_whatever_its_term()
+    public void A_node_that_was_removed_while_it_was_partitioned_deposes_nobody_whatever_its_term()
     {
         var cluster = Led(initialMembers: 3);
         Isolate(cluster, 3);
@@ -26,7 +26,7 @@ public sealed class IdentityStories
 
     /// <summary>After a restart the node does not know that its removal is committed.</summary>
     [Fact, Trait("RaftBug", "B21"), Trait("RaftBug", "B23")]
-    public void A_removed_node_that_starts_again_is_told_once_more()
+    public void A_removed_node_that_restarts_is_notified_once_more()
     {
         var cluster = Led(initialMembers: 3);
         Change(cluster, [1, 2]);
@@ -42,7 +42,7 @@ public sealed class IdentityStories
         (said, cluster.Leader, cluster[1].State.Term).ShouldBe((0, cluster[1], new Term(1)));
     }
 
-    /// <summary>The entry is then on one disk only, and that node is away.</summary>
+    /// <summary>The entry is then on one disk only, and that node is unreachable.</summary>
     [Fact, Trait("RaftBug", "B71")]
     public void A_wiped_disk_elects_nobody_who_lacks_what_it_had_acknowledged()
     {
@@ -106,9 +106,9 @@ public sealed class IdentityStories
         Passes(cluster, 2000, () => cluster[3].State.Configuration.IsVoter(cluster[3].Id) && cluster[3].Machine.Count == cluster[1].Machine.Count).ShouldBeTrue("it gets everything, and votes");
     }
 
-    /// <summary>One founder was always cut off, another lost its disk.</summary>
+    /// <summary>One initial member was always partitioned, another lost its disk.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_wiped_node_that_waits_to_be_added_does_not_found_the_cluster_again()
+    public void A_wiped_node_that_waits_to_be_added_does_not_bootstrap_the_cluster_again()
     {
         var cluster = new CoreCluster(3, storages: true);
         Partition(cluster, [1, 3], [2]);

@@ -6,7 +6,7 @@ public sealed class LeaderBugs
 {
     /// <summary>Another term at the proposal's index shows that the proposal was replaced.</summary>
     [Fact, Trait("RaftBug", "B50"), Trait("RaftBug", "B51")]
-    public void Proposals_of_a_deposed_leader_end_when_something_is_committed_at_their_place()
+    public void Proposals_of_a_deposed_leader_end_when_something_is_committed_at_their_index()
     {
         var cluster = new CoreCluster(3);
         Elect(cluster, 1);
@@ -53,7 +53,7 @@ public sealed class LeaderBugs
     }
 
     [Fact]
-    public void Proposals_are_bounded_in_bytes_and_the_room_comes_back_when_they_are_committed()
+    public void Proposals_are_bounded_in_bytes_and_the_budget_is_released_when_they_are_committed()
     {
         var size = new CommandEntry(default, default, Entries.Command("12345")).Size;
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposalBytes = 2 * size });
@@ -120,7 +120,7 @@ public sealed class LeaderBugs
     }
 
     [Fact, Trait("RaftBug", "B84")]
-    public void The_time_in_the_log_never_falls_though_a_leaders_clock_does()
+    public void The_time_in_the_log_never_decreases_though_a_leaders_clock_does()
     {
         var late = new CommandEntry(Entries.Id("1/1"), Entries.Epoch.AddDays(3), Entries.Command("from a fast clock"));
         var core = new RaftCore(

@@ -67,7 +67,7 @@ public sealed class LeaseBugs
     }
 
     [Fact, Trait("RaftBug", "B91"), Trait("RaftBug", "B78")]
-    public void A_leader_that_stood_still_answers_nothing_from_its_old_lease()
+    public void A_leader_that_was_paused_answers_nothing_from_its_old_lease()
     {
         var leader = Leader();
         leader.Waits(100).Receives(Accepted(2, 3, 2, round: 1));
@@ -104,7 +104,7 @@ public sealed class LeaseBugs
         leader.Receives(Ask(from: 2)).Did("-> 2 term 3 says that 2 is committed");
     }
 
-    /// <summary>Thesis 6.4.1: leases rest on this promise.</summary>
+    /// <summary>Thesis 6.4.1: leases depend on this promise.</summary>
     [Fact, Trait("RaftBug", "B78")]
     public void A_later_term_does_not_end_a_voters_promise()
     {
@@ -119,7 +119,7 @@ public sealed class LeaseBugs
 
     /// <summary>It may have made a promise just before it stopped.</summary>
     [Fact, Trait("RaftBug", "B78")]
-    public void A_voter_that_starts_again_counts_as_having_heard_a_leader()
+    public void A_voter_that_restarts_counts_as_having_heard_a_leader()
     {
         var voter = Core.JustStarted(term: 3, log: "1 3");
 
@@ -155,7 +155,7 @@ public sealed class LeaseBugs
 
     /// <summary>A candidate votes for itself.</summary>
     [Fact, Trait("RaftBug", "B78")]
-    public void A_voter_does_not_stand_itself_while_its_promise_holds()
+    public void A_voter_does_not_campaign_while_its_promise_holds()
     {
         var voter = Core.Follower(term: 3, log: "1 3", commit: 2);
 

@@ -49,7 +49,7 @@ public sealed class LogBugs
         peer.State.ShouldBe(ProgressState.Replicate);
     }
 
-    /// <summary>The acknowledged entries may have been cut off since.</summary>
+    /// <summary>The acknowledged entries may have been truncated since.</summary>
     [Fact, Trait("RaftBug", "B36")]
     public void Answers_to_a_former_leadership_do_not_count()
     {
@@ -94,7 +94,7 @@ public sealed class LogBugs
     }
 
     [Fact, Trait("RaftBug", "B39")]
-    public void Cutting_lowers_the_durable_index_at_once()
+    public void Truncation_lowers_the_durable_index_at_once()
     {
         var follower = Core.Follower(term: 3, log: "1 2 2", verified: 1);
         follower.Durable.ShouldBe(3);
@@ -188,7 +188,7 @@ public sealed class LogBugs
     }
 
     [Fact, Trait("RaftBug", "B48")]
-    public void A_lost_answer_is_made_good_by_the_next_heartbeat()
+    public void A_lost_answer_is_covered_by_the_next_heartbeat()
     {
         var leader = Core.Leader(term: 3, log: "3 3 3", durable: 3);
         var peer = leader.State.Leadership!.Peers[Entries.Node(2)];

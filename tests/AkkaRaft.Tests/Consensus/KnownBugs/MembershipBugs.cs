@@ -138,7 +138,7 @@ public sealed class MembershipBugs
 
     /// <summary>Thesis 4.2.1.</summary>
     [Fact, Trait("RaftBug", "B73"), Trait("RaftBug", "B21")]
-    public void A_learner_does_not_stand_not_even_after_a_restart()
+    public void A_learner_does_not_campaign_not_even_after_a_restart()
     {
         var learner = Core.Follower(term: 3, log: "1 3").Receives(Configure(after: "2/3", new Configuration(Entries.Voters([2, 3]).Voters, Entries.Voters([1]).Voters), commit: 3))
             .LogDurable(3);
@@ -167,7 +167,7 @@ public sealed class MembershipBugs
 
     /// <summary>Thesis 4.2.2.</summary>
     [Fact, Trait("RaftBug", "B69")]
-    public void A_removed_leader_leads_until_that_is_committed_and_told_and_then_hands_over()
+    public void A_removed_leader_leads_until_that_is_committed_and_told_and_then_transfers_leadership()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2).Receives(Accepted(2, 3, 2), Accepted(3, 3, 2));
         leader.Receives(Change(1, [2, 3])).LogDurable(3).Receives(Accepted(2, 3, 3));
@@ -274,7 +274,7 @@ public sealed class MembershipBugs
 
     /// <summary>Thesis 4.2.3.</summary>
     [Fact, Trait("RaftBug", "B23"), Trait("RaftBug", "B70")]
-    public void A_node_that_was_removed_while_it_was_away_is_told_and_stands_no_more()
+    public void A_node_that_was_removed_while_it_was_unreachable_is_notified_and_stops_campaigning()
     {
         var member = Core.Follower(term: 3, log: "1 3").Receives(Configure(after: "2/3", Entries.Voters([1, 2, 4]), commit: 3)).LogDurable(3);
         foreach (var last in new[] { "2/3", "3/3" })
@@ -308,7 +308,7 @@ public sealed class MembershipBugs
 
     /// <summary>From then on a wiped disk is noticed.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void The_storages_of_founders_are_in_the_log_before_anything_is_committed()
+    public void The_storages_of_initial_members_are_in_the_log_before_anything_is_committed()
     {
         var core = new RaftCore(Entries.Node(1), new CoreOptions(), new RecoveredState(new Term(0), null, Entries.Voters(1), []) { Storage = Storage("own") }, 1, default);
         var effects = new Effects();

@@ -149,7 +149,7 @@ public sealed class MembershipStories
     }
 
     [Fact, Trait("RaftBug", "B69")]
-    public void A_leader_that_is_replaced_leads_through_the_joint_configuration_and_hands_over()
+    public void A_leader_that_is_replaced_leads_through_the_joint_configuration_and_transfers_leadership()
     {
         var cluster = Led(initialMembers: 3, spares: 1);
         Change(cluster, [1, 2, 3], learners: [4]);
@@ -256,7 +256,7 @@ public sealed class MembershipStories
     }
 
     [Fact, Trait("RaftBug", "B69")]
-    public void A_removed_leader_does_not_lead_on_in_a_joint_configuration_that_stays()
+    public void A_removed_leader_does_not_stay_leader_in_a_joint_configuration_that_stays()
     {
         var cluster = Led(initialMembers: 4);
         Request(cluster, 1, [2, 3, 4]).ShouldBeNull();

@@ -8,7 +8,7 @@ public sealed class PauseBugs
 {
     /// <summary>Every 550 ms it pauses for over half of the minimum election timeout.</summary>
     [Fact, Trait("RaftBug", "B91")]
-    public void A_node_that_stands_still_now_and_then_stands_for_election_all_the_same()
+    public void A_node_that_pauses_now_and_then_still_campaigns()
     {
         var node = Core.Recovered(term: 3, log: "1 3");
         var begun = node.Now;
@@ -20,7 +20,7 @@ public sealed class PauseBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void Two_nodes_that_stand_still_now_and_then_elect_one_of_them()
+    public void Two_nodes_that_pause_now_and_then_elect_one_of_them()
     {
         var cluster = Led(initialMembers: 3);
         cluster.Crash(cluster[1]);
@@ -100,7 +100,7 @@ public sealed class PauseBugs
 
     /// <summary>Votes and the election timer count from the message's arrival.</summary>
     [Fact]
-    public void A_leader_is_not_heard_anew_because_the_disk_was_slow()
+    public void A_leader_is_not_counted_as_heard_because_the_disk_was_slow()
     {
         var node = Core.Follower(term: 3, log: "1 3", commit: 2);
         var heard = node.Now;
@@ -126,7 +126,7 @@ public sealed class PauseBugs
 
     /// <summary>Another node may lead by now.</summary>
     [Fact, Trait("RaftBug", "B91")]
-    public void Answers_that_waited_for_a_leader_that_stood_still_make_it_no_fresher()
+    public void Answers_that_waited_for_a_leader_that_was_paused_make_it_no_fresher()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2).Receives(Accepted(2, 3, 2)).Waits(50);
 
@@ -138,7 +138,7 @@ public sealed class PauseBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_node_that_stands_still_now_and_then_is_no_older_than_its_last_pauses()
+    public void A_node_that_pauses_now_and_then_is_no_older_than_its_last_pauses()
     {
         var follower = Core.Follower(term: 3, log: "1 3", commit: 2).Waits(50);
         var heartbeat = Append(from: 2, term: 3, after: "2/3", commit: 2);

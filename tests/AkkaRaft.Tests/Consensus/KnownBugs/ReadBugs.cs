@@ -50,7 +50,7 @@ public sealed class ReadBugs
 
     /// <summary>They begin at a random number.</summary>
     [Fact, Trait("RaftBug", "B76"), Trait("RaftBug", "B93")]
-    public void Numbers_of_requests_do_not_repeat_in_another_life()
+    public void Numbers_of_requests_do_not_repeat_after_a_restart()
     {
         var numbers = Enumerable.Range(1, 1000).Select(seed => Core.JustStarted(term: 3, seed: (ulong)seed).State.Reads.RequestsBefore).Order().ToList();
 
@@ -73,7 +73,7 @@ public sealed class ReadBugs
 
     /// <summary>A late answer to the first request still confirms the reads in it.</summary>
     [Fact, Trait("RaftBug", "B48")]
-    public void A_lost_request_is_sent_again()
+    public void A_lost_request_is_retried()
     {
         var follower = Core.Follower(term: 3, log: "1 3", commit: 2).Receives(ReadAnywhere(1));
         var first = Confirm(follower, 2);
@@ -156,7 +156,7 @@ public sealed class ReadBugs
     }
 
     [Fact, Trait("RaftBug", "B76")]
-    public void Who_does_not_lead_answers_nobody()
+    public void A_node_that_does_not_lead_answers_nobody()
     {
         Core.Follower(term: 3, log: "1 3", commit: 2).Receives(Ask(from: 3, term: 3, request: 7)).DidNothing();
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
@@ -211,7 +211,7 @@ public sealed class ReadBugs
 
     /// <summary>A message may have waited as long as the pause.</summary>
     [Fact, Trait("RaftBug", "B91")]
-    public void What_waited_for_a_process_that_stood_still_makes_it_no_fresher()
+    public void What_waited_for_a_process_that_was_paused_makes_it_no_fresher()
     {
         var follower = Core.Follower(term: 3, log: "1 3", commit: 2).Waits(50);
         follower.Later(5000).Receives(Append(from: 2, term: 3, after: "2/3", commit: 2));
@@ -250,7 +250,7 @@ public sealed class ReadBugs
     }
 
     [Fact]
-    public void A_leader_that_is_cut_off_gets_older()
+    public void A_leader_that_is_partitioned_gets_older()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2).Receives(Accepted(2, 3, 2));
         leader.Receives(Local(1, staleness: 1)).Did("read r1 ready at 2");

@@ -6,7 +6,7 @@ public sealed class ReadinessStories
 {
     /// <summary>One of the two voters left would be dead.</summary>
     [Fact, Trait("RaftBug", "B69")]
-    public void A_new_leader_does_not_take_a_long_dead_voter_for_one_that_is_there()
+    public void A_new_leader_does_not_take_a_long_dead_voter_for_one_that_is_reachable()
     {
         var cluster = Led(initialMembers: 3, storages: true);
         Committed(cluster, "all storages are known");
@@ -56,7 +56,7 @@ public sealed class ReadinessStories
 
     /// <summary>It votes only for a log that names its storage, and no leader would ever hear it.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_node_that_no_leader_has_heard_is_made_no_voter()
+    public void A_node_that_no_leader_has_heard_is_not_made_a_voter()
     {
         var cluster = Led(initialMembers: 3, spares: 1, storages: true);
         Committed(cluster, "kept");

@@ -25,7 +25,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B61")]
-    public void A_snapshot_that_could_not_be_stored_takes_nothing_from_the_log_and_is_tried_again_later()
+    public void A_snapshot_that_could_not_be_stored_takes_nothing_from_the_log_and_is_retried_later()
     {
         var follower = Core.Follower(term: 3, log: "1 1 3 3 3", commit: 0, options: Small);
         follower.Receives(Append(from: 2, term: 3, after: "5/3", commit: 5));
@@ -104,7 +104,7 @@ public sealed class SnapshotBugs
 
     /// <summary>Trailing entries are for slow followers.</summary>
     [Fact, Trait("RaftBug", "B87")]
-    public void Entries_that_the_snapshot_stands_for_are_not_applied_again_at_a_start()
+    public void Entries_that_the_snapshot_covers_are_not_applied_again_at_a_start()
     {
         var stored = new RecoveredState(new Term(2), null, Entries.Voters(3), Entries.Log("1 1 2 2")) { Snapshot = Snapshot("3/2") };
 
@@ -127,9 +127,9 @@ public sealed class SnapshotBugs
         }
     }
 
-    /// <summary>Otherwise it would need the newer snapshot, and so on for ever.</summary>
+    /// <summary>Otherwise it would need the newer snapshot, and so on forever.</summary>
     [Fact, Trait("RaftBug", "B62")]
-    public void Who_has_got_a_snapshot_finds_the_log_behind_it_though_there_is_a_newer_one()
+    public void A_peer_that_got_a_snapshot_finds_the_log_behind_it_though_there_is_a_newer_one()
     {
         var leader = Sending();
         ProposesUpTo(leader, 10);
@@ -151,7 +151,7 @@ public sealed class SnapshotBugs
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void Who_has_got_a_snapshot_and_does_not_follow_has_no_more_than_some_intervals_of_the_log(bool isSilent)
+    public void A_peer_that_got_a_snapshot_and_does_not_follow_has_no_more_than_some_intervals_of_the_log(bool isSilent)
     {
         var leader = Sending();
         ProposesUpTo(leader, 10);
@@ -172,7 +172,7 @@ public sealed class SnapshotBugs
     // ----- Sending a snapshot -----
 
     [Fact, Trait("RaftBug", "B62")]
-    public void A_peer_that_needs_what_is_compacted_gets_the_snapshot_in_a_window_of_pieces()
+    public void A_peer_that_needs_what_is_compacted_gets_the_snapshot_in_a_window_of_chunks()
     {
         var leader = Compacted();
 
@@ -189,7 +189,7 @@ public sealed class SnapshotBugs
             "-> 3 term 3 append after 5/3, 6/3, commit 5, round 0");
     }
 
-    /// <summary>Otherwise it would accept heartbeats for ever and get no entries.</summary>
+    /// <summary>Otherwise it would accept heartbeats forever and get no entries.</summary>
     [Fact, Trait("RaftBug", "B48"), Trait("RaftBug", "B62")]
     public void A_peer_whose_lost_appends_are_compacted_gets_the_snapshot()
     {
@@ -208,9 +208,9 @@ public sealed class SnapshotBugs
         lagging.State.ShouldBe(ProgressState.Snapshot);
     }
 
-    /// <summary>It cannot stand before it has the snapshot.</summary>
+    /// <summary>It cannot campaign before it has the snapshot.</summary>
     [Fact, Trait("RaftBug", "B82")]
-    public void Leadership_is_not_handed_over_to_a_node_that_is_being_sent_a_snapshot()
+    public void Leadership_is_not_transferred_to_a_node_that_is_being_sent_a_snapshot()
     {
         var leader = Sending();
 
@@ -219,7 +219,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B82")]
-    public void A_handing_over_to_a_node_that_turns_out_to_need_a_snapshot_is_given_up()
+    public void A_transfer_to_a_node_that_turns_out_to_need_a_snapshot_is_abandoned()
     {
         var leader = Compacted();
         leader.Receives(new TransferLeadership(1, Entries.Node(3))).Effects.ShouldBeEmpty("its log is not known yet");
@@ -231,7 +231,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B48")]
-    public void A_lost_piece_or_a_lost_reply_holds_up_the_snapshot_for_one_election_timeout_only()
+    public void A_lost_chunk_or_a_lost_reply_holds_up_the_snapshot_for_one_election_timeout_only()
     {
         var leader = Sending();
 
@@ -241,7 +241,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B48")]
-    public void A_peer_that_has_it_all_and_is_silent_is_asked_how_far_it_is()
+    public void A_peer_that_has_it_all_and_is_silent_is_probed()
     {
         var leader = Sending();
         leader.Receives(Install(3, 3, InstallOutcome.Receiving, next: 10));
@@ -292,7 +292,7 @@ public sealed class SnapshotBugs
         leader.Receives(Accepted(3, 3, 0)).Effects.OfType<SendSnapshotChunk>().First().Message.Snapshot.Last.ShouldBe(Entries.Id("20/3"), "and gets the newest one when it is back");
     }
 
-    /// <summary>Otherwise no new snapshot could be taken, and the log would grow for ever.</summary>
+    /// <summary>Otherwise no new snapshot could be taken, and the log would grow forever.</summary>
     [Fact]
     public void A_peer_that_gets_a_snapshot_more_slowly_than_the_log_grows_gets_the_newest_instead()
     {
@@ -318,7 +318,7 @@ public sealed class SnapshotBugs
     // ----- Receiving a snapshot -----
 
     [Fact]
-    public void Pieces_are_stored_in_their_order_and_acknowledged_when_they_are_stored()
+    public void Chunks_are_stored_in_their_order_and_acknowledged_when_they_are_stored()
     {
         var follower = Core.Follower(term: 3, log: "1");
         var snapshot = Snapshot("5/3");
@@ -330,7 +330,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B48")]
-    public void A_missing_piece_is_told_once()
+    public void A_missing_chunk_is_reported_once()
     {
         var follower = Core.Follower(term: 3, log: "1");
         var snapshot = Snapshot("5/3", length: 20);
@@ -342,7 +342,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B59")]
-    public void Pieces_of_two_transfers_are_not_mixed()
+    public void Chunks_of_two_transfers_are_not_mixed()
     {
         var follower = Core.Follower(term: 3, log: "1");
         follower.Receives(Piece(2, 3, Snapshot("5/3"), 0, 4));
@@ -366,7 +366,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B53"), Trait("RaftBug", "B55")]
-    public void A_log_that_is_another_one_gives_way_whole()
+    public void A_diverged_log_is_discarded_entirely()
     {
         var follower = Core.Follower(term: 4, log: "1 2 2 2 2 2", commit: 1, verified: 1);
 
@@ -378,7 +378,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B53")]
-    public void A_log_that_holds_the_snapshots_last_entry_goes_on_and_is_applied_as_ever()
+    public void A_log_that_holds_the_snapshots_last_entry_is_kept_and_applied()
     {
         var follower = Core.Follower(term: 3, log: "1 1 3 3", commit: 1);
 
@@ -411,7 +411,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B56")]
-    public void Nothing_is_handed_to_a_machine_that_begins_anew()
+    public void Nothing_is_handed_to_a_machine_that_is_restoring()
     {
         var follower = Core.Follower(term: 3, log: "1", commit: 1);
         follower.Receives(new SnapshotReceived(First, Snapshot("5/3")));
@@ -434,7 +434,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact]
-    public void A_node_whose_machine_begins_anew_does_not_campaign()
+    public void A_node_whose_machine_is_restoring_does_not_campaign()
     {
         var follower = Core.Follower(term: 3, log: "1", commit: 1);
         follower.Receives(new SnapshotReceived(First, Snapshot("5/3")));
@@ -448,7 +448,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact]
-    public void A_node_whose_leader_fell_silent_in_the_middle_of_a_snapshot_gives_it_up_and_campaigns()
+    public void A_node_whose_leader_fell_silent_in_the_middle_of_a_snapshot_abandons_it_and_campaigns()
     {
         var follower = Core.Follower(term: 3, log: "1", commit: 1);
         follower.Receives(Piece(2, 3, Snapshot("5/3"), 0, 4));
@@ -489,7 +489,7 @@ public sealed class SnapshotBugs
     }
 
     [Fact, Trait("RaftBug", "B53")]
-    public void A_gap_between_snapshot_and_log_is_no_log()
+    public void A_gap_between_snapshot_and_log_is_not_a_log()
     {
         RecoveredLog.Of(null, Entries.Id("2/1"), Entries.Ids("3/2")).ShouldBeNull();
         RecoveredLog.Of(Snapshot("1/1"), Entries.Id("2/1"), Entries.Ids("3/2")).ShouldBeNull();

@@ -4,9 +4,9 @@ namespace AkkaRaft.Tests.Consensus.KnownBugs;
 
 public sealed class StallBugs
 {
-    /// <summary>Otherwise it would send heartbeats for ever and commit nothing.</summary>
+    /// <summary>Otherwise it would send heartbeats forever and commit nothing.</summary>
     [Fact, Trait("RaftBug", "B90")]
-    public void A_leader_whose_journal_hangs_gives_up()
+    public void A_leader_whose_journal_hangs_steps_down()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3", commit: 2, durable: 2);
 
@@ -22,7 +22,7 @@ public sealed class StallBugs
     }
 
     [Fact, Trait("RaftBug", "B90")]
-    public void Who_gave_up_for_its_journal_does_not_stand_while_the_write_hangs()
+    public void A_leader_that_stepped_down_for_its_journal_does_not_campaign_while_the_write_hangs()
     {
         var node = Core.Leader(term: 3, log: "1 3 3", commit: 2, durable: 2);
         for (var i = 0; i < 25; i++) node.Waits(50).Receives(Accepted(from: 2, term: 3, upTo: 3), Accepted(from: 3, term: 3, upTo: 3));
@@ -36,7 +36,7 @@ public sealed class StallBugs
     }
 
     [Fact, Trait("RaftBug", "B90")]
-    public void A_leader_whose_journal_is_slow_but_goes_on_leads_on()
+    public void A_leader_whose_journal_is_slow_but_progresses_stays_leader()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3 3 3 3", commit: 2, durable: 2);
         for (var i = 3; i <= 6; i++)
@@ -53,7 +53,7 @@ public sealed class StallBugs
 
     /// <summary>The replies in its mailbox are old.</summary>
     [Fact, Trait("RaftBug", "B91")]
-    public void A_leader_that_stood_still_gives_up_before_it_handles_anything()
+    public void A_leader_that_was_paused_steps_down_before_it_handles_anything()
     {
         Input[] first =
         [
@@ -74,7 +74,7 @@ public sealed class StallBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_leader_that_was_only_slow_leads_on()
+    public void A_leader_that_was_only_slow_stays_leader()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2).Waits(50);
 
@@ -85,7 +85,7 @@ public sealed class StallBugs
 
     /// <summary>Entries that wait for it take memory.</summary>
     [Fact]
-    public void A_slow_state_machine_pushes_back()
+    public void A_slow_state_machine_causes_backpressure()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposals = 3, MaxApplyEntries = 2 });
         leader.AppliesAtOnce = false;
@@ -102,7 +102,7 @@ public sealed class StallBugs
 
     /// <summary>A majority may commit without it.</summary>
     [Fact, Trait("RaftBug", "B90")]
-    public void A_leaders_own_slow_disk_pushes_back()
+    public void A_leaders_own_slow_disk_causes_backpressure()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposals = 3 });
         leader.Receives(Propose("a", "b", "c"));
@@ -117,7 +117,7 @@ public sealed class StallBugs
     }
 
     [Fact]
-    public void A_slow_state_machine_pushes_back_by_bytes_too()
+    public void A_slow_state_machine_causes_backpressure_by_bytes_too()
     {
         var size = new CommandEntry(EntryId.Zero, Entries.Epoch, Entries.Command("a")).Size;
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposalBytes = 2 * size });

@@ -58,7 +58,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B06")]
-    public void Votes_that_come_twice_and_votes_of_strangers_count_once_or_not_at_all()
+    public void Votes_that_come_twice_and_votes_of_non_members_count_once_or_not_at_all()
     {
         var candidate = Core.Candidate(term: 3, log: "1", voters: 5);
         var round = candidate.State.CampaignRound;
@@ -103,7 +103,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B09"), Trait("RaftBug", "B37")]
-    public void Messages_that_waited_for_a_durable_term_are_judged_anew()
+    public void Messages_that_waited_for_a_durable_term_are_handled_again()
     {
         var node = Core.Recovered(term: 2, log: "1");
 
@@ -141,7 +141,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B12"), Trait("RaftBug", "B26")]
-    public void A_node_with_writes_under_way_does_not_stand()
+    public void A_node_with_writes_in_flight_does_not_campaign()
     {
         var follower = Core.Follower(term: 3, log: "1 3", durable: 1);
 
@@ -152,7 +152,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B12")]
-    public void A_node_whose_vote_is_not_durable_does_not_stand_again()
+    public void A_node_whose_vote_is_not_durable_does_not_campaign_again()
     {
         var candidate = Core.PreCandidate(term: 2, log: "1").WinsPreVote();
 
@@ -202,7 +202,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B21")]
-    public void A_node_that_does_not_vote_does_not_stand()
+    public void A_node_that_does_not_vote_does_not_campaign()
     {
         var outsider = new RaftCore(
             Entries.Node(9), new CoreOptions(), new RecoveredState(new Term(2), null, Entries.Voters(3), Entries.Log("1")), 1, default);
@@ -245,7 +245,7 @@ public sealed class VoteBugs
 
     /// <summary>It still has a vote in the committed configuration.</summary>
     [Fact, Trait("RaftBug", "B72")]
-    public void A_node_may_stand_while_its_removal_is_not_committed()
+    public void A_node_may_campaign_while_its_removal_is_not_committed()
     {
         var follower = Core.Follower(term: 3, log: "1 3", commit: 1);
         var removal = new ConfigurationEntry(Entries.Id("3/3"), Entries.Epoch, Entries.Voters([2, 3]));
@@ -262,7 +262,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B21")]
-    public void A_node_does_not_stand_once_its_removal_is_committed()
+    public void A_node_does_not_campaign_once_its_removal_is_committed()
     {
         var follower = Core.Follower(term: 3, log: "1 3", commit: 1);
         var removal = new ConfigurationEntry(Entries.Id("3/3"), Entries.Epoch, Entries.Voters([2, 3]));
@@ -274,7 +274,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_follower_that_stood_still_waits_again_before_it_stands()
+    public void A_follower_that_was_paused_waits_again_before_it_campaigns()
     {
         var follower = Core.Follower(term: 3, log: "1 3").Waits(50);
 
@@ -285,7 +285,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_follower_whose_ticks_all_come_late_stands_in_the_end()
+    public void A_follower_whose_ticks_all_come_late_campaigns_eventually()
     {
         var follower = Core.Follower(term: 3, log: "1 3").Waits(50);
 
@@ -295,7 +295,7 @@ public sealed class VoteBugs
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_leader_that_stood_still_gives_up_and_answers_nothing()
+    public void A_leader_that_was_paused_steps_down_and_answers_nothing()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2).Waits(50);
         leader.Receives(Read(1));

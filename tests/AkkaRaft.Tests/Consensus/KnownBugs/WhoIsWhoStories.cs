@@ -6,7 +6,7 @@ public sealed class WhoIsWhoStories
 {
     /// <summary>Only node 1 still has the acknowledged write, and it is dead.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_founder_that_met_another_storage_of_that_name_founds_nothing_with_a_wiped_one()
+    public void An_initial_member_that_met_another_storage_of_that_name_bootstraps_nothing_with_a_wiped_one()
     {
         var cluster = new CoreCluster(3, storages: true);
         foreach (var node in cluster.Nodes)
@@ -60,7 +60,7 @@ public sealed class WhoIsWhoStories
         Passes(cluster, 5000, () => cluster[2].State.IsRemoved).ShouldBeFalse("it is a member, and its leader will be back");
     }
 
-    /// <summary>Its extra entries are proposals made while it was cut off.</summary>
+    /// <summary>Its extra entries are proposals made while it was partitioned.</summary>
     [Fact, Trait("RaftBug", "B23")]
     public void A_removed_node_with_a_longer_log_of_an_older_term_learns_that_it_was_removed()
     {
@@ -78,7 +78,7 @@ public sealed class WhoIsWhoStories
 
     /// <summary>Also where the first configuration comes after the snapshot.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void Restored_founders_are_bound_before_anything_is_committed()
+    public void Restored_initial_members_are_bound_before_anything_is_committed()
     {
         var last = new EntryId(new LogIndex(5), new Term(1));
         var initialMembers = new Configuration(Entries.Voters(3).Voters) { RecoveryEpoch = 7 };

@@ -20,7 +20,7 @@ public sealed class ElectionRules
 
     /// <summary>Raft 5.2.</summary>
     [Fact]
-    public void A_follower_that_hears_its_leader_does_not_stand()
+    public void A_follower_that_hears_its_leader_does_not_campaign()
     {
         var follower = Core.Follower(term: 2, log: "1 2");
         for (var i = 0; i < 50; i++)
@@ -112,7 +112,7 @@ public sealed class ElectionRules
 
     /// <summary>Raft 5.2.</summary>
     [Fact]
-    public void A_candidate_without_an_outcome_tries_again_in_a_new_term()
+    public void A_candidate_without_an_outcome_retries_in_a_new_term()
     {
         var candidate = Core.Candidate(term: 3, log: "1 2");
 
@@ -210,7 +210,7 @@ public sealed class ElectionRules
 
     /// <summary>Raft 5.2, thesis 9.3.</summary>
     [Fact, Trait("RaftBug", "B15")]
-    public void Election_timeouts_are_random_in_their_bounds_and_drawn_anew()
+    public void Election_timeouts_are_random_in_their_bounds_and_drawn_again()
     {
         var waits = new List<double>();
         for (ulong seed = 0; seed < 50; seed++)

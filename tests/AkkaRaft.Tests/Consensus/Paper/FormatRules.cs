@@ -90,7 +90,7 @@ public sealed class FormatRules
 
     /// <summary>Heartbeats carry the clock, so an idle hour is not lost.</summary>
     [Fact]
-    public void A_new_leader_goes_on_from_the_highest_clock_that_it_has_heard()
+    public void A_new_leader_resumes_from_the_highest_clock_that_it_has_heard()
     {
         var node = FollowerOfSwitched();
         node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromHours(1)));

@@ -36,7 +36,7 @@ public sealed class LeadershipTransferRules
 
     /// <summary>Thesis 3.10: otherwise the target would never catch up.</summary>
     [Fact, Trait("RaftBug", "B81")]
-    public void No_proposal_is_taken_while_leadership_is_handed_over()
+    public void No_proposal_is_taken_while_leadership_is_transferred()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3", commit: 2);
         leader.Receives(To(2));
@@ -63,7 +63,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact, Trait("RaftBug", "B82")]
-    public void A_handing_over_that_takes_an_election_timeout_is_given_up()
+    public void A_transfer_that_takes_an_election_timeout_is_abandoned()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, voters: 3);
         leader.Receives(To(2));
@@ -80,7 +80,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact, Trait("RaftBug", "B82")]
-    public void A_target_that_does_not_catch_up_is_given_up()
+    public void A_target_that_does_not_catch_up_is_abandoned()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3 3", commit: 2);
         leader.Receives(To(2));
@@ -137,7 +137,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact]
-    public void Losing_the_majority_ends_a_handing_over()
+    public void Losing_the_majority_ends_a_transfer()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3", commit: 2);
         leader.Waits(700).Receives(To(2, request: 7));
@@ -180,7 +180,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact]
-    public void A_target_that_is_removed_is_given_up()
+    public void A_target_that_is_removed_is_abandoned()
     {
         var leader = Core.Leader(term: 3, log: "1 3 3", commit: 2);
         leader.Receives(To(2));
@@ -268,7 +268,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact, Trait("RaftBug", "B91")]
-    public void A_call_that_waited_while_the_process_stood_still_is_void()
+    public void A_call_that_waited_while_the_process_was_paused_is_void()
     {
         var target = Core.Follower(term: 3, log: "1 3").Waits(50);
 
@@ -276,7 +276,7 @@ public sealed class LeadershipTransferRules
     }
 
     [Fact]
-    public void A_target_that_does_not_vote_does_not_stand()
+    public void A_target_that_does_not_vote_does_not_campaign()
     {
         var target = Core.Follower(term: 3, log: "1 3", commit: 2, voters: 3);
         var without = new Configuration(Entries.Voters(3).Voters.Where(v => v.Id != Entries.Node(1)));

@@ -82,7 +82,7 @@ public sealed class MembershipChangeRules
 
     /// <summary>Thesis 3.10, 4.2.1.</summary>
     [Fact, Trait("RaftBug", "B66"), Trait("RaftBug", "B69")]
-    public void Leadership_is_never_handed_over_to_a_learner()
+    public void Leadership_is_never_transferred_to_a_learner()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
         leader.Receives(Change(1, [1, 2, 3], learners: [4])).LogDurable(3).Receives(Accepted(2, 3, 3)).Receives(Accepted(4, 3, 3, round: Round(leader)) with { Priority = 100 });
@@ -95,7 +95,7 @@ public sealed class MembershipChangeRules
 
     /// <summary>Thesis 3.10.</summary>
     [Fact, Trait("RaftBug", "B81")]
-    public void No_change_while_leadership_is_handed_over()
+    public void No_change_while_leadership_is_transferred()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
         leader.Receives(new TransferLeadership(5, Entries.Node(2)));
@@ -135,7 +135,7 @@ public sealed class MembershipChangeRules
     }
 
     [Fact, Trait("RaftBug", "B69")]
-    public void A_removed_leader_that_is_added_again_leads_on()
+    public void A_removed_leader_that_is_added_again_stays_leader()
     {
         var leader = RemovedLeader();
         leader.Receives(Accepted(2, 3, 3), Accepted(3, 3, 3));
@@ -153,7 +153,7 @@ public sealed class MembershipChangeRules
 
     /// <summary>Thesis 4.2.3: the entry may still be cut off.</summary>
     [Fact, Trait("RaftBug", "B23"), Trait("RaftBug", "B72")]
-    public void Nobody_is_told_that_it_was_removed_before_that_is_committed()
+    public void Nobody_is_notified_that_it_was_removed_before_that_is_committed()
     {
         var member = Core.Follower(term: 3, log: "1 3", commit: 2).Receives(Configure(after: "2/3", Entries.Voters([1, 2, 4]))).LogDurable(3);
 
@@ -323,7 +323,7 @@ public sealed class MembershipChangeRules
     }
 
     [Fact]
-    public void A_learner_that_is_to_be_promoted_again_begins_anew()
+    public void A_learner_that_is_to_be_promoted_again_restarts_its_rounds()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
         leader.Receives(Change(1, [1, 2, 3], promote: [4])).LogDurable(3).Receives(Accepted(2, 3, 3)).Waits(50);
@@ -368,7 +368,7 @@ public sealed class MembershipChangeRules
     }
 
     [Fact, Trait("RaftBug", "B50")]
-    public void A_leader_that_is_deposed_ends_the_change_under_way()
+    public void A_leader_that_is_deposed_ends_the_change_in_flight()
     {
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2);
         leader.Receives(Change(7, [1, 2, 3], learners: [4]));

@@ -2,7 +2,7 @@ using static AkkaRaft.Tests.Consensus.Story;
 
 namespace AkkaRaft.Tests.Consensus.Paper;
 
-/// <summary>A group without work sends nothing, and must go on as if it did.</summary>
+/// <summary>A group without work sends nothing, and must behave as if it did.</summary>
 public sealed class QuiescenceRules
 {
     static readonly CoreOptions Options = new() { QuiesceAfter = TimeSpan.FromMilliseconds(500) };
@@ -21,7 +21,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_write_wakes_the_group_at_once_and_afterwards_it_rests_again()
+    public void A_write_wakes_the_group_at_once_and_afterwards_it_is_quiescent_again()
     {
         var cluster = Resting(3);
 
@@ -46,7 +46,7 @@ public sealed class QuiescenceRules
     }
 
     [Theory, InlineData(3), InlineData(5)]
-    public void When_a_resting_leader_dies_another_one_leads_as_soon_as_ever(int nodes)
+    public void When_a_quiescent_leader_dies_another_one_leads_as_soon_as_ever(int nodes)
     {
         var times = new List<double>();
         for (var seed = 0; seed < 20; seed++)
@@ -65,7 +65,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_resting_leader_that_is_cut_off_steps_down()
+    public void A_quiescent_leader_that_is_partitioned_steps_down()
     {
         var cluster = Resting(3);
         Isolate(cluster, 1);
@@ -81,12 +81,12 @@ public sealed class QuiescenceRules
         cluster.Crash(cluster[1]);
         cluster.Start(cluster[1]);
 
-        // Its process works again at once, and says nothing of a node that does not rest.
+        // Its process works again at once, and does not list a node that is not quiescent.
         Passes(cluster, 2000, () => cluster.Leader is not null).ShouldBeTrue();
     }
 
     [Fact]
-    public void A_leader_whose_process_stood_still_wakes_before_it_says_that_it_rests()
+    public void A_leader_whose_process_was_paused_wakes_before_it_announces_quiescence()
     {
         var cluster = Resting(3);
         cluster[1].Clock += TimeSpan.FromSeconds(5);
@@ -97,7 +97,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_member_that_is_away_does_not_keep_the_others_awake_and_is_served_when_it_is_back()
+    public void A_member_that_is_unreachable_does_not_keep_the_others_awake_and_is_served_when_it_is_back()
     {
         var cluster = Led(3, options: Options);
         cluster.Crash(cluster[3]);
@@ -112,7 +112,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void While_a_member_does_not_know_pulses_all_have_heartbeats()
+    public void While_a_member_lacks_coalesced_heartbeats_all_have_heartbeats()
     {
         var cluster = Led(3, options: Options);
         cluster.Step(cluster[1], new ReadsFormat(cluster[3].Id, Formats.Upgrades));
@@ -121,7 +121,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_leader_rests_when_all_have_confirmed_everything()
+    public void A_leader_is_quiescent_when_all_have_confirmed_everything()
     {
         var cluster = Led(3, options: Options);
         cluster[3].DiskHeld = true;
@@ -134,7 +134,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_leader_sends_heartbeats_until_all_followers_rest()
+    public void A_leader_sends_heartbeats_until_all_followers_are_quiescent()
     {
         var cluster = Led(3, options: Options);
         cluster.LosesPulse = (from, _) => from == 3;
@@ -191,7 +191,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_follower_wakes_when_its_leaders_last_pulse_is_too_old()
+    public void A_follower_wakes_when_its_leaders_last_coalesced_heartbeat_is_too_old()
     {
         var cluster = Resting(3);
         var last = cluster[2].State.Quiescence.Heartbeats;
@@ -203,7 +203,7 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void A_pulse_that_waited_for_a_paused_follower_is_as_old_as_the_pause()
+    public void A_coalesced_heartbeat_that_waited_for_a_paused_follower_is_as_old_as_the_pause()
     {
         var cluster = Resting(3);
         var (last, paused) = (cluster[2].State.Quiescence.Heartbeats.Single(), cluster[2].Clock);

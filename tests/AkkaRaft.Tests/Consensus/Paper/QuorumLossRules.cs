@@ -2,7 +2,7 @@ using static AkkaRaft.TestSupport.Entries;
 
 namespace AkkaRaft.Tests.Consensus.Paper;
 
-/// <summary>Outside of Raft: the log of a survivor after its majority is lost for good.</summary>
+/// <summary>Outside of Raft: the log of a survivor after its majority is permanently lost.</summary>
 public sealed class QuorumLossRules
 {
     const ulong Mark = 0xfeed;
@@ -10,7 +10,7 @@ public sealed class QuorumLossRules
     static readonly DateTimeOffset Now = Epoch.AddHours(1);
 
     [Fact]
-    public void The_survivor_is_the_only_voter_and_other_survivors_come_back_as_strangers()
+    public void The_survivor_is_the_only_voter_and_other_survivors_rejoin_as_new_members()
     {
         var state = State(Members(5), "1 1 2", term: 7);
 
@@ -39,7 +39,7 @@ public sealed class QuorumLossRules
     }
 
     [Fact]
-    public void The_time_of_the_log_never_falls()
+    public void The_time_of_the_log_never_decreases()
     {
         var state = State(Members(3), "1 1", term: 1);
 
@@ -57,7 +57,7 @@ public sealed class QuorumLossRules
     }
 
     [Fact]
-    public void A_node_that_is_no_member_by_its_own_log_is_no_survivor()
+    public void A_node_that_is_not_a_member_by_its_own_log_is_not_a_survivor()
     {
         var state = State(new Configuration(Members(3).Voters.Where(voter => voter.Id != Id(2))), "1", term: 1);
 
@@ -65,7 +65,7 @@ public sealed class QuorumLossRules
     }
 
     [Fact]
-    public void Every_later_configuration_keeps_the_mark()
+    public void Every_later_configuration_keeps_the_recovery_epoch()
     {
         var now = new Configuration(Members(2).Voters) { RecoveryEpoch = Mark };
 

@@ -68,7 +68,7 @@ public sealed class ReplicationRules
 
     /// <summary>Raft 5.3, 5.5.</summary>
     [Fact, Trait("RaftBug", "B29")]
-    public void A_repeated_or_overtaken_append_cuts_nothing_off()
+    public void A_repeated_or_overtaken_append_truncates_nothing()
     {
         var follower = Core.Follower(term: 3, log: "1 3 3 3 3", commit: 1);
 
@@ -172,7 +172,7 @@ public sealed class ReplicationRules
 
     /// <summary>Raft 5.3.</summary>
     [Fact]
-    public void A_leader_goes_back_until_the_logs_meet()
+    public void A_leader_backtracks_until_the_logs_match()
     {
         var leader = Core.Leader(term: 6, log: "1 1 4 4 6", commit: 2);
 
@@ -222,7 +222,7 @@ public sealed class ReplicationRules
 
     /// <summary>Raft 5.3.</summary>
     [Fact]
-    public void A_committed_entry_is_never_cut_off()
+    public void A_committed_entry_is_never_truncated()
     {
         var follower = Core.Follower(term: 3, log: "1 2 2", commit: 2);
 
@@ -232,7 +232,7 @@ public sealed class ReplicationRules
 
     /// <summary>Raft 5.5.</summary>
     [Fact]
-    public void A_restarted_node_goes_on_from_its_journals()
+    public void A_restarted_node_resumes_from_its_journals()
     {
         var node = Core.Follower(term: 3, log: "1 3 3", commit: 2, durable: 2).Restarts(term: 3, votedFor: 2);
 

@@ -46,7 +46,7 @@ public sealed class ClusterProperties(ITestOutputHelper output)
     }
 
     [Theory, InlineData(3, 60), InlineData(5, 30)]
-    public void Nodes_that_rest_now_and_then_keep_the_invariants_too(int nodes, int iterations)
+    public void Nodes_that_quiesce_now_and_then_keep_the_invariants_too(int nodes, int iterations)
     {
         iterations = PropertyHunt.Iterations(iterations);
         long elections = 0, rested = 0;

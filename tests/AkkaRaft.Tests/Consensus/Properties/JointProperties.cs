@@ -50,7 +50,7 @@ public sealed class JointProperties
     }, alwaysAgrees: 1);
 
     [Fact, Trait("RaftBug", "B67"), Trait("RaftBug", "B46")]
-    public void A_leader_leads_on_while_majorities_of_both_sets_answer() => ForAll((before, after, who) =>
+    public void A_leader_stays_leader_while_majorities_of_both_sets_answer() => ForAll((before, after, who) =>
     {
         var leader = LeaderOf(before, after).LogDurable(3);
 
@@ -64,7 +64,7 @@ public sealed class JointProperties
     }, alwaysAgrees: 1);
 
     [Fact, Trait("RaftBug", "B67"), Trait("RaftBug", "B46")]
-    public void Who_stands_is_elected_by_majorities_of_both_sets() => ForAll((before, after, who) =>
+    public void A_candidate_is_elected_by_majorities_of_both_sets() => ForAll((before, after, who) =>
     {
         if (!before.Contains(1) && !after.Contains(1)) return Decides(before, after, who);   // it does not stand at all
         var now = TimeSpan.Zero;

@@ -6,7 +6,7 @@ public sealed class LogProperties
     static readonly Gen<(int Kind, int A, int B)> Operation = Gen.Select(Gen.Int[0, 9], Gen.Int[0, 1000], Gen.Int[0, 1000]);
 
     [Fact, Trait("RaftBug", "B29"), Trait("RaftBug", "B34"), Trait("RaftBug", "B38"), Trait("RaftBug", "B39")]
-    public void Appends_cuts_and_confirmations_in_any_order_keep_memory_and_disk_in_step() =>
+    public void Appends_truncations_and_confirmations_in_any_order_keep_memory_and_disk_in_step() =>
         Operation.Array[1, 60].Sample(operations => new Model().Run(operations), iter: 4000);
 
     [Fact, Trait("RaftBug", "B45")]

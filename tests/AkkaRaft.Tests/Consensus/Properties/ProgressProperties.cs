@@ -19,7 +19,7 @@ public sealed class ProgressProperties
     }
 
     [Fact, Trait("RaftBug", "B35"), Trait("RaftBug", "B47")]
-    public void Match_never_falls_next_stays_above_it_and_the_window_is_bounded() =>
+    public void Match_never_decreases_next_stays_above_it_and_the_window_is_bounded() =>
         Operation.Array[1, 80].Sample(operations =>
         {
             var options = new CoreOptions { MaxInflightAppends = 4, MaxInflightBytes = 100 };

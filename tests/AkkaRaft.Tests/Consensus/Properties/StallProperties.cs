@@ -37,7 +37,7 @@ public sealed class StallProperties
 
     [Theory, InlineData(3), InlineData(5)]
     [Trait("RaftBug", "B91")]
-    public void A_dead_leader_is_replaced_however_its_followers_stand_still(int nodes)
+    public void A_dead_leader_is_replaced_however_its_followers_pause(int nodes)
     {
         foreach (var still in new[] { 250, 350, 500, 1000 })
         {

@@ -10,7 +10,7 @@ public sealed class NodeTraceTests : NodeTestKit
     public NodeTraceTests(ITestOutputHelper output) : base(output) => Observer = _trace.Observer();
 
     [Fact]
-    public void A_node_tells_of_its_start_and_of_its_election_before_the_no_op_goes_to_its_journal()
+    public void A_node_reports_its_start_and_its_election_before_the_no_op_goes_to_its_journal()
     {
         _trace.OnEvent = _ => LogJournal.HasMessages.ShouldBeFalse();
         StartLeader(Settings(1));
@@ -23,7 +23,7 @@ public sealed class NodeTraceTests : NodeTestKit
     }
 
     [Fact]
-    public void A_node_tells_what_its_journal_has_confirmed_and_then_what_that_commits()
+    public void A_node_reports_what_its_journal_has_confirmed_and_then_what_that_commits()
     {
         StartLeader(Settings(1));
         var noop = ExpectAppend();
@@ -35,7 +35,7 @@ public sealed class NodeTraceTests : NodeTestKit
     }
 
     [Fact]
-    public void Starting_over_after_a_journal_failure_is_a_start_too()
+    public void Recovering_after_a_journal_failure_is_a_start_too()
     {
         var node = StartLeader(Settings(1));
         var noop = ExpectAppend();

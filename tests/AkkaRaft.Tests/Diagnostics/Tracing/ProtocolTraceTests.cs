@@ -46,7 +46,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void A_candidate_tells_of_itself_once_when_term_and_own_vote_are_durable()
+    public void A_candidate_reports_itself_once_when_term_and_own_vote_are_durable()
     {
         var cluster = Cluster(3);
         Campaign(cluster, 1);
@@ -74,7 +74,7 @@ public sealed class ProtocolTraceTests
 
     /// <summary>Its vote is durable and binds it after a crash.</summary>
     [Fact]
-    public void A_candidate_that_a_newer_term_overtook_has_stood_all_the_same()
+    public void A_candidate_that_a_newer_term_overtook_has_still_campaigned()
     {
         var cluster = Cluster(3);
         Campaign(cluster, 1);
@@ -86,9 +86,9 @@ public sealed class ProtocolTraceTests
         _trace.News(1).ShouldBe(["\"e\":\"cand\",\"term\":1,\"last\":[0,0]", "\"e\":\"term\",\"term\":5", "\"e\":\"vote\",\"term\":5,\"for\":\"2\""]);
     }
 
-    /// <summary>A message that waited for the term may cut the log in the same step.</summary>
+    /// <summary>A message that waited for the term may truncate the log in the same step.</summary>
     [Fact]
-    public void What_waited_for_the_term_does_not_change_what_a_candidate_stood_with()
+    public void What_waited_for_the_term_does_not_change_what_a_candidate_campaigned_with()
     {
         var cluster = Elected();
         cluster.Propose(cluster[1], (1, "a"));
@@ -108,7 +108,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void A_vote_is_told_when_it_is_durable_and_about_to_leave_after_the_term_that_it_is_of()
+    public void A_vote_is_reported_when_it_is_durable_and_about_to_leave_after_the_term_that_it_is_of()
     {
         var cluster = Cluster(3);
         cluster.Step(cluster[2], Messages.VoteRequest(from: 1, term: 1, last: "0/0"));
@@ -122,7 +122,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void A_vote_is_told_each_time_it_leaves()
+    public void A_vote_is_reported_each_time_it_leaves()
     {
         var cluster = Cluster(3);
         cluster.Step(cluster[2], Messages.VoteRequest(from: 1, term: 1, last: "0/0"));
@@ -151,7 +151,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void A_term_is_told_when_it_is_durable()
+    public void A_term_is_reported_when_it_is_durable()
     {
         var cluster = Cluster(3);
         cluster.Step(cluster[2], Messages.Append(from: 1, term: 4, after: "0/0"));
@@ -163,7 +163,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void A_leader_tells_of_itself_before_its_no_op_goes_to_the_journal()
+    public void A_leader_reports_itself_before_its_no_op_goes_to_the_journal()
     {
         var cluster = Cluster(3);
         _trace.OnEvent = told => { if (told is BeganToLead) cluster[1].LogWrites.ShouldBeEmpty(); };
@@ -176,7 +176,7 @@ public sealed class ProtocolTraceTests
     }
 
     [Fact]
-    public void The_only_voter_stands_and_leads_in_one_step()
+    public void The_only_voter_campaigns_and_leads_in_one_step()
     {
         var cluster = Cluster(1);
         cluster.Step(cluster[1], AkkaRaft.Consensus.Campaign.Instance);
@@ -211,7 +211,7 @@ public sealed class ProtocolTraceTests
 
     /// <summary>A later leader may send entries of earlier terms.</summary>
     [Fact]
-    public void Entries_are_told_with_the_term_of_the_leader_who_sent_them_and_theirs()
+    public void Entries_are_reported_with_the_term_of_the_leader_who_sent_them_and_theirs()
     {
         var cluster = Cluster(3);
         Hears(cluster, leader: 3, term: 4, after: "0/0", entries: "1/1 2/1");
@@ -238,7 +238,7 @@ public sealed class ProtocolTraceTests
 
     /// <summary>The core ignores such a confirmation (B38), but the disk has the event.</summary>
     [Fact]
-    public void An_event_is_told_also_when_its_entries_were_cut_meanwhile()
+    public void An_event_is_reported_also_when_its_entries_were_truncated_meanwhile()
     {
         var cluster = Cluster(3);
         Hears(cluster, leader: 1, term: 1, after: "0/0", entries: "1/1 2/1");
@@ -289,7 +289,7 @@ public sealed class ProtocolTraceTests
 
     /// <summary>The commit index is not stored, and the start itself is no rise.</summary>
     [Fact]
-    public void After_a_start_the_commit_index_is_told_when_it_rises_again()
+    public void After_a_start_the_commit_index_is_reported_when_it_rises_again()
     {
         var cluster = Elected();
         cluster.Crash(cluster[2]);

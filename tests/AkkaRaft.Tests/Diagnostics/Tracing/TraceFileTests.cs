@@ -17,7 +17,7 @@ public sealed class TraceFileTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void A_line_is_in_the_file_when_the_event_has_been_told()
+    public void A_line_is_in_the_file_when_the_event_has_been_written()
     {
         using var trace = Open();
         trace.Write(Node, new TermRose(new Term(3)));
@@ -29,7 +29,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void A_restart_appends_and_stamps_never_fall()
+    public void A_restart_appends_and_stamps_never_decrease()
     {
         Tell(1, 2);
         _time.Advance(TimeSpan.FromTicks(7));
@@ -87,7 +87,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_with_nothing_but_a_torn_line_begins_anew()
+    public void A_file_with_nothing_but_a_torn_line_starts_empty()
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
         File.WriteAllText(Path, "{\"ts\":5");
@@ -119,7 +119,7 @@ public sealed class TraceFileTests : IDisposable
     [InlineData("{\"n\":\"1\"}\n")]
     [InlineData("[]\n")]
     [InlineData("\n")]
-    public void A_file_that_is_no_trace_is_left_as_it_is(string text)
+    public void A_file_that_is_not_a_trace_is_left_as_it_is(string text)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
         File.WriteAllText(Path, text);
@@ -139,7 +139,7 @@ public sealed class TraceFileTests : IDisposable
 
     /// <summary>/dev/full behaves like a full disk.</summary>
     [FactWith(Needs.Linux)]
-    public void A_line_that_cannot_be_written_ends_the_trace_and_is_told_once()
+    public void A_line_that_cannot_be_written_ends_the_trace_and_is_reported_once()
     {
         using var trace = TraceFile.Open("/dev/full", _time, _reports.Add);
 
@@ -154,7 +154,7 @@ public sealed class TraceFileTests : IDisposable
 
     /// <summary>Otherwise the file would be no valid trace.</summary>
     [FactWith(Needs.Mounts)]
-    public void A_line_of_which_a_part_was_written_is_taken_back()
+    public void A_line_of_which_a_part_was_written_is_truncated()
     {
         using var disk = TinyDisk.Mount(_folder.CreateSubdirectory("disk").FullName);
         var path = System.IO.Path.Combine(_folder.FullName, "disk", "1.jsonl");

@@ -1,0 +1,135 @@
+using System.Text.RegularExpressions;
+using ArchUnitNET.Domain;
+using ArchUnitNET.Loader;
+using ArchUnitNET.xUnit;
+using static ArchUnitNET.Fluent.ArchRuleDefinition;
+
+namespace AkkaRaft.Tests.Repository;
+
+/// <summary>Enforces the layers of docs/architecture.md on the compiled library.</summary>
+public sealed partial class ArchitectureTests
+{
+    const string Source = "src/AkkaRaft";
+    const string Root = "(root)";
+
+    /// <summary>A folder may use only those before it, so there is no cycle between or within layers.</summary>
+    static readonly string[][] Layers =
+    [
+        ["Consensus", "Model"],
+        ["Dispatch", "Settings", "Serialization"],
+        ["Transport", "Storage", "Journals", "Backups"],
+        ["StateMachine"],
+        ["Metrics", "Client"],
+        ["Diagnostics", "Node", Root, "Offline"],
+    ];
+
+    /// <summary>Upward references that a released signature forces.</summary>
+    static readonly string[] Forced = [];
+
+    /// <summary>Internal classes whose full names are in users' HOCON, and therefore cannot follow a folder.</summary>
+    static readonly string[] NamedInHocon =
+    [
+        "AkkaRaft.Journals.JournalEvent", "AkkaRaft.Journals.SegmentJournal", "AkkaRaft.Protocol.IRaftWireMessage",
+        "AkkaRaft.Sockets.SocketTransport",
+    ];
+
+    static readonly Architecture Library = new ArchLoader().LoadAssembly(typeof(Raft).Assembly).Build();
+
+    /// <summary>Public types share one namespace, so a type's folder comes from its source file.</summary>
+    static readonly List<SourceFile> Files = [.. RepositoryRoot.Files(Source, "*.cs").Select(SourceFile.Read)];
+
+    static readonly Dictionary<string, string> FolderByType = Files
+        .SelectMany(file => file.Types.Select(type => KeyValuePair.Create(type, file.Folder))).Distinct()
+        .ToDictionary();
+
+    [Fact]
+    public void Every_folder_is_in_a_layer() =>
+        Files.Select(file => file.Folder).Distinct().ShouldBe(Layers.SelectMany(layer => layer), ignoreOrder: true);
+
+    [Fact]
+    public void A_folder_uses_only_folders_below_it() =>
+        UpwardReferences([.. Layers.SelectMany(layer => layer)]).ShouldBe(Forced, ignoreOrder: true);
+
+    /// <summary>The compiler moves such bodies into generated types, which a loader may skip.</summary>
+    [Fact]
+    public void References_in_lambdas_iterators_and_async_methods_are_found()
+    {
+        var tests = new ArchLoader().LoadNamespacesWithinAssembly(typeof(Hidden).Assembly, typeof(Hidden).Namespace!);
+
+        var used = tests.Build().Types.Single(type => type.Name == nameof(Hidden)).Dependencies;
+
+        new[] { nameof(Uri), nameof(Version), nameof(Random) }.ShouldBeSubsetOf(used.Select(one => one.Target.Name));
+    }
+
+    [Fact]
+    public void The_wrong_order_of_two_folders_is_reported() =>
+        UpwardReferences(["Node", "Consensus"]).ShouldContain("ActiveNode -> RaftCore");
+
+    [Fact]
+    public void A_namespace_is_that_of_its_folder_unless_users_name_it() => Files
+        .Where(file => !file.HasPublicType && !file.Types.Intersect(NamedInHocon).Any())
+        .Where(file => file.Namespace != "AkkaRaft" && !file.IsInNamespaceOfFolder)
+        .Select(file => file.Path).ShouldBeEmpty();
+
+    [Fact]
+    public void The_consensus_core_and_the_applier_use_nothing_of_Akka() => Types().That()
+        .FollowCustomPredicate(type => FolderOf(type) == "Consensus" || type.Name == nameof(EntryApplier), "are pure")
+        .Should().FollowCustomCondition(
+            type => !type.Dependencies.Any(used => used.Target.FullName.StartsWith("Akka.", StringComparison.Ordinal)),
+            "use nothing of Akka", "uses Akka")
+        .Check(Library);
+
+    static IEnumerable<string> UpwardReferences(List<string> order) => (
+        from type in Library.Types
+        let own = order.IndexOf(FolderOf(type))
+        where own >= 0
+        from used in type.Dependencies
+        where order.IndexOf(FolderOf(used.Target)) > own
+        select $"{type.Name} -> {used.Target.Name}").Distinct();
+
+    // A nested or generic type is in the folder of its outermost type.
+    static string FolderOf(IType type) => FolderByType.GetValueOrDefault(type.FullName.Split('+', '/', '`')[0], "");
+
+    sealed partial record SourceFile(string Path, string Namespace, string[] Types, bool HasPublicType)
+    {
+        string[] Folders => Path[(Source.Length + 1)..].Split('/')[..^1];
+
+        public string Folder => Folders.FirstOrDefault() ?? Root;
+
+        /// <summary>That of the top-level folder, or of a subfolder on the way to the file.</summary>
+        public bool IsInNamespaceOfFolder =>
+            $"AkkaRaft.{string.Join('.', Folders)}.".StartsWith($"{Namespace}.", StringComparison.Ordinal);
+
+        public static SourceFile Read(string path)
+        {
+            var text = RepositoryRoot.Read(path);
+            var space = NamespaceName().Match(text).Value;
+            var types = TopLevelType().Matches(text);
+            return new SourceFile(path, space, [.. types.Select(type => $"{space}.{type.Groups["name"]}")],
+                types.Any(type => type.Value.StartsWith("public", StringComparison.Ordinal)));
+        }
+
+        [GeneratedRegex(@"(?<=^namespace )[\w.]+", RegexOptions.Multiline)]
+        private static partial Regex NamespaceName();
+
+        [GeneratedRegex(@"^(public|internal)( [a-z]+)*( class| struct| record| interface| enum| delegate \S+) (?<name>\w+)",
+            RegexOptions.Multiline)]
+        private static partial Regex TopLevelType();
+    }
+
+    static class Hidden
+    {
+        public static Func<object> Lambda() => () => new Uri("urn:a");
+
+        public static IEnumerable<object> Iterator()
+        {
+            yield return new Version();
+        }
+
+        public static async Task<object> Async()
+        {
+            await Task.Yield();
+            return new Random();
+        }
+    }
+}
