@@ -85,7 +85,8 @@ internal sealed partial class UnitStage : Stage
         new("FullyQualifiedName~Tests.Client|FullyQualifiedName~Tests.StateMachine", ["Client", "StateMachine"], IsTimed: true),
         new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true),
         new("FullyQualifiedName~Tests.Serialization|FullyQualifiedName~Tests.Settings", ["Serialization", "Settings"], IsTimed: true),
-        new("FullyQualifiedName~Tests.Journals&FullyQualifiedName!~Postgres", ["Journals"], IsTimed: true),
+        new("(FullyQualifiedName~Tests.Journals|FullyQualifiedName~Tests.Storage)&FullyQualifiedName!~Postgres",
+            ["Journals", "Storage"], IsTimed: true),
     ];
 
     public override string Name => "unit";
@@ -110,7 +111,7 @@ internal sealed partial class UnitStage : Stage
         {
             var verdict = await Run(tree, part, time - TimeSpan.FromSeconds(seconds), stop);
             if (verdict.Outcome == Outcome.Absent)
-                throw new MutantsException($"{Project} has no tests \"{part.Filter}\": mend the list of parts.");
+                throw new MutantsException($"{Project} has no tests \"{part.Filter}\": fix the list of parts.");
             seconds += verdict.Seconds;
             if (verdict.Outcome != Outcome.Survived) return verdict with { Seconds = seconds };
         }

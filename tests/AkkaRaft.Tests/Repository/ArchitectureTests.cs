@@ -112,24 +112,25 @@ public sealed partial class ArchitectureTests
         [GeneratedRegex(@"(?<=^namespace )[\w.]+", RegexOptions.Multiline)]
         private static partial Regex NamespaceName();
 
-        [GeneratedRegex(@"^(public|internal)( [a-z]+)*( class| struct| record| interface| enum| delegate \S+) (?<name>\w+)",
+        [GeneratedRegex(
+            @"^(public|internal)( [a-z]+)* (class|struct|record|interface|enum|delegate \S+) (?<name>\w+)",
             RegexOptions.Multiline)]
         private static partial Regex TopLevelType();
     }
+}
 
-    static class Hidden
+internal static class Hidden
+{
+    public static Func<object> Lambda() => () => new Uri("urn:a");
+
+    public static IEnumerable<object> Iterator()
     {
-        public static Func<object> Lambda() => () => new Uri("urn:a");
+        yield return new Version();
+    }
 
-        public static IEnumerable<object> Iterator()
-        {
-            yield return new Version();
-        }
-
-        public static async Task<object> Async()
-        {
-            await Task.Yield();
-            return new Random();
-        }
+    public static async Task<object> Async()
+    {
+        await Task.Yield();
+        return new Random();
     }
 }
