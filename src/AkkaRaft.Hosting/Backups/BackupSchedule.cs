@@ -19,7 +19,7 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
         if (!given.HasPath("backup")) return null;
         var defaults = ConfigurationFactory.ParseString("""backup { folder = "", schedule = "@daily", keep = 7 }""");
         var reader = new SettingsReader(given, defaults, options.PathOf);
-        var schedule = new BackupSchedule(reader.Place(FolderKey),
+        var schedule = new BackupSchedule(reader.FilePath(FolderKey),
             reader.Parsed(ScheduleKey, Parse, CronExpression.Daily),
             reader.Count(KeepKey));
         if (schedule.Keep < 1) reader.Add(KeepKey, "it must be at least 1.");

@@ -28,9 +28,7 @@ internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blo
         foreach (var option in options.Given)
         {
             if (option.Scope != OptionScope.Group || PathOf(option.Key) is not { } path) continue;
-            var setting = all.GetType().GetProperty(option.Name)!;
-            var (here, there) = (setting.GetValue(all), setting.GetValue(byHocon));
-            if (!AreSame(here, there))
+            if (!AreSame(option.ValueIn(all), option.ValueIn(byHocon)))
                 yield return $"{options.PathOf(option)} = {AkkaHocon.TextOf(options.Values.GetValue(option.Key))}: "
                     + $"{path} = {AkkaHocon.TextOf(hocon.GetValue(path))} says something else. Remove one of them.";
         }

@@ -1,38 +1,44 @@
-using System.Reflection;
 using System.Text.Json;
 using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>Whose setting an option is.</summary>
+/// <summary>Which component an option configures.</summary>
 internal enum OptionScope
 {
-    /// <summary>A node's or a client's: the key is below its block.</summary>
+    /// <summary>A node or client: the key is relative to its HOCON block.</summary>
     Group,
 
-    /// <summary>The ActorSystem's: the key is a full path.</summary>
+    /// <summary>The ActorSystem: the key is a full path.</summary>
     System,
 
-    /// <summary>The host's: HOCON has no such key.</summary>
+    /// <summary>The host: HOCON has no such key.</summary>
     Host,
 }
 
-/// <summary>An option, and the key in HOCON that has the same meaning.</summary>
-internal sealed record OptionKey(PropertyInfo Property, string Key, OptionScope Scope = OptionScope.Group)
+/// <summary>Maps an option, as appsettings.json and the options classes name it, to its HOCON key.</summary>
+internal sealed record OptionKey(string OwnName, Type Type, string Key, OptionScope Scope = OptionScope.Group)
 {
-    /// <summary>Set for an option within another one.</summary>
-    public PropertyInfo? Parent { get; init; }
+    /// <summary>The name of the section that contains the option, if any.</summary>
+    public string? Parent { get; init; }
 
-    public string Name => Parent is null ? Property.Name : $"{Parent.Name}:{Property.Name}";
+    /// <summary>The declaration, if the option is a setting of a node.</summary>
+    public SettingKey? Setting { get; init; }
 
-    public Type Type => Nullable.GetUnderlyingType(Property.PropertyType) ?? Property.PropertyType;
+    public string Name => Parent is null ? OwnName : $"{Parent}:{OwnName}";
 
-    public object? ValueIn(object options) => Property.GetValue(Parent is null ? options : Parent.GetValue(options));
+    public bool IsList => Type != typeof(string) && Type.IsAssignableTo(typeof(System.Collections.IEnumerable));
+
+    /// <summary>The value in an options or settings object; null if it is unset or has no property there.</summary>
+    public object? ValueIn(object source) => source is RaftSettings node && Setting is not null
+        ? node.ValueOf(Setting)
+        : PropertyOf(Parent is null ? source : PropertyOf(source, Parent)!, OwnName);
+
+    static object? PropertyOf(object source, string name) => source.GetType().GetProperty(name)?.GetValue(source);
 }
 
-/// <summary>The options of nodes and of clients. They are called as in <see cref="RaftSettings"/> and
-/// <see cref="RaftClientSettings"/>.</summary>
+/// <summary>All options of nodes and clients. Each setting in <see cref="SettingKeys"/> is a node's option.</summary>
 internal static class OptionKeys
 {
     public const string Tcp = "akka.remote.dot-netty.tcp";
@@ -42,30 +48,35 @@ internal static class OptionKeys
     public const string BindPort = Tcp + ".port";
     public const string SystemName = "system-name";
 
-    public static readonly IReadOnlyList<OptionKey> OfNode = Of<RaftOptions>(option => option.Name switch
-    {
-        nameof(RaftOptions.Backup) => Within(option, "backup", OptionScope.Host),
-        nameof(RaftOptions.SystemName) => [new(option, SystemName, OptionScope.Host)],
-        _ => [new(option, (string)typeof(SettingKeys).GetField(option.Name)!.GetValue(null)!)],
-    });
+    static readonly IReadOnlyList<OptionKey> OfRemoting =
+    [
+        new(nameof(RaftRemotingOptions.Host), typeof(string), Host, OptionScope.System),
+        new(nameof(RaftRemotingOptions.Port), typeof(int), Port, OptionScope.System),
+        new(nameof(RaftRemotingOptions.BindHost), typeof(string), BindHost, OptionScope.System),
+        new(nameof(RaftRemotingOptions.BindPort), typeof(int), BindPort, OptionScope.System),
+        .. Section<RaftTlsOptions>(nameof(RaftRemotingOptions.Tls), TlsSettings.Section, OptionScope.System),
+    ];
 
-    public static readonly IReadOnlyList<OptionKey> OfClient = Of<RaftClientOptions>(option =>
-        [new(option, option.Name == nameof(RaftClientOptions.GroupId) ? SettingKeys.GroupId : KeyOf(option))]);
+    public static readonly IReadOnlyList<OptionKey> OfNode =
+    [
+        .. SettingKeys.All.Select(setting => new OptionKey(setting.Name, setting.Type, setting) { Setting = setting }),
+        .. Section<RaftBackupScheduleOptions>(nameof(RaftOptions.Backup), "backup", OptionScope.Host),
+        new(nameof(RaftOptions.SystemName), typeof(string), SystemName, OptionScope.Host),
+        .. OfRemoting,
+    ];
 
-    static IReadOnlyList<OptionKey> Of<T>(Func<PropertyInfo, IEnumerable<OptionKey>> own) =>
-        [.. typeof(T).GetProperties().SelectMany(option => option.Name switch
-        {
-            nameof(RaftRemotingOptions.Host) => [new(option, Host, OptionScope.System)],
-            nameof(RaftRemotingOptions.Port) => [new(option, Port, OptionScope.System)],
-            nameof(RaftRemotingOptions.BindHost) => [new(option, BindHost, OptionScope.System)],
-            nameof(RaftRemotingOptions.BindPort) => [new(option, BindPort, OptionScope.System)],
-            nameof(RaftRemotingOptions.Tls) => Within(option, TlsSettings.Section, OptionScope.System),
-            _ => own(option),
-        })];
+    public static readonly IReadOnlyList<OptionKey> OfClient =
+    [
+        .. PropertiesOf<RaftClientOptions>().Select(option =>
+            option.Name == SettingKeys.GroupId.Name ? option with { Key = SettingKeys.GroupId } : option),
+        .. OfRemoting,
+    ];
 
-    static IEnumerable<OptionKey> Within(PropertyInfo parent, string block, OptionScope scope) =>
-        parent.PropertyType.GetProperties()
-            .Select(option => new OptionKey(option, $"{block}.{KeyOf(option)}", scope) { Parent = parent });
+    static IEnumerable<OptionKey> Section<T>(string name, string block, OptionScope scope) =>
+        PropertiesOf<T>().Select(option => option with { Key = $"{block}.{option.Key}", Scope = scope, Parent = name });
 
-    static string KeyOf(PropertyInfo option) => JsonNamingPolicy.KebabCaseLower.ConvertName(option.Name);
+    static IEnumerable<OptionKey> PropertiesOf<T>() =>
+        typeof(T).GetProperties().Where(property => property.DeclaringType == typeof(T)).Select(property =>
+            new OptionKey(property.Name, Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
+                JsonNamingPolicy.KebabCaseLower.ConvertName(property.Name)));
 }

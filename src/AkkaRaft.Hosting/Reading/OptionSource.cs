@@ -71,7 +71,7 @@ internal sealed class OptionSource
         {
             var name = prefix + child.Key;
             if (Keys.FirstOrDefault(key => key.Name.Equals(name, AnyCase)) is { } option) Read(option, child);
-            else if (Keys.FirstOrDefault(key => name.Equals(key.Parent?.Name, AnyCase)) is not { } inner)
+            else if (Keys.FirstOrDefault(key => name.Equals(key.Parent, AnyCase)) is not { } inner)
                 RefuseUnknown(child, name);
             else if (child.Value is { Length: > 0 })
                 _errors.Add($"{child.Path} = {child.Value}: it must be a section, with settings such as "
@@ -83,7 +83,7 @@ internal sealed class OptionSource
     void Read(OptionKey option, IConfigurationSection value)
     {
         var items = value.GetChildren().ToList();
-        var isList = option.Type == typeof(IList<string>);
+        var isList = option.IsList;
         // IConfiguration keeps both, and does not tell which of its sources came later.
         if (isList && items.Count > 0 && value.Value is { Length: > 0 } whole)
         {
@@ -105,7 +105,7 @@ internal sealed class OptionSource
     void RefuseUnknown(IConfigurationSection child, string name) =>
         _errors.Add($"{child.Path}: there is no such setting."
         + NearestKey.Hint(name, Keys.Select(key => key.Name)
-            .Concat(Keys.Select(key => key.Parent?.Name).OfType<string>())));
+            .Concat(Keys.Select(key => key.Parent).OfType<string>())));
 
     // Empty means the default in HOCON, and nothing in an environment variable.
     void Set(OptionKey option, string text)

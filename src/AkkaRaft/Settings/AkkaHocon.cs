@@ -19,6 +19,19 @@ internal static class AkkaHocon
     /// <summary>Keys whose value contains itself, with its text.</summary>
     public static IReadOnlyList<(string Path, string Written)> Loops(Config config) => Known.GetValue(config, Find);
 
+    /// <summary>Errors for the keys that Akka's parser misreads silently; they may explain a missing setting.</summary>
+    public static IReadOnlyList<string> MisreadKeys(Config config)
+    {
+        if (config.IsEmpty) return [];
+        return
+        [
+            .. config.Root.GetObject().Items.Keys.Where(key => key.StartsWith('\ufeff')).Select(key =>
+                $"{key.TrimStart('\ufeff')}: a byte order mark precedes it, which makes it a different key. "
+                + "HoconFile.Read(path) strips the mark."),
+            .. Loops(config).Select(loop => $"{loop.Path} = {loop.Written}: {Misread}"),
+        ];
+    }
+
     static IReadOnlyList<(string Path, string Written)> Find(Config config)
     {
         var loops = new List<(string, string)>();

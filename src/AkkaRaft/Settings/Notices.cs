@@ -1,19 +1,28 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Event;
 
 namespace AkkaRaft.Settings;
 
-/// <summary>Texts that the nodes of an ActorSystem have logged, also before they started over.</summary>
+/// <summary>Remembers the warnings logged in an ActorSystem, so that no node or restart repeats one.</summary>
 internal sealed class Notices : IExtension
 {
-    /// <summary>A sender may make up texts, so the memory is bounded.</summary>
-    const int Most = 1000;
+    /// <summary>Bounds memory, because a remote sender can cause any number of different texts.</summary>
+    const int Capacity = 1000;
 
-    readonly ConcurrentDictionary<string, byte> _said = new(StringComparer.Ordinal);
+    // Users filter their logs by this category. The type is looked up by name because it belongs to a higher layer.
+    static readonly Type LogSource = Type.GetType("AkkaRaft.Raft", throwOnError: true)!;
+
+    readonly ConcurrentDictionary<string, byte> _logged = new(StringComparer.Ordinal);
 
     public static Notices Of(ActorSystem system) => system.WithExtension<Notices, NoticesProvider>();
 
-    public bool IsNew(string text) => _said.Count >= Most ? !_said.ContainsKey(text) : _said.TryAdd(text, 0);
+    public static void WarnOnce(ActorSystem system, string text)
+    {
+        if (Of(system).IsNew(text)) Logging.GetLogger(system, LogSource).Warning("{0}", text);
+    }
+
+    public bool IsNew(string text) => _logged.Count >= Capacity ? !_logged.ContainsKey(text) : _logged.TryAdd(text, 0);
 }
 
 internal sealed class NoticesProvider : ExtensionIdProvider<Notices>

@@ -1,14 +1,14 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 
 /// <summary>One group's settings on one node, from <c>akka.raft</c> in HOCON and <c>With...</c>. Immutable.</summary>
-/// <remarks>hocon/raft.conf explains each key. Only <see cref="Validate"/>, which the start of a node calls, refuses
-/// wrong values: <c>With...</c> may correct them before.</remarks>
-public sealed partial class RaftSettings
+/// <remarks>hocon/raft.conf explains each key. Invalid values are rejected only by <see cref="Validate"/>, which runs
+/// when a node starts, so <c>With...</c> can still correct them.</remarks>
+public sealed class RaftSettings
 {
     internal const string Section = "akka.raft";
 
@@ -21,284 +21,516 @@ public sealed partial class RaftSettings
     static readonly Lazy<Config> Reference =
         new(() => ConfigurationFactory.FromResource<RaftSettings>("AkkaRaft.reference.conf"));
 
-    ImmutableDictionary<string, string> _unread = ImmutableDictionary<string, string>.Empty;
-    ImmutableDictionary<string, string> _warnings = ImmutableDictionary<string, string>.Empty;
-    IReadOnlyList<string> _misread = [];
-    ImmutableDictionary<string, string> _paths = ImmutableDictionary<string, string>.Empty;
+    readonly SettingValues _values;
+    readonly IReadOnlyList<string> _misread;
 
-    RaftSettings()
-    {
-    }
+    RaftSettings(SettingValues values, IReadOnlyList<string> misread) => (_values, _misread) = (values, misread);
 
-    /// <summary>The whole reference.conf, the fallback of an application's configuration.</summary>
+    /// <summary>hocon/raft.conf, the fallback of an application's configuration.</summary>
     internal static Config ReferenceConfig => Reference.Value;
 
     /// <summary>The cluster's name, in every message and data folder. Required.</summary>
-    public ClusterId ClusterId { get; private set; }
+    public ClusterId ClusterId => Get(SettingKeys.ClusterId);
+
+    /// <inheritdoc cref="ClusterId" />
+    public RaftSettings WithClusterId(ClusterId value) => With(SettingKeys.ClusterId, value);
 
     /// <summary>The replicated state machine's name. Default <c>default</c>.</summary>
-    public GroupId GroupId { get; private set; }
+    public GroupId GroupId => Get(SettingKeys.GroupId);
+
+    /// <inheritdoc cref="GroupId" />
+    public RaftSettings WithGroupId(GroupId value) => With(SettingKeys.GroupId, value);
 
     /// <summary>This node's stable name. Required; with <see cref="AutoJoin"/> the default is the host name.</summary>
-    public NodeId NodeId
-    {
-        get => field.Value is null && AutoJoin ? LocalMember.NodeIdOfHost : field;
-        private set;
-    }
+    public NodeId NodeId =>
+        Get(SettingKeys.NodeId) is { Value: null } && AutoJoin ? LocalMember.NodeIdOfHost : Get(SettingKeys.NodeId);
+
+    /// <inheritdoc cref="NodeId" />
+    public RaftSettings WithNodeId(NodeId value) => With(SettingKeys.NodeId, value);
 
     /// <summary>All initial members, identical on every node. Required unless <see cref="Join"/>.</summary>
-    public IReadOnlyList<RaftMember> Members { get; private set; } = [];
+    public IReadOnlyList<RaftMember> Members => Get(SettingKeys.Members);
+
+    /// <inheritdoc cref="Members" />
+    public RaftSettings WithMembers(params IEnumerable<RaftMember> value) =>
+        With(SettingKeys.Members, value.ToList().AsReadOnly());
 
     /// <summary>Whether the node waits until <c>RaftClient.AddMember</c> adds it to a group. Default false.</summary>
-    public bool Join { get; private set; }
+    public bool Join => Get(SettingKeys.Join);
+
+    /// <inheritdoc cref="Join" />
+    public RaftSettings WithJoin(bool value) => With(SettingKeys.Join, value);
 
     /// <summary>
     /// Whether all nodes have one configuration: <see cref="Members"/> are three or more initial members, which
     /// bootstrap the cluster once, and any empty node joins it by itself. Default false.
     /// </summary>
-    public bool AutoJoin { get; private set; }
+    public bool AutoJoin => Get(SettingKeys.AutoJoin);
+
+    /// <inheritdoc cref="AutoJoin" />
+    public RaftSettings WithAutoJoin(bool value) => With(SettingKeys.AutoJoin, value);
 
     /// <summary>
     /// How long a member must be unreachable before a new storage of its name replaces it. Default 10 s.
     /// </summary>
-    public TimeSpan ReplaceAfter { get; private set; }
+    public TimeSpan ReplaceAfter => Get(SettingKeys.ReplaceAfter);
+
+    /// <inheritdoc cref="ReplaceAfter" />
+    public RaftSettings WithReplaceAfter(TimeSpan value) => With(SettingKeys.ReplaceAfter, value);
 
     /// <summary>The service in Akka.Discovery that gives further addresses of nodes. Default empty: none.</summary>
-    public string Discovery { get; private set; } = "";
+    public string Discovery => Get(SettingKeys.Discovery);
+
+    /// <inheritdoc cref="Discovery" />
+    public RaftSettings WithDiscovery(string value) => With(SettingKeys.Discovery, value ?? "");
 
     /// <summary>This node's folder for its journals. Required without <see cref="JournalPluginId"/>.</summary>
-    public string DataDir { get; private set; } = "";
+    public string DataDir => Get(SettingKeys.DataDir);
+
+    /// <inheritdoc cref="DataDir" />
+    public RaftSettings WithDataDir(string value) => With(SettingKeys.DataDir, value);
 
     /// <summary>The time between a leader's heartbeats. Default 100 ms.</summary>
-    public TimeSpan HeartbeatInterval { get; private set; }
+    public TimeSpan HeartbeatInterval => Get(SettingKeys.HeartbeatInterval);
+
+    /// <inheritdoc cref="HeartbeatInterval" />
+    public RaftSettings WithHeartbeatInterval(TimeSpan value) => With(SettingKeys.HeartbeatInterval, value);
 
     /// <summary>The shortest election timeout; at least 4 × <see cref="HeartbeatInterval"/>. Default 600 ms.</summary>
-    public TimeSpan ElectionTimeoutMin { get; private set; }
+    public TimeSpan ElectionTimeoutMin => Get(SettingKeys.ElectionTimeoutMin);
+
+    /// <inheritdoc cref="ElectionTimeoutMin" />
+    public RaftSettings WithElectionTimeoutMin(TimeSpan value) => With(SettingKeys.ElectionTimeoutMin, value);
 
     /// <summary>The longest election timeout, from 1.5 × <see cref="ElectionTimeoutMin"/>. Default 1.2 s.</summary>
-    public TimeSpan ElectionTimeoutMax { get; private set; }
+    public TimeSpan ElectionTimeoutMax => Get(SettingKeys.ElectionTimeoutMax);
+
+    /// <inheritdoc cref="ElectionTimeoutMax" />
+    public RaftSettings WithElectionTimeoutMax(TimeSpan value) => With(SettingKeys.ElectionTimeoutMax, value);
 
     /// <summary>The node's clock tick: 10 ms to half of <see cref="HeartbeatInterval"/>. Default 25 ms.</summary>
-    public TimeSpan TickInterval { get; private set; }
+    public TimeSpan TickInterval => Get(SettingKeys.TickInterval);
 
-    /// <summary>A group without work for so long exchanges no heartbeats of its own. Default 1 s.</summary>
-    public TimeSpan RestAfter { get; private set; }
+    /// <inheritdoc cref="TickInterval" />
+    public RaftSettings WithTickInterval(TimeSpan value) => With(SettingKeys.TickInterval, value);
+
+    /// <summary>How long a group must be idle before it quiesces and stops its heartbeats. Default 1 s.</summary>
+    public TimeSpan RestAfter => Get(SettingKeys.RestAfter);
+
+    /// <inheritdoc cref="RestAfter" />
+    public RaftSettings WithRestAfter(TimeSpan value) => With(SettingKeys.RestAfter, value);
 
     /// <summary>How often the node verifies the checksums of its data in the data folder. Default 1 h.</summary>
-    public TimeSpan ScrubInterval { get; private set; }
+    public TimeSpan ScrubInterval => Get(SettingKeys.ScrubInterval);
 
-    /// <summary>What follows when a command handler of a machine with fields throws. Default: it stops.</summary>
-    public RaftHandlerError OnHandlerError { get; private set; }
+    /// <inheritdoc cref="ScrubInterval" />
+    public RaftSettings WithScrubInterval(TimeSpan value) => With(SettingKeys.ScrubInterval, value);
+
+    /// <summary>What happens when a command handler of a machine with fields throws. Default: stop.</summary>
+    public RaftHandlerError OnHandlerError => Get(SettingKeys.OnHandlerError);
+
+    /// <inheritdoc cref="OnHandlerError" />
+    public RaftSettings WithOnHandlerError(RaftHandlerError value) => With(SettingKeys.OnHandlerError, value);
 
     /// <summary>Where this node keeps the state machine's tables. Default: in memory.</summary>
-    public RaftTableStore TableStore { get; private set; }
+    public RaftTableStore TableStore => Get(SettingKeys.TableStore);
+
+    /// <inheritdoc cref="TableStore" />
+    public RaftSettings WithTableStore(RaftTableStore value) => With(SettingKeys.TableStore, value);
 
     /// <summary>
-    /// A state machine whose handler has not returned for so long is reported as stalled. A leader hands over after
+    /// A state machine whose handler has not returned for this long is reported as stalled. A leader hands over after
     /// twice this time. Default 5 s.
     /// </summary>
-    public TimeSpan StallTimeout { get; private set; }
+    public TimeSpan StallTimeout => Get(SettingKeys.StallTimeout);
+
+    /// <inheritdoc cref="StallTimeout" />
+    public RaftSettings WithStallTimeout(TimeSpan value) => With(SettingKeys.StallTimeout, value);
 
     /// <summary>Whether the replicas compare their states in the background. Default: for tables.</summary>
-    public RaftStateCheckMode StateCheck { get; private set; }
+    public RaftStateCheckMode StateCheck => Get(SettingKeys.StateCheck);
+
+    /// <inheritdoc cref="StateCheck" />
+    public RaftSettings WithStateCheck(RaftStateCheckMode value) => With(SettingKeys.StateCheck, value);
 
     /// <summary>The shortest time between two background checks. Default 10 s.</summary>
-    public TimeSpan StateCheckInterval { get; private set; }
+    public TimeSpan StateCheckInterval => Get(SettingKeys.StateCheckInterval);
+
+    /// <inheritdoc cref="StateCheckInterval" />
+    public RaftSettings WithStateCheckInterval(TimeSpan value) => With(SettingKeys.StateCheckInterval, value);
 
     /// <summary>
     /// The number of undelivered outbox messages at which the leader refuses commands. Default 100,000.
     /// </summary>
-    public int OutboxMaxMessages { get; private set; }
+    public int OutboxMaxMessages => Get(SettingKeys.OutboxMaxMessages);
+
+    /// <inheritdoc cref="OutboxMaxMessages" />
+    public RaftSettings WithOutboxMaxMessages(int value) => With(SettingKeys.OutboxMaxMessages, value);
 
     /// <summary>The same limit in bytes. Default 64 MiB.</summary>
-    public long OutboxMaxBytes { get; private set; }
+    public long OutboxMaxBytes => Get(SettingKeys.OutboxMaxBytes);
+
+    /// <inheritdoc cref="OutboxMaxBytes" />
+    public RaftSettings WithOutboxMaxBytes(long value) => With(SettingKeys.OutboxMaxBytes, value);
 
     /// <summary>How many handlers of each outbox run at a time; 0 pauses delivery. Default 16.</summary>
-    public int OutboxMaxConcurrent { get; private set; }
+    public int OutboxMaxConcurrent => Get(SettingKeys.OutboxMaxConcurrent);
+
+    /// <inheritdoc cref="OutboxMaxConcurrent" />
+    public RaftSettings WithOutboxMaxConcurrent(int value) => With(SettingKeys.OutboxMaxConcurrent, value);
 
     /// <summary>The time limit of one delivery attempt. Default 30 s.</summary>
-    public TimeSpan OutboxTimeout { get; private set; }
+    public TimeSpan OutboxTimeout => Get(SettingKeys.OutboxTimeout);
 
-    /// <summary>After so many failed attempts a message is kept for an operator. Default 20.</summary>
-    public int OutboxMaxAttempts { get; private set; }
+    /// <inheritdoc cref="OutboxTimeout" />
+    public RaftSettings WithOutboxTimeout(TimeSpan value) => With(SettingKeys.OutboxTimeout, value);
+
+    /// <summary>After this many failed attempts a message is kept for an operator. Default 20.</summary>
+    public int OutboxMaxAttempts => Get(SettingKeys.OutboxMaxAttempts);
+
+    /// <inheritdoc cref="OutboxMaxAttempts" />
+    public RaftSettings WithOutboxMaxAttempts(int value) => With(SettingKeys.OutboxMaxAttempts, value);
 
     /// <summary>The delay before the first retry; it doubles each time. Default 1 s.</summary>
-    public TimeSpan OutboxBackoffMin { get; private set; }
+    public TimeSpan OutboxBackoffMin => Get(SettingKeys.OutboxBackoffMin);
+
+    /// <inheritdoc cref="OutboxBackoffMin" />
+    public RaftSettings WithOutboxBackoffMin(TimeSpan value) => With(SettingKeys.OutboxBackoffMin, value);
 
     /// <summary>The longest delay between two attempts. Default 5 minutes.</summary>
-    public TimeSpan OutboxBackoffMax { get; private set; }
+    public TimeSpan OutboxBackoffMax => Get(SettingKeys.OutboxBackoffMax);
+
+    /// <inheritdoc cref="OutboxBackoffMax" />
+    public RaftSettings WithOutboxBackoffMax(TimeSpan value) => With(SettingKeys.OutboxBackoffMax, value);
 
     /// <summary>How many changes each feed retains. Default 1,000,000.</summary>
-    public int FeedMaxChanges { get; private set; }
+    public int FeedMaxChanges => Get(SettingKeys.FeedMaxChanges);
+
+    /// <inheritdoc cref="FeedMaxChanges" />
+    public RaftSettings WithFeedMaxChanges(int value) => With(SettingKeys.FeedMaxChanges, value);
 
     /// <summary>How many bytes of changes each feed retains. Default 64 MiB.</summary>
-    public long FeedMaxBytes { get; private set; }
+    public long FeedMaxBytes => Get(SettingKeys.FeedMaxBytes);
+
+    /// <inheritdoc cref="FeedMaxBytes" />
+    public RaftSettings WithFeedMaxBytes(long value) => With(SettingKeys.FeedMaxBytes, value);
 
     /// <summary>How long each feed retains a change, by the group clock. Default 7 days.</summary>
-    public TimeSpan FeedMaxAge { get; private set; }
+    public TimeSpan FeedMaxAge => Get(SettingKeys.FeedMaxAge);
+
+    /// <inheritdoc cref="FeedMaxAge" />
+    public RaftSettings WithFeedMaxAge(TimeSpan value) => With(SettingKeys.FeedMaxAge, value);
 
     /// <summary>
-    /// The most bytes of a serialized command, query or answer that travels in fragments: up to 16 MiB. Default 0: none
-    /// does.
+    /// The most bytes of a serialized command, query or answer that is sent in fragments, up to 16 MiB. Default 0: no
+    /// fragmentation.
     /// </summary>
-    public int MaxPayloadSize { get; private set; }
+    public int MaxPayloadSize => Get(SettingKeys.MaxPayloadSize);
+
+    /// <inheritdoc cref="MaxPayloadSize" />
+    public RaftSettings WithMaxPayloadSize(int value) => With(SettingKeys.MaxPayloadSize, value);
 
     /// <summary>The most bytes of a serialized command or query. Default 64 KiB.</summary>
-    public int MaxCommandSize { get; private set; }
+    public int MaxCommandSize => Get(SettingKeys.MaxCommandSize);
+
+    /// <inheritdoc cref="MaxCommandSize" />
+    public RaftSettings WithMaxCommandSize(int value) => With(SettingKeys.MaxCommandSize, value);
 
     /// <summary>The most bytes of a command or query, in fragments or not.</summary>
     internal int LargestRequest => Math.Max(MaxCommandSize, MaxPayloadSize);
 
     /// <summary>The most entries in one AppendEntries. Default 1000.</summary>
-    public int AppendMaxEntries { get; private set; }
+    public int AppendMaxEntries => Get(SettingKeys.AppendMaxEntries);
+
+    /// <inheritdoc cref="AppendMaxEntries" />
+    public RaftSettings WithAppendMaxEntries(int value) => With(SettingKeys.AppendMaxEntries, value);
 
     /// <summary>The most bytes of entries in one AppendEntries. Default 72 KiB.</summary>
     /// <remarks>At least <see cref="MaxCommandSize"/> + 4 KiB.</remarks>
-    public int AppendMaxBytes { get; private set; }
+    public int AppendMaxBytes => Get(SettingKeys.AppendMaxBytes);
+
+    /// <inheritdoc cref="AppendMaxBytes" />
+    public RaftSettings WithAppendMaxBytes(int value) => With(SettingKeys.AppendMaxBytes, value);
 
     /// <summary>The most unanswered AppendEntries to one follower. Default 64.</summary>
-    public int MaxInflightAppends { get; private set; }
+    public int MaxInflightAppends => Get(SettingKeys.MaxInflightAppends);
+
+    /// <inheritdoc cref="MaxInflightAppends" />
+    public RaftSettings WithMaxInflightAppends(int value) => With(SettingKeys.MaxInflightAppends, value);
 
     /// <summary>The most unanswered bytes to one follower, from <see cref="AppendMaxBytes"/>. Default 2 MiB.</summary>
-    public int MaxInflightAppendBytes { get; private set; }
+    public int MaxInflightAppendBytes => Get(SettingKeys.MaxInflightAppendBytes);
+
+    /// <inheritdoc cref="MaxInflightAppendBytes" />
+    public RaftSettings WithMaxInflightAppendBytes(int value) => With(SettingKeys.MaxInflightAppendBytes, value);
 
     /// <summary>The most proposals without an answer. Default 20,000.</summary>
-    public int MaxPendingProposals { get; private set; }
+    public int MaxPendingProposals => Get(SettingKeys.MaxPendingProposals);
+
+    /// <inheritdoc cref="MaxPendingProposals" />
+    public RaftSettings WithMaxPendingProposals(int value) => With(SettingKeys.MaxPendingProposals, value);
 
     /// <summary>The most bytes of proposals without an answer. Default 32 MiB.</summary>
     /// <remarks>At least <see cref="MaxCommandSize"/> + 4 KiB.</remarks>
-    public long MaxPendingProposalBytes { get; private set; }
+    public long MaxPendingProposalBytes => Get(SettingKeys.MaxPendingProposalBytes);
+
+    /// <inheritdoc cref="MaxPendingProposalBytes" />
+    public RaftSettings WithMaxPendingProposalBytes(long value) => With(SettingKeys.MaxPendingProposalBytes, value);
 
     /// <summary>The most waiting reads. Default 20,000.</summary>
-    public int MaxPendingReads { get; private set; }
+    public int MaxPendingReads => Get(SettingKeys.MaxPendingReads);
+
+    /// <inheritdoc cref="MaxPendingReads" />
+    public RaftSettings WithMaxPendingReads(int value) => With(SettingKeys.MaxPendingReads, value);
 
     /// <summary>The most bytes of unconfirmed answers to all clients. Default 64 MiB.</summary>
-    public long MaxInflightAnswerBytes { get; private set; }
+    public long MaxInflightAnswerBytes => Get(SettingKeys.MaxInflightAnswerBytes);
+
+    /// <inheritdoc cref="MaxInflightAnswerBytes" />
+    public RaftSettings WithMaxInflightAnswerBytes(long value) => With(SettingKeys.MaxInflightAnswerBytes, value);
 
     /// <summary>Whether this leader answers <see cref="ReadConsistency.Lease"/> by its lease. Default false.</summary>
-    public bool LeaseReads { get; private set; }
+    public bool LeaseReads => Get(SettingKeys.LeaseReads);
+
+    /// <inheritdoc cref="LeaseReads" />
+    public RaftSettings WithLeaseReads(bool value) => With(SettingKeys.LeaseReads, value);
 
     /// <summary>How much faster one node's clock may run than another's: 0.001 to 1. Default 0.1.</summary>
     /// <remarks>A lease lasts <see cref="ElectionTimeoutMin"/> / (1 + this).</remarks>
-    public double ClockDriftBound { get; private set; }
+    public double ClockDriftBound => Get(SettingKeys.ClockDriftBound);
+
+    /// <inheritdoc cref="ClockDriftBound" />
+    public RaftSettings WithClockDriftBound(double value) => With(SettingKeys.ClockDriftBound, value);
 
     /// <summary>The most entries that the state machine gets at a time. Default 4096.</summary>
-    public int ApplyMaxEntries { get; private set; }
+    public int ApplyMaxEntries => Get(SettingKeys.ApplyMaxEntries);
+
+    /// <inheritdoc cref="ApplyMaxEntries" />
+    public RaftSettings WithApplyMaxEntries(int value) => With(SettingKeys.ApplyMaxEntries, value);
 
     /// <summary>The most messages of peers that wait for a durable term. Default 256.</summary>
-    public int MaxDeferredMessages { get; private set; }
+    public int MaxDeferredMessages => Get(SettingKeys.MaxDeferredMessages);
 
-    /// <summary>The newest format that the group may use. Default 5, the newest.</summary>
-    public int MaxFormat { get; private set; }
+    /// <inheritdoc cref="MaxDeferredMessages" />
+    public RaftSettings WithMaxDeferredMessages(int value) => With(SettingKeys.MaxDeferredMessages, value);
+
+    /// <summary>The newest format that the group may use. Default 6, the newest.</summary>
+    public int MaxFormat => Get(SettingKeys.MaxFormat);
+
+    /// <inheritdoc cref="MaxFormat" />
+    public RaftSettings WithMaxFormat(int value) => With(SettingKeys.MaxFormat, value);
 
     /// <summary>The most requests that wait for the next batch. Default 20,000.</summary>
-    public int MaxBufferedRequests { get; private set; }
+    public int MaxBufferedRequests => Get(SettingKeys.MaxBufferedRequests);
+
+    /// <inheritdoc cref="MaxBufferedRequests" />
+    public RaftSettings WithMaxBufferedRequests(int value) => With(SettingKeys.MaxBufferedRequests, value);
 
     /// <summary>How long a peer is unreachable before the node logs its address. Default 10 s.</summary>
-    public TimeSpan PeerUnreachableWarningAfter { get; private set; }
+    public TimeSpan PeerUnreachableWarningAfter => Get(SettingKeys.PeerUnreachableWarningAfter);
+
+    /// <inheritdoc cref="PeerUnreachableWarningAfter" />
+    public RaftSettings WithPeerUnreachableWarningAfter(TimeSpan value) =>
+        With(SettingKeys.PeerUnreachableWarningAfter, value);
 
     /// <summary>The interval between handshakes with an unreachable peer. Default 1 s.</summary>
-    public TimeSpan GreetingInterval { get; private set; }
+    public TimeSpan GreetingInterval => Get(SettingKeys.GreetingInterval);
+
+    /// <inheritdoc cref="GreetingInterval" />
+    public RaftSettings WithGreetingInterval(TimeSpan value) => With(SettingKeys.GreetingInterval, value);
 
     /// <summary>0 to 100: the eligible node with the highest value starts an election first. Default 50.</summary>
-    public int ElectionPriority { get; private set; }
+    public int ElectionPriority => Get(SettingKeys.ElectionPriority);
+
+    /// <inheritdoc cref="ElectionPriority" />
+    public RaftSettings WithElectionPriority(int value) => With(SettingKeys.ElectionPriority, value);
 
     /// <summary>Whether a stopping leader first transfers its leadership. Default true.</summary>
-    public bool TransferOnStop { get; private set; }
+    public bool TransferOnStop => Get(SettingKeys.TransferOnStop);
 
-    /// <summary>For tests: limits the log journal's bytes of entries per second. Default 0, no limit.</summary>
-    public long TestingJournalBytesPerSecond { get; private set; }
+    /// <inheritdoc cref="TransferOnStop" />
+    public RaftSettings WithTransferOnStop(bool value) => With(SettingKeys.TransferOnStop, value);
+
+    /// <summary>For tests: limits the log journal's bytes of entries per second. Default 0: no limit.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public long TestingJournalBytesPerSecond => Get(SettingKeys.TestingJournalBytesPerSecond);
+
+    /// <inheritdoc cref="TestingJournalBytesPerSecond" />
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public RaftSettings WithTestingJournalBytesPerSecond(long value) =>
+        With(SettingKeys.TestingJournalBytesPerSecond, value);
 
     /// <summary>The longest wait of a stopping node for its journals. Default 3 s.</summary>
-    public TimeSpan StopTimeout { get; private set; }
+    public TimeSpan StopTimeout => Get(SettingKeys.StopTimeout);
+
+    /// <inheritdoc cref="StopTimeout" />
+    public RaftSettings WithStopTimeout(TimeSpan value) => With(SettingKeys.StopTimeout, value);
 
     /// <summary>Assembly-qualified names of further payload types (<see cref="PayloadTypes"/>). Default none.</summary>
-    public IReadOnlyList<string> PayloadTypeNames { get; private set; } = [];
+    public IReadOnlyList<string> PayloadTypeNames => Get(SettingKeys.PayloadTypeNames);
+
+    /// <inheritdoc cref="PayloadTypeNames" />
+    public RaftSettings WithPayloadTypeNames(params IEnumerable<string> value) =>
+        With(SettingKeys.PayloadTypeNames, value.ToList().AsReadOnly());
 
     /// <summary>The seed of the election timeouts, for repeatable runs. Default null: a random one.</summary>
-    public ulong? RandomSeed { get; private set; }
+    public ulong? RandomSeed => Get(SettingKeys.RandomSeed);
+
+    /// <inheritdoc cref="RandomSeed" />
+    public RaftSettings WithRandomSeed(ulong? value) => With(SettingKeys.RandomSeed, value);
 
     /// <summary>The file for protocol events (docs/trace.md). Default empty: none.</summary>
-    public string TraceFile { get; private set; } = "";
+    public string TraceFile => Get(SettingKeys.TraceFile);
+
+    /// <inheritdoc cref="TraceFile" />
+    public RaftSettings WithTraceFile(string value) => With(SettingKeys.TraceFile, value);
 
     /// <summary>The lifetime of an idle client session, in log time; at least 1 s. Default 10 minutes.</summary>
     /// <remarks>A session keeps the value of the leader that opened it.</remarks>
-    public TimeSpan SessionTimeout { get; private set; }
+    public TimeSpan SessionTimeout => Get(SettingKeys.SessionTimeout);
+
+    /// <inheritdoc cref="SessionTimeout" />
+    public RaftSettings WithSessionTimeout(TimeSpan value) => With(SettingKeys.SessionTimeout, value);
 
     /// <summary>The most client sessions of the group. Default 10,000.</summary>
-    public int MaxSessions { get; private set; }
+    public int MaxSessions => Get(SettingKeys.MaxSessions);
+
+    /// <inheritdoc cref="MaxSessions" />
+    public RaftSettings WithMaxSessions(int value) => With(SettingKeys.MaxSessions, value);
 
     /// <summary>The most unanswered commands of a session. Default 4096.</summary>
-    public int MaxSessionResults { get; private set; }
+    public int MaxSessionResults => Get(SettingKeys.MaxSessionResults);
+
+    /// <inheritdoc cref="MaxSessionResults" />
+    public RaftSettings WithMaxSessionResults(int value) => With(SettingKeys.MaxSessionResults, value);
 
     /// <summary>The most bytes of results that a session keeps for retries. Default 256 KiB.</summary>
-    public int MaxSessionResultBytes { get; private set; }
+    public int MaxSessionResultBytes => Get(SettingKeys.MaxSessionResultBytes);
+
+    /// <inheritdoc cref="MaxSessionResultBytes" />
+    public RaftSettings WithMaxSessionResultBytes(int value) => With(SettingKeys.MaxSessionResultBytes, value);
 
     /// <summary>
     /// The Akka.Persistence journal plug-in. Default empty: <see cref="JournalStore"/> in <see cref="DataDir"/>.
     /// </summary>
-    public string JournalPluginId { get; private set; } = "";
+    public string JournalPluginId => Get(SettingKeys.JournalPluginId);
+
+    /// <inheritdoc cref="JournalPluginId" />
+    public RaftSettings WithJournalPluginId(string value) => With(SettingKeys.JournalPluginId, value);
 
     /// <summary>
-    /// How a node without data begins to keep it in <see cref="DataDir"/>. Default <see cref="RaftJournalStore.Log"/>.
+    /// The storage engine of an empty node in <see cref="DataDir"/>. Default <see cref="RaftJournalStore.Log"/>.
     /// </summary>
-    public RaftJournalStore JournalStore { get; private set; }
+    public RaftJournalStore JournalStore => Get(SettingKeys.JournalStore);
+
+    /// <inheritdoc cref="JournalStore" />
+    public RaftSettings WithJournalStore(RaftJournalStore value) => With(SettingKeys.JournalStore, value);
 
     /// <summary>For tests: allows Akka's in-memory journal, which loses acknowledged writes. Default false.</summary>
-    public bool AllowInMemoryJournal { get; private set; }
+    public bool AllowInMemoryJournal => Get(SettingKeys.AllowInMemoryJournal);
+
+    /// <inheritdoc cref="AllowInMemoryJournal" />
+    public RaftSettings WithAllowInMemoryJournal(bool value) => With(SettingKeys.AllowInMemoryJournal, value);
 
     /// <summary>The most entry bytes in a journal event, from <see cref="AppendMaxBytes"/>. Default 1 MiB.</summary>
-    public int JournalMaxEventBytes { get; private set; }
+    public int JournalMaxEventBytes => Get(SettingKeys.JournalMaxEventBytes);
+
+    /// <inheritdoc cref="JournalMaxEventBytes" />
+    public RaftSettings WithJournalMaxEventBytes(int value) => With(SettingKeys.JournalMaxEventBytes, value);
 
     /// <summary>The wait after a journal failure; each further one doubles it. Default 200 ms.</summary>
-    public TimeSpan JournalRestartBackoffMin { get; private set; }
+    public TimeSpan JournalRestartBackoffMin => Get(SettingKeys.JournalRestartBackoffMin);
+
+    /// <inheritdoc cref="JournalRestartBackoffMin" />
+    public RaftSettings WithJournalRestartBackoffMin(TimeSpan value) =>
+        With(SettingKeys.JournalRestartBackoffMin, value);
 
     /// <summary>The longest wait after a journal failure. Default 5 s.</summary>
-    public TimeSpan JournalRestartBackoffMax { get; private set; }
+    public TimeSpan JournalRestartBackoffMax => Get(SettingKeys.JournalRestartBackoffMax);
+
+    /// <inheritdoc cref="JournalRestartBackoffMax" />
+    public RaftSettings WithJournalRestartBackoffMax(TimeSpan value) =>
+        With(SettingKeys.JournalRestartBackoffMax, value);
 
     /// <summary>The most restarts of the journals in a row; the next failure stops the node.</summary>
     /// <remarks>Default <see cref="int.MaxValue"/>: no limit.</remarks>
-    public int JournalMaxRestarts { get; private set; }
+    public int JournalMaxRestarts => Get(SettingKeys.JournalMaxRestarts);
+
+    /// <inheritdoc cref="JournalMaxRestarts" />
+    public RaftSettings WithJournalMaxRestarts(int value) => With(SettingKeys.JournalMaxRestarts, value);
 
     /// <summary>The time without journal failures that resets their count. Default 60 s.</summary>
-    public TimeSpan JournalHealthyAfter { get; private set; }
+    public TimeSpan JournalHealthyAfter => Get(SettingKeys.JournalHealthyAfter);
+
+    /// <inheritdoc cref="JournalHealthyAfter" />
+    public RaftSettings WithJournalHealthyAfter(TimeSpan value) => With(SettingKeys.JournalHealthyAfter, value);
 
     /// <summary>The Akka.Persistence snapshot-store plug-in. Default empty.</summary>
     /// <remarks>If <see cref="JournalPluginId"/> is empty too, snapshots are in <see cref="DataDir"/>.</remarks>
-    public string SnapshotPluginId { get; private set; } = "";
+    public string SnapshotPluginId => Get(SettingKeys.SnapshotPluginId);
+
+    /// <inheritdoc cref="SnapshotPluginId" />
+    public RaftSettings WithSnapshotPluginId(string value) => With(SettingKeys.SnapshotPluginId, value);
 
     /// <summary>The most applied entries between snapshots. Default 100,000.</summary>
-    /// <remarks>Each time the node draws a share of it, from half to all.</remarks>
-    public int SnapshotEntries { get; private set; }
+    /// <remarks>Each interval is randomized to between half and all of this value.</remarks>
+    public int SnapshotEntries => Get(SettingKeys.SnapshotEntries);
+
+    /// <inheritdoc cref="SnapshotEntries" />
+    public RaftSettings WithSnapshotEntries(int value) => With(SettingKeys.SnapshotEntries, value);
 
     /// <summary>The most bytes of applied entries between snapshots. Default 64 MiB.</summary>
     /// <remarks>See <see cref="SnapshotEntries"/>.</remarks>
-    public long SnapshotBytes { get; private set; }
+    public long SnapshotBytes => Get(SettingKeys.SnapshotBytes);
+
+    /// <inheritdoc cref="SnapshotBytes" />
+    public RaftSettings WithSnapshotBytes(long value) => With(SettingKeys.SnapshotBytes, value);
 
     /// <summary>
     /// After a snapshot of more than 16 MiB, the next waits until the log is one to two times as large, but for at
     /// most this many intervals. Default 12.
     /// </summary>
-    public int SnapshotMaxIntervals { get; private set; }
+    public int SnapshotMaxIntervals => Get(SettingKeys.SnapshotMaxIntervals);
+
+    /// <inheritdoc cref="SnapshotMaxIntervals" />
+    public RaftSettings WithSnapshotMaxIntervals(int value) => With(SettingKeys.SnapshotMaxIntervals, value);
 
     /// <summary>The entries that compaction leaves in the log, for slow followers. Default 10,000.</summary>
-    public int SnapshotTrailingEntries { get; private set; }
+    public int SnapshotTrailingEntries => Get(SettingKeys.SnapshotTrailingEntries);
+
+    /// <inheritdoc cref="SnapshotTrailingEntries" />
+    public RaftSettings WithSnapshotTrailingEntries(int value) => With(SettingKeys.SnapshotTrailingEntries, value);
 
     /// <summary>The most bytes that compaction leaves in the log. Default 64 MiB.</summary>
-    public long SnapshotTrailingBytes { get; private set; }
+    public long SnapshotTrailingBytes => Get(SettingKeys.SnapshotTrailingBytes);
+
+    /// <inheritdoc cref="SnapshotTrailingBytes" />
+    public RaftSettings WithSnapshotTrailingBytes(long value) => With(SettingKeys.SnapshotTrailingBytes, value);
 
     /// <summary>A snapshot's bytes in one message to a follower. Default 64 KiB.</summary>
-    public int SnapshotChunkBytes { get; private set; }
+    public int SnapshotChunkBytes => Get(SettingKeys.SnapshotChunkBytes);
+
+    /// <inheritdoc cref="SnapshotChunkBytes" />
+    public RaftSettings WithSnapshotChunkBytes(int value) => With(SettingKeys.SnapshotChunkBytes, value);
 
     /// <summary>The most unconfirmed bytes of a snapshot to one follower. Default 2 MiB.</summary>
     /// <remarks>At least <see cref="SnapshotChunkBytes"/>.</remarks>
-    public int SnapshotWindowBytes { get; private set; }
+    public int SnapshotWindowBytes => Get(SettingKeys.SnapshotWindowBytes);
+
+    /// <inheritdoc cref="SnapshotWindowBytes" />
+    public RaftSettings WithSnapshotWindowBytes(int value) => With(SettingKeys.SnapshotWindowBytes, value);
 
     /// <summary>A snapshot's bytes in one row of the store. Default 1 MiB.</summary>
-    public int SnapshotStoreChunkBytes { get; private set; }
+    public int SnapshotStoreChunkBytes => Get(SettingKeys.SnapshotStoreChunkBytes);
+
+    /// <inheritdoc cref="SnapshotStoreChunkBytes" />
+    public RaftSettings WithSnapshotStoreChunkBytes(int value) => With(SettingKeys.SnapshotStoreChunkBytes, value);
 
     /// <summary>The most bytes per second that a new snapshot writes. Default 16 MiB.</summary>
-    public long SnapshotWriteRate { get; private set; }
+    public long SnapshotWriteRate => Get(SettingKeys.SnapshotWriteRate);
+
+    /// <inheritdoc cref="SnapshotWriteRate" />
+    public RaftSettings WithSnapshotWriteRate(long value) => With(SettingKeys.SnapshotWriteRate, value);
 
     /// <summary>This node in <see cref="Members"/>, or null.</summary>
     public RaftMember? Self => Members.FirstOrDefault(member => member.Id == NodeId);
@@ -308,7 +540,7 @@ public sealed partial class RaftSettings
     public static RaftSettings Create(ActorSystem system)
     {
         ArgumentNullException.ThrowIfNull(system);
-        return Of(system.Settings.Config, null);
+        return Create(system.Settings.Config, null, null);
     }
 
     /// <summary>The settings of one group: <c>akka.raft.groups.GROUP</c> over <c>akka.raft</c>.</summary>
@@ -318,7 +550,7 @@ public sealed partial class RaftSettings
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentException.ThrowIfNullOrEmpty(group);
-        return Of(system.Settings.Config, group);
+        return Create(system.Settings.Config, group, null);
     }
 
     /// <summary>The settings of a block of HOCON.</summary>
@@ -327,15 +559,15 @@ public sealed partial class RaftSettings
     public static RaftSettings Create(Config config)
     {
         if (config is null || config.IsEmpty) throw ConfigurationException.NullOrEmptyConfig<RaftSettings>(Section);
-        return Read(config, null);
+        return new RaftSettings(SettingValues.Read(config, null, null), []);
     }
 
-    /// <summary>The settings of one group, with values that the application gives elsewhere than in HOCON.</summary>
-    /// <param name="system">Keys that neither has get their defaults.</param>
+    /// <summary>The settings of one group, with additional values from outside HOCON.</summary>
+    /// <param name="system">The ActorSystem's configuration.</param>
     /// <param name="group">Null for the group that <c>akka.raft.group</c> names.</param>
-    /// <param name="given">They stand over HOCON's.</param>
+    /// <param name="given">Values that override HOCON.</param>
     internal static RaftSettings Create(Config system, string? group, GivenSettings? given) =>
-        Of(system, group, given);
+        new(SettingValues.Read(SectionOf(system), group, given), AkkaHocon.MisreadKeys(system));
 
     /// <summary>Refuses settings that cannot work.</summary>
     /// <exception cref="RaftSettingsException">Lists all errors, as <see cref="Errors"/> does.</exception>
@@ -347,21 +579,35 @@ public sealed partial class RaftSettings
                 $"{Refusal} {errors.Count} of its settings cannot be used. Nothing was started.", errors);
     }
 
-    /// <summary>All errors, each with key, value and what would be right.</summary>
+    /// <summary>All errors, each with its key, its value and what is allowed.</summary>
     public IReadOnlyList<string> Errors() =>
-        new SettingsRules(this, _unread).Check() is { Count: > 0 } errors
-        ? [.. errors, .. _misread.Except(errors)]
-        : [];
+        new SettingsRules(this, _values.Unreadable).Check() is { Count: > 0 } errors
+            ? [.. errors, .. _misread.Except(errors)]
+            : [];
 
-    internal IEnumerable<string> Warnings => _warnings.Values;
+    /// <summary>The node and its group, for logs.</summary>
+    public override string ToString() => $"node {NodeId} of group {GroupId} in cluster {ClusterId}: "
+        + (Members.Count > 0 ? $"members {string.Join(", ", Members)}" : Join ? "waits to be added" : "no members")
+        + (AutoJoin ? "; auto-join" : "")
+        + (DataDir.Length > 0 ? $"; data-dir {DataDir}" : "")
+        + (JournalPluginId.Length > 0 ? $"; journal {JournalPluginId}" : "");
+
+    internal IEnumerable<string> Warnings => _values.Warnings.Values;
 
     internal string Refusal =>
         NodeId.Value is { } node
         ? $"Node \"{node}\" of group \"{GroupId}\" refuses to start:"
         : "A node refuses to start:";
 
-    /// <summary>Where the user sets a key: in HOCON, in the group's block, or where an application has it.</summary>
-    internal string PathOf(string key) => _paths.GetValueOrDefault(key) ?? $"{Section}.{key}";
+    internal T Get<T>(SettingKey<T> setting) => (T)_values.All[setting.Index]!;
+
+    /// <summary>The effective value of any setting, which for the node id may be the host name.</summary>
+    internal object? ValueOf(SettingKey setting) => setting == SettingKeys.NodeId ? NodeId : _values.All[setting.Index];
+
+    internal RaftSettings With<T>(SettingKey<T> setting, T value) => new(_values.With(setting, value), _misread);
+
+    /// <summary>The full name under which the user sets a key, in HOCON or in the application's options.</summary>
+    internal string PathOf(string key) => _values.PathOf(key);
 
     internal CoreOptions ToCoreOptions() => new()
     {
@@ -390,13 +636,13 @@ public sealed partial class RaftSettings
         SnapshotWindowBytes = SnapshotWindowBytes,
     };
 
-    internal Configuration ToFirstConfiguration(ulong recoveryMark = 0) =>
-        new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryEpoch = recoveryMark };
+    internal Configuration ToFirstConfiguration(ulong recoveryEpoch = 0) =>
+        new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryEpoch = recoveryEpoch };
 
     internal ulong ElectionSeed(Func<ulong> entropy)
     {
         if (RandomSeed is not { } seed) return entropy();
-        // FNV-1a of the node's id: nodes with the same seed would otherwise wait alike and split every vote.
+        // FNV-1a of the node's id: nodes with the same seed would otherwise time out together and split votes.
         return Encoding.UTF8.GetBytes(NodeId.Value)
             .Aggregate(14695981039346656037UL, (hash, b) => unchecked((hash ^ b) * 1099511628211UL)) ^ seed;
     }
@@ -414,12 +660,5 @@ public sealed partial class RaftSettings
 
         static RaftSettingsException Unreadable(string value, string why) =>
             new("The settings cannot be read. Nothing was started.", [$"{Section} = {value}: {why}"]);
-    }
-
-    static RaftSettings Of(Config system, string? group, GivenSettings? given = null)
-    {
-        var settings = Read(SectionOf(system), group, given);
-        settings._misread = ConfigWarnings.Misread(system);
-        return settings;
     }
 }

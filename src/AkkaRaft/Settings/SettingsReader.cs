@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft.Settings;
 
@@ -39,23 +38,32 @@ internal sealed class SettingsReader
     public string Text(string key) => Read(key, "a text", (config, k) => config.GetString(k, "") ?? "");
 
     /// <summary>The path of a file or folder.</summary>
-    public string Place(string key)
+    public string FilePath(string key)
     {
-        var place = Text(key);
-        if (place.Any(char.IsControl))
-            _warnings[key] = $"{_pathOf(key)} = {Squeezed(place)}: there is a line break or another control character "
+        var path = Text(key);
+        if (path.Any(char.IsControl))
+            _warnings[key] = $"{_pathOf(key)} = {Squeezed(path)}: there is a line break or another control character "
                 + "in this path. Within quotes a backslash is written twice, or as /.";
-        return place;
+        return path;
     }
 
     public TimeSpan Time(string key, bool allowInfinite = false) =>
         Read(key, "a time, such as 100ms, 5s or 1m", (config, k) =>
     {
         var time = config.GetTimeSpan(k, null, allowInfinite);
-        if (config == _own && ConfigWarnings.WithoutUnit(_pathOf(k), config.GetString(k)) is { } warning)
+        if (config == _own && WithoutUnit(_pathOf(k), config.GetString(k)) is { } warning)
             _warnings[k] = warning;
         return time;
     });
+
+    /// <summary>The warning for a duration without a unit, or null.</summary>
+    public static string? WithoutUnit(string path, string? text)
+    {
+        var isBare = text?.All(c => char.IsAsciiDigit(c) || c == '.') == true && text.Any(c => c is >= '1' and <= '9');
+        return isBare
+            ? $"{path} = {text}: without a unit this is {text}ms. Write {text}ms, or {text}s if seconds are meant."
+            : null;
+    }
 
     public int Count(string key) => Read(key, "an integer, such as 1000", (config, k) =>
         int.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
@@ -67,7 +75,7 @@ internal sealed class SettingsReader
         ? int.MaxValue
         : int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
-    public double Share(string key) => Read(key, "a number, such as 0.1", (config, k) =>
+    public double Fraction(string key) => Read(key, "a number, such as 0.1", (config, k) =>
         double.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint,
             CultureInfo.InvariantCulture));
 

@@ -1,44 +1,30 @@
-using AkkaRaft.Storage;
 using static AkkaRaft.Settings.SettingText;
 
 namespace AkkaRaft.Settings;
 
-internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<string, string> unread)
+/// <summary>Validates <see cref="RaftSettings"/>: the declared bounds, and the rules that relate settings.</summary>
+/// <param name="settings">The settings to validate.</param>
+/// <param name="unreadable">The errors of reading them, by key.</param>
+internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<string, string> unreadable)
 {
-    static readonly TimeSpan ShortestTick = TimeSpan.FromMilliseconds(10);
-
-    static readonly TimeSpan ShortestSession = TimeSpan.FromSeconds(1);
-
-    // The limit of Akka's and .NET's timers.
-    static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
-
-    const double LeastDrift = 0.001;
-    const double MostDrift = 1;
-
     readonly List<string> _errors = [];
 
     public IReadOnlyList<string> Check()
     {
-        _errors.AddRange(unread.OrderBy(pair => Order(pair.Key)).ThenBy(pair => pair.Key, StringComparer.Ordinal)
+        _errors.AddRange(unreadable.OrderBy(pair => Order(pair.Key)).ThenBy(pair => pair.Key, StringComparer.Ordinal)
             .Select(pair => pair.Value));
-        CheckIdentity();
-        CheckMembers();
-        CheckAutoJoin();
-        CheckTimes();
-        CheckSizes();
-        CheckCounts();
-        CheckJournal();
-        CheckSnapshots();
-        CheckPayloadTypes();
-        CheckTraceFile();
-        return _errors;
-    }
-
-    void CheckIdentity()
-    {
         CheckName(SettingKeys.ClusterId, settings.ClusterId.Value, text => ClusterId.Parse(text));
         CheckName(SettingKeys.GroupId, settings.GroupId.Value, text => GroupId.Parse(text));
         CheckName(SettingKeys.NodeId, settings.NodeId.Value, text => NodeId.Parse(text));
+        CheckMembers();
+        CheckAutoJoin();
+        CheckBounds();
+        CheckDurations();
+        CheckSizes();
+        CheckJournal();
+        CheckPayloadTypes();
+        CheckTraceFile();
+        return _errors;
     }
 
     void CheckName(string key, string? value, Action<string> parse)
@@ -81,13 +67,13 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             return;
         }
 
-        if (TooManyMembers(settings) is { } tooMany && !MayBeInUse()) _errors.Add(tooMany);
+        if (TooManyMembers(settings) is { } tooMany && !MayHaveData()) _errors.Add(tooMany);
         var shown = $"[{string.Join(", ", settings.Members.Select(member => Of(member.ToString())))}]";
         foreach (var member in settings.Members)
         {
             CheckName(SettingKeys.Members, member.Id.Value, text => NodeId.Parse(text));
             if (!RaftMember.IsAddress(member.Address))
-                Error(SettingKeys.Members, shown, $"\"{member.Address}\" is no host:port with a port from 1 to 65535.");
+                Error(SettingKeys.Members, shown, $"\"{member.Address}\" is not a host:port with a port from 1 to 65535.");
         }
 
         foreach (var id in Repeated(settings.Members.Select(member => member.Id.Value)))
@@ -116,138 +102,49 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     }
 
     /// <summary>The error for too many members in the first configuration, or null.</summary>
-    /// <remarks>Groups founded before this limit may exceed it.</remarks>
+    /// <remarks>A group that an earlier release bootstrapped may exceed the limit, and must still start.</remarks>
     internal static string? TooManyMembers(RaftSettings settings) => settings.Members.Count <= Configuration.MaxMembers
         ? null
         : $"{settings.PathOf(SettingKeys.Members)} = [{settings.Members.Count} members]: a group has at most "
             + $"{Configuration.MaxMembers} members. Bootstrap it with three, five or seven, and add others as "
             + "learners.";
 
-    // For an application's own journal this is unknown until it is open; the node's first start checks again.
-    bool MayBeInUse()
+    // A journal plug-in cannot be inspected until it is open, so the node's first start repeats the check.
+    bool MayHaveData() => settings.JournalPluginId is { Length: > 0 } || string.IsNullOrWhiteSpace(settings.DataDir)
+        || DataDirLayout.MayHaveData(settings.DataDir, settings.GroupId);
+
+    void CheckBounds()
     {
-        if (settings.JournalPluginId is { Length: > 0 } || string.IsNullOrWhiteSpace(settings.DataDir)) return true;
-        try
+        foreach (var setting in SettingKeys.All)
         {
-            return NodeStorage.Exists(settings.DataDir, settings.GroupId);
-        }
-        catch (Exception unseen) when (unseen is RaftStorageException or IOException or ArgumentException)
-        {
-            return true;   // opening it gives the error
+            if (setting.Check(settings.ValueOf(setting)) is { } error)
+                _errors.Add($"{settings.PathOf(setting)} = {error}");
         }
     }
 
-    void CheckTimes()
+    void CheckDurations()
     {
-        CheckTime(SettingKeys.HeartbeatInterval, settings.HeartbeatInterval);
-        CheckTime(SettingKeys.ElectionTimeoutMin, settings.ElectionTimeoutMin);
-        CheckTime(SettingKeys.ElectionTimeoutMax, settings.ElectionTimeoutMax);
-        CheckTime(SettingKeys.TickInterval, settings.TickInterval);
-        CheckTime(SettingKeys.ReplaceAfter, settings.ReplaceAfter);
-        CheckTime(SettingKeys.RestAfter, settings.RestAfter);
-        CheckTime(SettingKeys.ScrubInterval, settings.ScrubInterval);
-        CheckTime(SettingKeys.StallTimeout, settings.StallTimeout);
-        CheckTime(SettingKeys.StateCheckInterval, settings.StateCheckInterval);
-        CheckTime(SettingKeys.OutboxTimeout, settings.OutboxTimeout);
-        CheckTime(SettingKeys.OutboxBackoffMin, settings.OutboxBackoffMin);
-        CheckTime(SettingKeys.OutboxBackoffMax, settings.OutboxBackoffMax);
-        AtLeast(SettingKeys.OutboxBackoffMax, settings.OutboxBackoffMax, SettingKeys.OutboxBackoffMin,
-            settings.OutboxBackoffMin, settings.OutboxBackoffMin, "");
-        if (settings.FeedMaxAge <= TimeSpan.Zero)
-            Error(SettingKeys.FeedMaxAge, Of(settings.FeedMaxAge), "it must be more than 0.");
-        CheckTime(SettingKeys.PeerUnreachableWarningAfter, settings.PeerUnreachableWarningAfter);
-        CheckTime(SettingKeys.GreetingInterval, settings.GreetingInterval);
-        CheckTime(SettingKeys.StopTimeout, settings.StopTimeout);
-        CheckTime(SettingKeys.JournalRestartBackoffMin, settings.JournalRestartBackoffMin);
-        CheckTime(SettingKeys.JournalRestartBackoffMax, settings.JournalRestartBackoffMax);
-        CheckTime(SettingKeys.JournalHealthyAfter, settings.JournalHealthyAfter);
-        CheckTime(SettingKeys.SessionTimeout, settings.SessionTimeout);
-
-        if (settings.SessionTimeout > TimeSpan.Zero && settings.SessionTimeout < ShortestSession)
-            Error(SettingKeys.SessionTimeout, Of(settings.SessionTimeout),
-                $"it must be at least {Of(ShortestSession)}, or sessions expire between two tries.");
-        if (settings.TickInterval > TimeSpan.Zero && settings.TickInterval < ShortestTick)
-            Error(SettingKeys.TickInterval, Of(settings.TickInterval),
-                $"it must be at least {Of(ShortestTick)}, because Akka's scheduler has no finer resolution.");
-        AtMost(
-            SettingKeys.TickInterval, settings.TickInterval, SettingKeys.HeartbeatInterval, settings.HeartbeatInterval,
-            settings.HeartbeatInterval / 2, "half of");
-        AtLeast(
-            SettingKeys.ElectionTimeoutMin, settings.ElectionTimeoutMin, SettingKeys.HeartbeatInterval,
-            settings.HeartbeatInterval,
-            Times(settings.HeartbeatInterval, 4), "four times");
-        AtLeast(
-            SettingKeys.ElectionTimeoutMax, settings.ElectionTimeoutMax, SettingKeys.ElectionTimeoutMin,
-            settings.ElectionTimeoutMin,
-            Times(settings.ElectionTimeoutMin, 1.5), "one and a half times");
-        AtLeast(
-            SettingKeys.JournalRestartBackoffMax, settings.JournalRestartBackoffMax,
-            SettingKeys.JournalRestartBackoffMin, settings.JournalRestartBackoffMin,
-            settings.JournalRestartBackoffMin, "");
+        AtLeast(SettingKeys.OutboxBackoffMax, SettingKeys.OutboxBackoffMin);
+        Compare(SettingKeys.TickInterval, "at most half of", SettingKeys.HeartbeatInterval,
+            (tick, heartbeat) => tick <= heartbeat / 2);
+        AtLeast(SettingKeys.ElectionTimeoutMin, SettingKeys.HeartbeatInterval, 4, "at least four times");
+        AtLeast(SettingKeys.ElectionTimeoutMax, SettingKeys.ElectionTimeoutMin, 1.5, "at least one and a half times");
+        AtLeast(SettingKeys.JournalRestartBackoffMax, SettingKeys.JournalRestartBackoffMin);
     }
 
     void CheckSizes()
     {
-        CheckCount(SettingKeys.MaxCommandSize, settings.MaxCommandSize, 1, OfBytes);
-        CheckCount(SettingKeys.OutboxMaxMessages, settings.OutboxMaxMessages, 1, Number);
-        CheckCount(SettingKeys.OutboxMaxBytes, settings.OutboxMaxBytes, 1, OfBytes);
-        CheckCount(SettingKeys.OutboxMaxConcurrent, settings.OutboxMaxConcurrent, 0, Number);
-        CheckCount(SettingKeys.OutboxMaxAttempts, settings.OutboxMaxAttempts, 1, Number);
-        CheckCount(SettingKeys.FeedMaxChanges, settings.FeedMaxChanges, 1, Number);
-        CheckCount(SettingKeys.FeedMaxBytes, settings.FeedMaxBytes, 1, OfBytes);
-        if (settings.MaxPayloadSize is < 0 or > RaftSettings.LargestPayload)
-            Error(SettingKeys.MaxPayloadSize, OfBytes(settings.MaxPayloadSize), "it must be from 0 to 16MiB.");
-        CheckCount(SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, 1, OfBytes);
-        CheckCount(SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, 1, OfBytes);
-        CheckCount(SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, 1, OfBytes);
-        CheckCount(SettingKeys.MaxInflightAnswerBytes, settings.MaxInflightAnswerBytes, 1, OfBytes);
-        CheckCount(SettingKeys.JournalMaxEventBytes, settings.JournalMaxEventBytes, 1, OfBytes);
-        CheckCount(SettingKeys.MaxSessionResultBytes, settings.MaxSessionResultBytes, 1, OfBytes);
-
-        Holds(
-            SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, SettingKeys.MaxCommandSize, settings.MaxCommandSize,
-            RaftSettings.EntryOverhead,
-            $"the largest command and {OfBytes(RaftSettings.EntryOverhead)} around it must fit into one AppendEntries");
-        Holds(
-            SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, SettingKeys.AppendMaxBytes,
-            settings.AppendMaxBytes, 0,
+        const int Overhead = RaftSettings.EntryOverhead;
+        Contains(SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, SettingKeys.MaxCommandSize, Overhead,
+            $"the largest command plus {OfBytes(Overhead)} of overhead must fit into one AppendEntries");
+        Contains(SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, SettingKeys.AppendMaxBytes, 0,
             "one AppendEntries of the largest size must be allowed in flight");
-        Holds(
-            SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, SettingKeys.MaxCommandSize,
-            settings.MaxCommandSize, RaftSettings.EntryOverhead,
-            $"one command of the largest size and {OfBytes(RaftSettings.EntryOverhead)} around it must be allowed to "
-            + "wait");
-        Holds(
-            SettingKeys.JournalMaxEventBytes, settings.JournalMaxEventBytes, SettingKeys.AppendMaxBytes,
-            settings.AppendMaxBytes, 0,
-            "what one AppendEntries brings must fit into one journal event");
-    }
-
-    void CheckCounts()
-    {
-        CheckCount(SettingKeys.AppendMaxEntries, settings.AppendMaxEntries, 1, Number);
-        CheckCount(SettingKeys.MaxInflightAppends, settings.MaxInflightAppends, 1, Number);
-        CheckCount(SettingKeys.MaxPendingProposals, settings.MaxPendingProposals, 1, Number);
-        CheckCount(SettingKeys.MaxPendingReads, settings.MaxPendingReads, 1, Number);
-        if (settings.ClockDriftBound is not (>= LeastDrift and <= MostDrift))
-        {
-            Error(SettingKeys.ClockDriftBound, settings.ClockDriftBound.ToString(CultureInfo.InvariantCulture),
-                string.Create(CultureInfo.InvariantCulture, $"it must be from {LeastDrift} to {MostDrift}."));
-        }
-
-        CheckCount(SettingKeys.ApplyMaxEntries, settings.ApplyMaxEntries, 1, Number);
-        CheckCount(SettingKeys.MaxDeferredMessages, settings.MaxDeferredMessages, 1, Number);
-        if (settings.MaxFormat is < Consensus.Formats.First or > Consensus.Formats.Newest)
-            Error(SettingKeys.MaxFormat, Number(settings.MaxFormat),
-                $"it must lie between {Consensus.Formats.First} and {Consensus.Formats.Newest}, the newest that this "
-                + "release knows.");
-        CheckCount(SettingKeys.MaxBufferedRequests, settings.MaxBufferedRequests, 1, Number);
-        CheckCount(SettingKeys.JournalMaxRestarts, settings.JournalMaxRestarts, 0, Number);
-        CheckCount(SettingKeys.MaxSessions, settings.MaxSessions, 1, Number);
-        CheckCount(SettingKeys.MaxSessionResults, settings.MaxSessionResults, 1, Number);
-        if (settings.ElectionPriority is < Consensus.ElectionPriority.Lowest or > Consensus.ElectionPriority.Highest)
-            Error(SettingKeys.ElectionPriority, Number(settings.ElectionPriority), "it must lie between 0 and 100.");
-        CheckCount(SettingKeys.TestingJournalBytesPerSecond, settings.TestingJournalBytesPerSecond, 0, OfBytes);
+        Contains(SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, SettingKeys.MaxCommandSize,
+            Overhead, $"the largest command plus {OfBytes(Overhead)} of overhead must be allowed to wait");
+        Contains(SettingKeys.JournalMaxEventBytes, settings.JournalMaxEventBytes, SettingKeys.AppendMaxBytes, 0,
+            "the entries of one AppendEntries must fit into one journal event");
+        Contains(SettingKeys.SnapshotWindowBytes, settings.SnapshotWindowBytes, SettingKeys.SnapshotChunkBytes, 0,
+            "one snapshot chunk must be allowed in flight");
     }
 
     void CheckJournal()
@@ -273,23 +170,6 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         }
     }
 
-    void CheckSnapshots()
-    {
-        CheckCount(SettingKeys.SnapshotEntries, settings.SnapshotEntries, 1, Number);
-        CheckCount(SettingKeys.SnapshotBytes, settings.SnapshotBytes, 1, OfBytes);
-        CheckCount(SettingKeys.SnapshotMaxIntervals, settings.SnapshotMaxIntervals, 1, Number);
-        CheckCount(SettingKeys.SnapshotTrailingEntries, settings.SnapshotTrailingEntries, 0, Number);
-        CheckCount(SettingKeys.SnapshotTrailingBytes, settings.SnapshotTrailingBytes, 0, OfBytes);
-        CheckCount(SettingKeys.SnapshotChunkBytes, settings.SnapshotChunkBytes, 1, OfBytes);
-        CheckCount(SettingKeys.SnapshotWindowBytes, settings.SnapshotWindowBytes, 1, OfBytes);
-        CheckCount(SettingKeys.SnapshotStoreChunkBytes, settings.SnapshotStoreChunkBytes, 1, OfBytes);
-        CheckCount(SettingKeys.SnapshotWriteRate, settings.SnapshotWriteRate, 1, OfBytes);
-        Holds(
-            SettingKeys.SnapshotWindowBytes, settings.SnapshotWindowBytes, SettingKeys.SnapshotChunkBytes,
-            settings.SnapshotChunkBytes, 0,
-            "one message with a piece of a snapshot must be allowed in flight");
-    }
-
     void CheckPayloadTypes()
     {
         foreach (var name in settings.PayloadTypeNames.Where(name => !Exists(name)))
@@ -310,35 +190,23 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             Error(SettingKeys.TraceFile, Of(path), "it must be the path of a file, or empty for no trace.");
     }
 
-    void CheckTime(string key, TimeSpan value)
+    void AtLeast(SettingKey<TimeSpan> key, SettingKey<TimeSpan> other, double factor = 1, string words = "at least") =>
+        Compare(key, words, other, (value, unit) => value.Ticks >= unit.Ticks * factor);
+
+    // Like Contains, it skips values that already have an error of their own.
+    void Compare(SettingKey<TimeSpan> key, string relation, SettingKey<TimeSpan> otherKey,
+        Func<TimeSpan, TimeSpan, bool> holds)
     {
-        if (value <= TimeSpan.Zero || value > LongestTime)
-            Error(key, Of(value), $"it must be more than 0 and at most {Of(LongestTime)}.");
+        var (value, other) = (settings.Get(key), settings.Get(otherKey));
+        if (value > TimeSpan.Zero && other > TimeSpan.Zero && WasRead(key) && WasRead(otherKey) && !holds(value, other))
+            Error(key, Of(value), $"it must be {relation} {settings.PathOf(otherKey)} = {Of(other)}.");
     }
 
-    void CheckCount(string key, long value, int least, Func<long, string> text)
+    void Contains(string key, long capacity, SettingKey<int> contentKey, int overhead, string why)
     {
-        if (value < least) Error(key, text(value), $"it must be at least {Number(least)}.");
-    }
-
-    void AtLeast(string key, TimeSpan value, string otherKey, TimeSpan other, TimeSpan least, string factor) =>
-        Compare(value >= least, key, value, "at least", factor, otherKey, other);
-
-    void AtMost(string key, TimeSpan value, string otherKey, TimeSpan other, TimeSpan most, string factor) =>
-        Compare(value <= most, key, value, "at most", factor, otherKey, other);
-
-    void Compare(bool holds, string key, TimeSpan value, string relation, string factor, string otherKey,
-        TimeSpan other)
-    {
-        if (holds || value <= TimeSpan.Zero || other <= TimeSpan.Zero || !WasRead(key) || !WasRead(otherKey)) return;
-        var bound = factor.Length == 0 ? relation : $"{relation} {factor}";
-        Error(key, Of(value), $"it must be {bound} {settings.PathOf(otherKey)} = {Of(other)}.");
-    }
-
-    void Holds(string key, long room, string otherKey, long content, int around, string why)
-    {
-        if (room < 1 || content < 1 || room >= content + around || !WasRead(key) || !WasRead(otherKey)) return;
-        Error(key, OfBytes(room), $"{why}, and {settings.PathOf(otherKey)} = {OfBytes(content)}.");
+        long content = settings.Get(contentKey);
+        if (capacity > 0 && content > 0 && WasRead(key) && WasRead(contentKey) && capacity < content + overhead)
+            Error(key, OfBytes(capacity), $"{why}, and {settings.PathOf(contentKey)} = {OfBytes(content)}.");
     }
 
     void Error(string key, string value, string message) => _errors.Add($"{settings.PathOf(key)} = {value}: {message}");
@@ -352,16 +220,15 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         catch (Exception wrong) when (wrong is ArgumentException or TypeLoadException or IOException
             or BadImageFormatException)
         {
-            return false;   // no valid name
+            return false;   // not a valid type name
         }
     }
 
-    // An unreadable value is an error already, and has its default.
-    bool WasRead(string key) => !unread.ContainsKey(key);
+    // An unreadable value has already been reported, and was replaced by its default.
+    bool WasRead(string key) => !unreadable.ContainsKey(key);
 
-    static TimeSpan Times(TimeSpan time, double factor) => time > LongestTime ? TimeSpan.MaxValue : time * factor;
-
-    static int Order(string key) => RaftSettings.Keys.IndexOf(key) is >= 0 and var place ? place : int.MaxValue;
+    static int Order(string key) =>
+        SettingKeys.All.FirstOrDefault(setting => setting.Key == key)?.Index ?? int.MaxValue;
 
     static IEnumerable<string> Repeated(IEnumerable<string> texts) =>
         texts.GroupBy(text => text, StringComparer.Ordinal).Where(same => same.Count() > 1).Select(same => same.Key);

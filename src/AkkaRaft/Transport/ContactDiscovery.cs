@@ -86,10 +86,7 @@ internal sealed class ContactDiscovery
         }
     }
 
-    void Warn(string why)
-    {
-        var warning = $"Akka.Discovery gives no node of service \"{_service}\": {why}. The lookup is retried while no "
-            + "leader is known. Check the service's name and akka.discovery.";
-        if (Notices.Of(_system).IsNew(warning)) Logging.GetLogger(_system, typeof(Raft)).Warning("{0}", warning);
-    }
+    void Warn(string why) => Notices.WarnOnce(_system,
+        $"Akka.Discovery gives no node of service \"{_service}\": {why}. The lookup is retried while no leader is "
+        + "known. Check the service's name and akka.discovery.");
 }

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Remote;
-using AkkaRaft.Node;
 
 namespace AkkaRaft.Transport;
 
@@ -8,6 +7,7 @@ namespace AkkaRaft.Transport;
 internal static class NodePath
 {
     public const string NodeName = "node";
+    public const string HeartbeatsName = "akkaraft-pulses";
 
     public static string GroupName(GroupId group) => $"raft-{group}";
 
@@ -29,8 +29,7 @@ internal static class NodePath
 
     /// <summary>Without a UID, so that the reference survives a restart of the other ActorSystem.</summary>
     public static ICanTell ResolveHeartbeats(ExtendedActorSystem system, string address) =>
-        system.Provider.ResolveActorRef(
-            $"{ProtocolOf(system)}://{system.Name}@{address}/system/{HeartbeatActor.Name}");
+        system.Provider.ResolveActorRef($"{ProtocolOf(system)}://{system.Name}@{address}/system/{HeartbeatsName}");
 
     /// <inheritdoc cref="ResolveHeartbeats" />
     public static ICanTell Resolve(ExtendedActorSystem system, string address, GroupId group) =>

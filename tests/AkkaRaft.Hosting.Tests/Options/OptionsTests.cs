@@ -114,8 +114,10 @@ public sealed class OptionsTests : HostedTest
     public void Each_setting_has_an_option()
     {
         var ofNode = OptionKeys.OfNode.Where(option => option.Scope == OptionScope.Group).ToList();
-        ofNode.Select(option => option.Key).ShouldBe(RaftSettings.Keys, ignoreOrder: true);
-        ofNode.ShouldAllBe(option => typeof(RaftSettings).GetProperty(option.Name) != null);
+        ofNode.Select(option => option.Key).ShouldBe(Settings.SettingKeys.All.Select(setting => setting.Key));
+        // A property under another name than its declaration would be ignored.
+        typeof(RaftOptions).GetProperties().Select(property => property.Name)
+            .Except(OptionKeys.OfNode.Select(option => option.Parent ?? option.Name)).ShouldBeEmpty();
         var client = RaftSettings.ReferenceConfig.GetConfig("akka.raft.client").AsEnumerable().Select(pair => pair.Key);
         var ofClient = OptionKeys.OfClient.Where(option => option.Scope == OptionScope.Group).ToList();
         ofClient.Select(option => option.Key).ShouldBe(client, ignoreOrder: true);

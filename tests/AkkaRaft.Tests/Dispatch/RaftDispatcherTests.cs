@@ -110,11 +110,17 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void Waiting_for_a_disk_on_a_foreign_thread_is_nobodys_business()
+    public void A_disk_wait_does_not_make_a_foreign_thread_a_worker()
     {
-        DiskWait.Begin();
-        DiskWait.End();
-        DiskWait.End();
+        var runs = 0;
+        var deferred = new Akka.Dispatch.ActionRunnable(() => runs++);
+
+        Should.NotThrow(DiskWait.Begin);
+        Should.NotThrow(DiskWait.End);
+        Should.NotThrow(DiskWait.End);
+        WorkerPool.RunLast(deferred);
+
+        runs.ShouldBe(1, "A worker would have queued it.");
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Akka.Configuration.Hocon;
+using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Repository;
@@ -22,7 +23,18 @@ public sealed class ReferenceConfTests
     {
         var documented = LeafKeys().Where(key => !key.StartsWith("client.", StringComparison.Ordinal));
 
-        RaftSettings.Keys.Order(StringComparer.Ordinal).ShouldBe(documented.Order(StringComparer.Ordinal));
+        SettingKeys.All.Select(setting => setting.Key).ShouldBe(documented, ignoreOrder: true);
+    }
+
+    [Fact]
+    public void Every_default_has_the_declared_type_and_is_within_the_declared_bounds()
+    {
+        var defaults = RaftSettings.ReferenceConfig.GetConfig("akka.raft");
+        var reader = new SettingsReader(defaults, defaults, key => key);
+
+        foreach (var setting in SettingKeys.All) setting.Check(setting.Read(reader)).ShouldBeNull(setting.Key);
+
+        reader.Errors.ShouldBeEmpty();
     }
 
     [Fact]

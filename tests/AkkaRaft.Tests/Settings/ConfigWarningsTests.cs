@@ -99,6 +99,16 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     }
 
     [Fact]
+    public void Warnings_are_logged_in_the_category_of_the_Raft_extension()
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(Akka.Event.Warning));
+
+        ConfigWarnings.Tell(Sys, ["a warning"]);
+
+        ExpectMsg<Akka.Event.Warning>().LogClass.ShouldBe(typeof(Raft));
+    }
+
+    [Fact]
     public void Shipped_files_are_not_warned_of()
     {
         foreach (var file in RepositoryRoot.Files("hocon", "*.conf"))

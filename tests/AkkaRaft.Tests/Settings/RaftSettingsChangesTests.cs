@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor.Setup;
+using AkkaRaft.Settings;
 
 namespace AkkaRaft.Tests.Settings;
 
@@ -96,6 +97,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         var copy = (RaftSettings)with.Invoke(original, [value])!;
 
         property.GetValue(copy).ShouldBe(value);
+        copy.ValueOf(SettingKeys.All.Single(setting => setting.Name == name)).ShouldBe(value);
         property.GetValue(original).ShouldBe(before);
         foreach (var rest in Properties.Where(other => other.Name != name))
             rest.GetValue(copy).ShouldBe(rest.GetValue(original), rest.Name);

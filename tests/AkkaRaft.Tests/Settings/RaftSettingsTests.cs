@@ -182,6 +182,16 @@ public sealed class RaftSettingsTests
     }
 
     [Theory]
+    [InlineData("election-priority = 101", "it must be from 0 to 100.")]
+    [InlineData("max-format = 0", "it must be from 1 to 6, the newest that this release knows.")]
+    [InlineData("max-payload-size = 17MiB", "it must be from 0 to 16MiB.")]
+    [InlineData("snapshot.trailing-bytes = -1B", "it must be at least 0.")]
+    [InlineData("stop-timeout = 86401s", "it must be more than 0 and at most 86400s.")]
+    [InlineData("feed.max-age = 0ms", "it must be more than 0.")]
+    public void A_value_outside_its_declared_bounds_is_refused(string hocon, string bounds) =>
+        From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem().ShouldBe($"akka.raft.{hocon}: {bounds}");
+
+    [Theory]
     [InlineData("election-timeout-min = 400ms")]
     [InlineData("election-timeout-max = 900ms")]
     [InlineData("tick-interval = 50ms")]
