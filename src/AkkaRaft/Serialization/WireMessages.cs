@@ -15,97 +15,62 @@ internal static class WireMessages
 {
     public static readonly IReadOnlyList<WireMessage> All =
     [
-        OfCore<VoteRequest>("VQ", bytes => PeerFormat.Read(Parser<Proto.VoteRequest>.Read(bytes))),
-        OfCore<VoteReply>("VR", bytes => PeerFormat.Read(Parser<Proto.VoteReply>.Read(bytes))),
+        OfRaft<VoteRequest, Proto.VoteRequest>("VQ", PeerFormat.Read),
+        OfRaft<VoteReply, Proto.VoteReply>("VR", PeerFormat.Read),
         new("AE", typeof(AppendEntries), WriteAppend, PeerFormat.ReadAppendEntries),
-        OfCore<AppendEntriesReply>("AR", bytes => PeerFormat.Read(Parser<Proto.AppendEntriesReply>.Read(bytes))),
-        OfCore<InstallSnapshot>("IS", PeerFormat.ReadInstallSnapshot),
-        OfCore<InstallSnapshotReply>("IR", bytes => PeerFormat.Read(Parser<Proto.InstallSnapshotReply>.Read(bytes))),
-        OfCore<TimeoutNow>("TN", bytes => PeerFormat.Read(Parser<Proto.TimeoutNow>.Read(bytes))),
-        OfCore<ReadIndexRequest>("RQ", bytes => PeerFormat.Read(Parser<Proto.ReadIndexRequest>.Read(bytes))),
-        OfCore<ReadIndexReply>("RY", bytes => PeerFormat.Read(Parser<Proto.ReadIndexReply>.Read(bytes))),
-        Of<Handshake>("GR", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Greeting>.Read(bytes))),
-        Of<CoalescedHeartbeat>("PU", PeerFormat.Write, bytes => PeerFormat.Read(Parser<Proto.Pulse>.Read(bytes))),
-        Of<IdentityRefused>("NX", PeerFormat.Write, bytes =>
-            PeerFormat.Read(Parser<Proto.IdentityRefused>.Read(bytes))),
-        Of<JoinProbe>("JP", JoinFormat.Write, bytes => JoinFormat.Read(Parser<Proto.JoinProbe>.Read(bytes))),
+        OfRaft<AppendEntriesReply, Proto.AppendEntriesReply>("AR", PeerFormat.Read),
+        new("IS", typeof(InstallSnapshot), WriteRaft, PeerFormat.ReadInstallSnapshot),
+        OfRaft<InstallSnapshotReply, Proto.InstallSnapshotReply>("IR", SnapshotFormat.Read),
+        OfRaft<TimeoutNow, Proto.TimeoutNow>("TN", PeerFormat.Read),
+        OfRaft<ReadIndexRequest, Proto.ReadIndexRequest>("RQ", ReadFormat.Read),
+        OfRaft<ReadIndexReply, Proto.ReadIndexReply>("RY", ReadFormat.Read),
+        Of<Handshake, Proto.Handshake>("GR", MessageWriter.Write, MessageReader.Read),
+        Of<CoalescedHeartbeat, Proto.CoalescedHeartbeat>("PU", PeerFormat.Write, PeerFormat.Read),
+        Of<IdentityRefused, Proto.IdentityRefused>("NX", MessageWriter.Write, MessageReader.Read),
+        Of<JoinProbe, Proto.JoinProbe>("JP", JoinFormat.Write, JoinFormat.Read),
 
-        OfParts<ProposeBatch>("PB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
+        OfBatch<ProposeBatch>("PB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
             ClientFormat.ReadProposals),
-        OfParts<QueryBatch>("QB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
+        OfBatch<QueryBatch>("QB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
             ClientFormat.ReadQueries),
-        OfParts<ClientReplyBatch>("CR", m => ElementsWriter.Write(ClientFormat.Write(m), m.Replies),
+        OfBatch<ClientReplyBatch>("CR", m => ElementsWriter.Write(ClientFormat.Write(m), m.Replies),
             ClientFormat.ReadReplies),
-        Of<WhoLeadsRequest>("LQ", ClientFormat.Write,
-            bytes => ClientFormat.ReadLeaderRequest(Parser<Proto.NodeQuestion>.Read(bytes))),
-        Of<LeaderReply>("LR", ClientFormat.Write, bytes => ClientFormat.Read(Parser<Proto.LeaderReply>.Read(bytes))),
-        Of<StatusRequest>("SQ", ClientFormat.Write,
-            bytes => ClientFormat.ReadStatusRequest(Parser<Proto.NodeQuestion>.Read(bytes))),
-        Of<StatusReply>("SR", StatusFormat.Write, bytes => StatusFormat.Read(Parser<Proto.StatusReply>.Read(bytes))),
-        Of<ExplainRequest>("XQ", ExplanationFormat.Write,
-            bytes => ExplanationFormat.ReadRequest(Parser<Proto.NodeQuestion>.Read(bytes))),
-        Of<ExplainReply>("XR", ExplanationFormat.Write,
-            bytes => ExplanationFormat.Read(Parser<Proto.ExplainReply>.Read(bytes))),
-        Of<ActivityRequest>("HQ", ActivityFormat.Write,
-            bytes => ActivityFormat.ReadRequest(Parser<Proto.NodeQuestion>.Read(bytes))),
-        Of<ActivityReply>("HR", ActivityFormat.Write,
-            bytes => ActivityFormat.Read(Parser<Proto.ActivityReply>.Read(bytes))),
-        Of<TransferRequest>("TQ", TransferFormat.Write,
-            bytes => TransferFormat.Read(Parser<Proto.TransferRequest>.Read(bytes))),
-        Of<TransferReply>("TR", TransferFormat.Write,
-            bytes => TransferFormat.Read(Parser<Proto.TransferReply>.Read(bytes))),
-        Of<MembershipRequest>("MQ", MembershipFormat.Write,
-            bytes => MembershipFormat.Read(Parser<Proto.MembershipRequest>.Read(bytes))),
-        Of<MembershipReply>("MR", MembershipFormat.Write,
-            bytes => MembershipFormat.Read(Parser<Proto.MembershipReply>.Read(bytes))),
-        Of<BackupRequest>("KQ", BackupMessageFormat.Write,
-            bytes => BackupMessageFormat.Read(Parser<Proto.BackupRequest>.Read(bytes))),
-        Of<BackupReply>("KR", BackupMessageFormat.Write,
-            bytes => BackupMessageFormat.Read(Parser<Proto.BackupReply>.Read(bytes))),
-        Of<BackupChunkRequest>("KP", BackupMessageFormat.Write,
-            bytes => BackupMessageFormat.Read(Parser<Proto.BackupChunkRequest>.Read(bytes))),
-        Of<BackupChunk>("KC", BackupMessageFormat.Write,
-            bytes => BackupMessageFormat.Read(Parser<Proto.BackupChunk>.Read(bytes))),
-        Of<PieceRequest>("FQ", PieceFormat.Write,
-            bytes => PieceFormat.Read(Parser<Proto.PieceRequest>.Read(bytes))),
-        Of<Piece>("FR", PieceFormat.Write,
-            bytes => PieceFormat.Read(Parser<Proto.Piece>.Read(bytes))),
-        Of<VerifyRequest>("CQ", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.VerifyRequest>.Read(bytes))),
-        Of<VerifyReply>("CY", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.VerifyReply>.Read(bytes))),
-        Of<ActionsRequest>("OQ", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ActionsRequest>.Read(bytes))),
-        Of<ActionsReply>("OR", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ActionsReply>.Read(bytes))),
-        Of<ChangesRequest>("EQ", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ChangesRequest>.Read(bytes))),
-        Of<ChangesReply>("ER", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ChangesReply>.Read(bytes))),
-        Of<AttemptSurvived>("AS", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.AttemptSurvived>.Read(bytes))),
-        Of<ReadersWaiting>("EW", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ReadersWaiting>.Read(bytes))),
-        Of<ClockRequest>("UQ", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ClockRequest>.Read(bytes))),
-        Of<ClockReply>("UR", ActionFormat.Write,
-            bytes => ActionFormat.Read(Parser<Proto.ClockReply>.Read(bytes))),
-        Of<DigestRequest>("DQ", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.DigestRequest>.Read(bytes))),
-        Of<DigestReply>("DR", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.DigestReply>.Read(bytes))),
-        Of<OutcomeRequest>("WQ", OutcomeFormat.Write,
-            bytes => OutcomeFormat.Read(Parser<Proto.OutcomeRequest>.Read(bytes))),
-        Of<OutcomeReply>("WR", OutcomeFormat.Write,
-            bytes => OutcomeFormat.Read(Parser<Proto.OutcomeReply>.Read(bytes))),
-        Of<ResyncRequest>("YQ", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.ResyncRequest>.Read(bytes))),
-        Of<ResyncReply>("YR", StateCheckFormat.Write,
-            bytes => StateCheckFormat.Read(Parser<Proto.ResyncReply>.Read(bytes))),
-        Of<MessageBundle>(BundleFormat.Manifest, BundleFormat.Write,
-            bytes => BundleFormat.Read(Parser<Proto.MessageBundle>.Read(bytes))),
-        Of<UnreadableMessage>("XX", UnreadableFormat.Write,
-            bytes => UnreadableFormat.Read(Parser<Proto.Unreadable>.Read(bytes))),
+        OfRequest("LQ", (cluster, group) => new WhoLeadsRequest(cluster, group)),
+        Of<LeaderReply, Proto.LeaderReply>("LR", MessageWriter.Write, MessageReader.Read),
+        OfRequest("SQ", (cluster, group) => new StatusRequest(cluster, group)),
+        Of<StatusReply, Proto.StatusReply>("SR", StatusWriter.Write, StatusReader.Read),
+        OfRequest("XQ", (cluster, group) => new ExplainRequest(cluster, group)),
+        Of<ExplainReply, Proto.ExplainReply>("XR", ExplanationFormat.Write, ExplanationFormat.Read),
+        OfRequest("HQ", (cluster, group) => new ActivityRequest(cluster, group)),
+        Of<ActivityReply, Proto.ActivityReply>("HR", StatusWriter.Write, StatusReader.Read),
+        Of<TransferRequest, Proto.TransferRequest>("TQ", MessageWriter.Write, MessageReader.Read),
+        Of<TransferReply, Proto.TransferReply>("TR", MessageWriter.Write, MessageReader.Read),
+        Of<MembershipRequest, Proto.MembershipRequest>("MQ", MessageWriter.Write, MessageReader.Read),
+        Of<MembershipReply, Proto.MembershipReply>("MR", MessageWriter.Write, MessageReader.Read),
+        Of<BackupRequest, Proto.BackupRequest>("KQ", MessageWriter.Write, MessageReader.Read),
+        Of<BackupReply, Proto.BackupReply>("KR", BackupMessageFormat.Write, BackupMessageFormat.Read),
+        Of<BackupChunkRequest, Proto.BackupChunkRequest>("KP", BackupMessageFormat.Write, BackupMessageFormat.Read),
+        Of<BackupChunk, Proto.BackupChunk>("KC", BackupMessageFormat.Write, BackupMessageFormat.Read),
+        Of<PieceRequest, Proto.PieceRequest>("FQ", MessageWriter.Write, MessageReader.Read),
+        Of<Piece, Proto.Piece>("FR", MessageWriter.Write, MessageReader.Read),
+        Of<VerifyRequest, Proto.VerifyRequest>("CQ", MessageWriter.Write, MessageReader.Read),
+        Of<VerifyReply, Proto.VerifyReply>("CY", MessageWriter.Write, MessageReader.Read),
+        Of<ActionsRequest, Proto.ActionsRequest>("OQ", MessageWriter.Write, MessageReader.Read),
+        Of<ActionsReply, Proto.ActionsReply>("OR", MessageWriter.Write, MessageReader.Read),
+        Of<ChangesRequest, Proto.ChangesRequest>("EQ", MessageWriter.Write, MessageReader.Read),
+        Of<ChangesReply, Proto.ChangesReply>("ER", MessageWriter.Write, MessageReader.Read),
+        Of<AttemptSurvived, Proto.AttemptSurvived>("AS", MessageWriter.Write, MessageReader.Read),
+        OfRequest("EW", (cluster, group) => new ReadersWaiting(cluster, group)),
+        OfRequest("UQ", (cluster, group) => new ClockRequest(cluster, group)),
+        Of<ClockReply, Proto.ClockReply>("UR", MessageWriter.Write, MessageReader.Read),
+        Of<DigestRequest, Proto.DigestRequest>("DQ", MessageWriter.Write, MessageReader.Read),
+        Of<DigestReply, Proto.DigestReply>("DR", MessageWriter.Write, MessageReader.Read),
+        Of<OutcomeRequest, Proto.OutcomeRequest>("WQ", MessageWriter.Write, MessageReader.Read),
+        Of<OutcomeReply, Proto.OutcomeReply>("WR", MessageWriter.Write, MessageReader.Read),
+        Of<ResyncRequest, Proto.ResyncRequest>("YQ", MessageWriter.Write, MessageReader.Read),
+        Of<ResyncReply, Proto.ResyncReply>("YR", MessageWriter.Write, MessageReader.Read),
+        Of<MessageBundle, Proto.MessageBundle>(BundleFormat.Manifest, BundleFormat.Write, BundleFormat.Read),
+        Of<UnreadableMessage, Proto.Unreadable>("XX", UnreadableFormat.Write, UnreadableFormat.Read),
     ];
 
     static readonly FrozenDictionary<Type, WireMessage> ByType = All.ToFrozenDictionary(message => message.Type);
@@ -126,9 +91,15 @@ internal static class WireMessages
         }
         catch (Exception e)
         {
-            var isExpected = e is SerializationException or FormatException or ArgumentException
-                or InvalidProtocolBufferException;
-            return UnreadableFormat.Of(manifest, isExpected ? e.Message : $"{e.GetType().Name}: {e.Message}");
+            return UnreadableFormat.Of(manifest, e switch
+            {
+                // This is how the generated mappers reject an unknown enum value.
+                ArgumentOutOfRangeException { ActualValue: Enum value } =>
+                    $"there is no {value.GetType().Name} {value:D}",
+                SerializationException or FormatException or ArgumentException or InvalidProtocolBufferException =>
+                    e.Message,
+                _ => $"{e.GetType().Name}: {e.Message}",
+            });
         }
     }
 
@@ -136,14 +107,45 @@ internal static class WireMessages
         ByManifest.GetValueOrDefault(manifest)
         ?? throw WireChecks.Bad("this version of AkkaRaft knows no message of that manifest");
 
-    static WireMessage Of<T>(string manifest, Func<T, IMessage> write, Func<byte[], IRaftWireMessage> read) =>
-        new(manifest, typeof(T), message => write((T)message).ToByteArray(), read);
+    static WireMessage Of<T, TProto>(string manifest, Func<T, TProto> write, Func<TProto, T> read)
+        where T : IRaftWireMessage
+        where TProto : IMessage<TProto>, Proto.IVersioned, new()
+    {
+        return new(manifest, typeof(T), Write, bytes => read(Parse<TProto>(bytes)));
 
-    static WireMessage OfCore<T>(string manifest, Func<byte[], PeerMessage> read) where T : RaftMessage =>
-        new(manifest, typeof(T), message => PeerFormat.Write((PeerMessage)message).ToByteArray(), read);
+        byte[] Write(object message)
+        {
+            var written = write((T)message);
+            if (written.Version == 0) written.Version = WireChecks.FormatVersion;
+            return written.ToByteArray();
+        }
+    }
 
-    static WireMessage OfParts<T>(string manifest, Func<T, byte[]> write, Func<byte[], IRaftWireMessage> read) =>
+    // For a request that has no fields besides its cluster and group.
+    static WireMessage OfRequest<T>(string manifest, Func<ClusterId, GroupId, T> create) where T : IGroupRequest =>
+        Of<T, Proto.GroupRequest>(manifest, m => MessageWriter.WriteRequest(m),
+            m => create(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group)));
+
+    static WireMessage OfRaft<T, TProto>(string manifest, Func<TProto, NodeId, T> read)
+        where T : RaftMessage
+        where TProto : IMessage<TProto>, Proto.IRaftProto, new() => new(manifest, typeof(T), WriteRaft, bytes =>
+    {
+        var m = Parse<TProto>(bytes);
+        var header = PeerFormat.Read(m.Header);
+        return new PeerMessage(header, read(m, header.From));
+    });
+
+    static WireMessage OfBatch<T>(string manifest, Func<T, byte[]> write, Func<byte[], IRaftWireMessage> read) =>
         new(manifest, typeof(T), message => write((T)message), read);
+
+    static TProto Parse<TProto>(byte[] bytes) where TProto : IMessage<TProto>, Proto.IVersioned, new()
+    {
+        var parsed = Parser<TProto>.Read(bytes);
+        WireChecks.Version(parsed.Version);
+        return parsed;
+    }
+
+    static byte[] WriteRaft(object message) => PeerFormat.Write((PeerMessage)message).ToByteArray();
 
     static byte[] WriteAppend(object message)
     {

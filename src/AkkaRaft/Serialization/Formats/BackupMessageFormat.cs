@@ -5,24 +5,10 @@ namespace AkkaRaft.Serialization;
 
 internal static class BackupMessageFormat
 {
-    public static IMessage Write(BackupRequest m)
-    {
-        var written = new Proto.BackupRequest
-        {
-            Version = WireChecks.FormatVersion, Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
-            Group = WireChecks.Group(m.Group.Value).Value, RequestId = m.RequestId,
-        };
-        if (m.IsForAnyNode is { } isForAnyNode) written.IsForAnyNode = isForAnyNode;
-        return written;
-    }
-
-    public static IMessage Write(BackupReply m)
+    public static Proto.BackupReply Write(BackupReply m)
     {
         var written = new Proto.BackupReply
-        {
-            Version = WireChecks.FormatVersion, From = WireChecks.Node(m.From.Value).Value, RequestId = m.RequestId,
-            Outcome = Write(m.Outcome), Why = m.Why,
-        };
+            { From = WireValues.Write(m.From), RequestId = m.RequestId, Outcome = Write(m.Outcome), Why = m.Why };
         if (m.Outcome != BackupOutcome.Ready) return written;
         written.Snapshot = SnapshotFormat.Write(WireChecks.Present(m.Snapshot, "snapshot"));
         written.Version = SnapshotFormat.VersionOf(m.Snapshot);
@@ -31,12 +17,11 @@ internal static class BackupMessageFormat
         return written;
     }
 
-    public static IMessage Write(BackupChunkRequest m)
+    public static Proto.BackupChunkRequest Write(BackupChunkRequest m)
     {
         CheckPlace(m.Snapshot.Length, m.Offset, Bytes(m.Bytes));
         return new Proto.BackupChunkRequest
         {
-            Version = WireChecks.FormatVersion,
             Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
             Group = WireChecks.Group(m.Group.Value).Value,
             RequestId = m.RequestId,
@@ -48,9 +33,8 @@ internal static class BackupMessageFormat
         };
     }
 
-    public static IMessage Write(BackupChunk m) => new Proto.BackupChunk
+    public static Proto.BackupChunk Write(BackupChunk m) => new()
     {
-        Version = WireChecks.FormatVersion,
         From = WireChecks.Node(m.From.Value).Value,
         RequestId = m.RequestId,
         IsGone = m.IsGone,
@@ -60,16 +44,8 @@ internal static class BackupMessageFormat
         Crc32 = Crc32.HashToUInt32(m.Bytes.Span),
     };
 
-    public static BackupRequest Read(Proto.BackupRequest m)
-    {
-        WireChecks.Version(m.Version);
-        return new BackupRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId)
-            { IsForAnyNode = m.HasIsForAnyNode ? m.IsForAnyNode : null };
-    }
-
     public static BackupReply Read(Proto.BackupReply m)
     {
-        WireChecks.Version(m.Version);
         var read = new BackupReply(WireChecks.Node(m.From), m.RequestId, Read(m.Outcome), m.Why);
         return read.Outcome != BackupOutcome.Ready
             ? read
@@ -83,7 +59,6 @@ internal static class BackupMessageFormat
 
     public static BackupChunkRequest Read(Proto.BackupChunkRequest m)
     {
-        WireChecks.Version(m.Version);
         CheckPlace(m.Length, m.Offset, Bytes(m.Bytes));
         return new BackupChunkRequest(
             WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId,
@@ -92,7 +67,6 @@ internal static class BackupMessageFormat
 
     public static BackupChunk Read(Proto.BackupChunk m)
     {
-        WireChecks.Version(m.Version);
         if (Crc32.HashToUInt32(m.Data.Span) != m.Crc32)
             throw WireChecks.Bad($"its {m.Data.Length} bytes have another checksum than they had when they were sent");
         return new BackupChunk(WireChecks.Node(m.From), m.RequestId, m.IsGone, Offset(m.Offset), m.Data.Memory);

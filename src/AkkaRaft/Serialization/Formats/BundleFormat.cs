@@ -21,7 +21,7 @@ internal static class BundleFormat
         _ => (int?)null,
     };
 
-    public static IMessage Write(MessageBundle bundle)
+    public static Proto.MessageBundle Write(MessageBundle bundle)
     {
         var written = new Proto.MessageBundle { Version = Formats.Bundles };
         foreach (var (to, from, message) in bundle.Messages)
@@ -42,11 +42,8 @@ internal static class BundleFormat
     /// <summary>
     /// An unreadable message costs no other one: its receiver gets an <see cref="UnreadableMessage"/>.
     /// </summary>
-    public static MessageBundle Read(Proto.MessageBundle bundle)
-    {
-        WireChecks.Version(bundle.Version);
-        return new MessageBundle([.. bundle.Messages.Select(one => one.Manifest == Manifest
+    public static MessageBundle Read(Proto.MessageBundle bundle) =>
+        new([.. bundle.Messages.Select(one => one.Manifest == Manifest
             ? throw WireChecks.Bad("it has a bundle inside a bundle")
             : new BundledMessage(one.To, one.From, WireMessages.Read(one.Manifest, one.Data.ToByteArray())))]);
-    }
 }

@@ -36,10 +36,6 @@ internal static class ClientFormat
         return written;
     }
 
-    public static IMessage Write(WhoLeadsRequest m) => Write(m.Cluster, m.Group);
-
-    public static IMessage Write(StatusRequest m) => Write(m.Cluster, m.Group);
-
     /// <summary>Without the replies: <see cref="ElementsWriter"/> adds them.</summary>
     public static Proto.ClientReplyBatch Write(ClientReplyBatch m) => new()
     {
@@ -48,20 +44,6 @@ internal static class ClientFormat
         Leader = Write(m.Leader),
     };
 
-    public static IMessage Write(LeaderReply m)
-    {
-        var written = new Proto.LeaderReply
-        {
-            Version = WireChecks.FormatVersion,
-            From = WireChecks.Node(m.From.Value).Value,
-            Leader = Write(m.Leader),
-            IsOtherCluster = m.IsOtherCluster,
-        };
-        if (m.WhyNone is { } why) written.WhyNone = why;
-        written.Members.Add(m.Members.Select(member => EntryFormat.Write(new Member(member.Id, member.Address))));
-        return written;
-    }
-
     public static ProposeBatch ReadProposals(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.ClientRequestBatch.RequestsFieldNumber);
@@ -69,7 +51,7 @@ internal static class ClientFormat
         WireChecks.Version(m.Version, SessionFormat.BatchVersion);
         return SessionFormat.Read(m,
             new ProposeBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "command"))
-                { HighestFormat = Heard(m.Reads) });
+                { HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat) });
     }
 
     public static QueryBatch ReadQueries(byte[] bytes)
@@ -78,19 +60,7 @@ internal static class ClientFormat
         var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         return new QueryBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "query"))
-            { Terms = ReadFormat.Read(m), HighestFormat = Heard(m.Reads) };
-    }
-
-    public static WhoLeadsRequest ReadLeaderRequest(Proto.NodeQuestion m)
-    {
-        WireChecks.Version(m.Version);
-        return new WhoLeadsRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group));
-    }
-
-    public static StatusRequest ReadStatusRequest(Proto.NodeQuestion m)
-    {
-        WireChecks.Version(m.Version);
-        return new StatusRequest(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group));
+            { Terms = ReadFormat.Read(m), HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat) };
     }
 
     public static ClientReplyBatch ReadReplies(byte[] bytes)
@@ -105,29 +75,13 @@ internal static class ClientFormat
         return new ClientReplyBatch(WireChecks.Node(m.From), Read(m.Leader), replies);
     }
 
-    public static LeaderReply Read(Proto.LeaderReply m)
-    {
-        WireChecks.Version(m.Version);
-        return new LeaderReply(WireChecks.Node(m.From), Read(m.Leader), m.HasWhyNone ? m.WhyNone : null)
-        {
-            IsOtherCluster = m.IsOtherCluster,
-            Members = [.. m.Members.Select(EntryFormat.Read)
-                .Select(member => new RaftMember(member.Id, member.Address))],
-        };
-    }
-
-    static Proto.ClientRequestBatch WriteBatch(ClusterId cluster, GroupId group, int reads) => new()
+    static Proto.ClientRequestBatch WriteBatch(ClusterId cluster, GroupId group, int highestFormat) => new()
     {
         Version = WireChecks.FormatVersion,
         Cluster = WireChecks.Cluster(cluster.Value).Value,
         Group = WireChecks.Group(group.Value).Value,
-        Reads = Told(reads),
+        HighestFormat = WireChecks.WriteFormatNumber(highestFormat),
     };
-
-    // An absent format means the first one.
-    static uint Told(int format) => format == Formats.First ? 0 : (uint)format;
-
-    static int Heard(uint format) => (int)Math.Clamp(format, Formats.First, int.MaxValue);
 
     static ClientRequest[] Read(IReadOnlyList<ReadOnlyMemory<byte>> requests, string what)
     {
@@ -176,30 +130,23 @@ internal static class ClientFormat
             : null;
     }
 
-    static Proto.NodeQuestion Write(ClusterId cluster, GroupId group) => new()
-    {
-        Version = WireChecks.FormatVersion,
-        Cluster = WireChecks.Cluster(cluster.Value).Value,
-        Group = WireChecks.Group(group.Value).Value,
-    };
-
-    internal static Proto.LeaderHint Write(LeaderHint hint)
+    public static Proto.LeaderHint Write(LeaderHint hint)
     {
         var written = new Proto.LeaderHint
-            { Term = WireChecks.Term(hint.Term.Value).Value, Format = Told(hint.Format) };
+            { Term = WireChecks.Term(hint.Term.Value).Value, Format = WireChecks.WriteFormatNumber(hint.Format) };
         if (hint.Leader is { } leader) written.Leader = WireChecks.Node(leader.Value).Value;
         if (hint.Address is { } address) written.Address = WireChecks.Address(address);
         return written;
     }
 
-    internal static LeaderHint Read(Proto.LeaderHint? hint)
+    public static LeaderHint Read(Proto.LeaderHint? hint)
     {
         WireChecks.Present(hint, "leader hint");
         return new LeaderHint(
             WireChecks.Term(hint.Term), hint.HasLeader ? WireChecks.Node(hint.Leader)
                 : null, hint.HasAddress ? WireChecks.Address(hint.Address) : null)
         {
-            Format = Heard(hint.Format),
+            Format = WireChecks.ReadFormatNumber(hint.Format),
         };
     }
 

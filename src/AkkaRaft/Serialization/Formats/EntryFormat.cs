@@ -112,7 +112,7 @@ internal static class EntryFormat
     public static Proto.Configuration Write(Configuration configuration)
     {
         var written = new Proto.Configuration
-            { StaysJoint = configuration.StaysJoint, RecoveryMark = configuration.RecoveryEpoch };
+            { StaysJoint = configuration.StaysJoint, RecoveryEpoch = configuration.RecoveryEpoch };
         written.Removed.Add(configuration.Removed);
         written.Voters.Add(configuration.Voters.Select(Write));
         written.Learners.Add(configuration.Learners.Select(Write));
@@ -129,7 +129,7 @@ internal static class EntryFormat
             configuration.Outgoing.Select(WireChecks.Node))
         {
             StaysJoint = configuration.StaysJoint,
-            RecoveryEpoch = configuration.RecoveryMark,
+            RecoveryEpoch = configuration.RecoveryEpoch,
             Removed = [.. configuration.Removed],
         };
     }
@@ -301,7 +301,7 @@ internal static class EntryFormat
         };
     }
 
-    public static Proto.Abilities Write(Capabilities capabilities) => new()
+    public static Proto.Capabilities Write(Capabilities capabilities) => new()
     {
         Commands = { capabilities.Commands.Select(WireChecks.Manifest) },
         Inside = { capabilities.Members.Select(type => new Proto.TypeMembers
@@ -309,7 +309,7 @@ internal static class EntryFormat
         Version = (uint)capabilities.Version,
     };
 
-    public static Capabilities Read(Proto.Abilities capabilities) => new()
+    public static Capabilities Read(Proto.Capabilities capabilities) => new()
     {
         Commands = Capabilities.None.Commands.Union(capabilities.Commands.Select(WireChecks.Manifest)),
         Members = Capabilities.None.Members.SetItems(capabilities.Inside.Select(type => KeyValuePair.Create(

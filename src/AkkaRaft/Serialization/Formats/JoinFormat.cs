@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Data = AkkaRaft.Serialization.Proto.JoinProbe.Types.Data;
 
 namespace AkkaRaft.Serialization;
@@ -6,9 +5,8 @@ namespace AkkaRaft.Serialization;
 /// <summary>The message of auto-join.</summary>
 internal static class JoinFormat
 {
-    public static IMessage Write(JoinProbe probe) => new Proto.JoinProbe
+    public static Proto.JoinProbe Write(JoinProbe probe) => new()
     {
-        Version = WireChecks.FormatVersion,
         Header = PeerFormat.Write(probe.Header),
         IsReply = probe.IsReply,
         Data = WireEnum<JoinData, Data>.Write(probe.Report.Data, "state of data"),
@@ -23,7 +21,6 @@ internal static class JoinFormat
 
     public static JoinProbe Read(Proto.JoinProbe m)
     {
-        WireChecks.Version(m.Version);
         var report = new JoinReport(WireEnum<JoinData, Data>.Read(m.Data, "state of data"), m.History,
             Count(m.Attempts), WireChecks.Term(m.Term));
         return new JoinProbe(PeerFormat.Read(m.Header), m.IsReply, report)

@@ -49,83 +49,43 @@ internal static class PeerFormat
                 Hint = EntryFormat.Write(m.Hint),
                 PriorityAboveDefault = WireChecks.Priority(m.Priority) - ElectionPriority.Default,
                 Repair = m.Repair,
-                Machine = StatusFormat.Write(m.Machine),
+                Machine = WireEnum<RaftMachineCondition, Proto.MachineCondition>.Write(m.Machine, "machine condition"),
                 IsFull = m.IsFull,
             },
             InstallSnapshot m => SnapshotFormat.Write(m, header),
             InstallSnapshotReply m => SnapshotFormat.Write(m, header),
             ReadIndexRequest m => ReadFormat.Write(m, header),
             ReadIndexReply m => ReadFormat.Write(m, header),
-            TimeoutNow m =>
-                new Proto.TimeoutNow
-                {
-                    Version = WireChecks.FormatVersion,
-                    Header = header,
-                    Term = term,
-                    LastEntry = EntryFormat.Write(m.Last),
-                },
+            TimeoutNow m => new Proto.TimeoutNow
+            {
+                Version = WireChecks.FormatVersion,
+                Header = header,
+                Term = term,
+                LastEntry = EntryFormat.Write(m.Last),
+            },
             _ => throw WireChecks.Bad($"raft.proto has no message for a {message.Message.GetType().Name}"),
         };
     }
 
-    public static IMessage Write(Handshake handshake) => new Proto.Greeting
+    public static Proto.CoalescedHeartbeat Write(CoalescedHeartbeat heartbeat) => new()
     {
-        Version = WireChecks.FormatVersion,
-        Header = Write(handshake.Header),
-        IsReply = handshake.IsReply,
-        Confirmed = handshake.Confirmed is not { } confirmed ? null : new Proto.Confirmed
-        {
-            Term = WireChecks.Term(confirmed.Term.Value).Value,
-            IsVote = confirmed.IsVote,
-            Stored = WireChecks.Index(confirmed.Stored.Value, "confirmed entry").Value,
-            Incarnation = confirmed.Incarnation,
-        },
-        Abilities = handshake.Capabilities is not { } capabilities ? null : EntryFormat.Write(capabilities),
-        Release = handshake.Release ?? "",
-        WhyStopped = handshake.WhyStopped ?? "",
-    };
-
-    public static IMessage Write(CoalescedHeartbeat heartbeat) => new Proto.Pulse
-    {
-        Version = WireChecks.FormatVersion,
         From = WireChecks.Address(heartbeat.From),
         Start = heartbeat.Start,
         SentAt = heartbeat.SentAt.Ticks,
-        Resting = { heartbeat.Quiescent },
+        Quiescent = { heartbeat.Quiescent },
     };
 
-    public static IMessage Write(IdentityRefused refused) => new Proto.IdentityRefused
+    public static VoteRequest Read(Proto.VoteRequest m, NodeId from) => new(
+        from, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round),
+        EntryFormat.Read(m.LastEntry, "last entry"))
     {
-        Version = WireChecks.FormatVersion,
-        Header = Write(refused.Header),
-        Storage = WireChecks.Storage(refused.Storage.Value).Value,
-        Index = WireChecks.Index(refused.Index.Value, "configuration's index").Value,
+        IsTransfer = m.IsTransfer,
+        VoterStorage = EntryFormat.Storage(m.VoterStorage),
     };
 
-    public static PeerMessage Read(Proto.VoteRequest m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header, new VoteRequest(
-            header.From, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round),
-            EntryFormat.Read(m.LastEntry, "last entry"))
-        {
-            IsTransfer = m.IsTransfer,
-            VoterStorage = EntryFormat.Storage(m.VoterStorage),
-        });
-    }
-
-    public static PeerMessage Read(Proto.VoteReply m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header,
-            new VoteReply(header.From, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round),
-                Read(m.Refusal))
-        {
-            CandidateIsRemoved = m.CandidateIsRemoved,
-        });
-    }
+    public static VoteReply Read(Proto.VoteReply m, NodeId from) =>
+        new(from, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round), Read(m.Refusal))
+            { CandidateIsRemoved = m.CandidateIsRemoved };
 
     public static PeerMessage ReadAppendEntries(byte[] bytes)
     {
@@ -147,22 +107,16 @@ internal static class PeerFormat
         return new PeerMessage(header, read);
     }
 
-    public static PeerMessage Read(Proto.AppendEntriesReply m)
+    public static AppendEntriesReply Read(Proto.AppendEntriesReply m, NodeId from) => new(
+        from, WireChecks.Term(m.Term), Read(m.Outcome), WireChecks.Round(m.Round),
+        WireChecks.Index(m.Match, "match index"), WireChecks.Index(m.Verified, "verified index"),
+        EntryFormat.Read(m.Rejected, "rejected entry"), EntryFormat.Read(m.Hint, "hint"))
     {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header, new AppendEntriesReply(
-            header.From, WireChecks.Term(m.Term), Read(m.Outcome), WireChecks.Round(m.Round),
-            WireChecks.Index(m.Match, "match index"),
-            WireChecks.Index(m.Verified, "verified index"), EntryFormat.Read(m.Rejected, "rejected entry"),
-            EntryFormat.Read(m.Hint, "hint"))
-        {
-            Priority = WireChecks.Priority((long)m.PriorityAboveDefault + ElectionPriority.Default),
-            Repair = m.Repair,
-            Machine = StatusFormat.Read(m.Machine),
-            IsFull = m.IsFull,
-        });
-    }
+        Priority = WireChecks.Priority((long)m.PriorityAboveDefault + ElectionPriority.Default),
+        Repair = m.Repair,
+        Machine = WireEnum<RaftMachineCondition, Proto.MachineCondition>.Read(m.Machine, "machine condition"),
+        IsFull = m.IsFull,
+    };
 
     public static PeerMessage ReadInstallSnapshot(byte[] bytes)
     {
@@ -173,64 +127,11 @@ internal static class PeerFormat
         return new PeerMessage(header, SnapshotFormat.Read(m, parts.Last, header.From));
     }
 
-    public static PeerMessage Read(Proto.InstallSnapshotReply m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header, SnapshotFormat.Read(m, header.From));
-    }
+    public static TimeoutNow Read(Proto.TimeoutNow m, NodeId from) =>
+        new(from, WireChecks.Term(m.Term), EntryFormat.Read(m.LastEntry, "last entry"));
 
-    public static PeerMessage Read(Proto.ReadIndexRequest m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header, ReadFormat.Read(m, header.From));
-    }
-
-    public static PeerMessage Read(Proto.ReadIndexReply m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header, ReadFormat.Read(m, header.From));
-    }
-
-    public static PeerMessage Read(Proto.TimeoutNow m)
-    {
-        WireChecks.Version(m.Version);
-        var header = Read(m.Header);
-        return new PeerMessage(header,
-            new TimeoutNow(header.From, WireChecks.Term(m.Term), EntryFormat.Read(m.LastEntry, "last entry")));
-    }
-
-    public static Handshake Read(Proto.Greeting m)
-    {
-        WireChecks.Version(m.Version);
-        return new Handshake(Read(m.Header), m.IsReply)
-        {
-            Confirmed = m.Confirmed is not { } confirmed ? null : new Confirmed(WireChecks.Term(confirmed.Term))
-            {
-                IsVote = confirmed.IsVote,
-                Stored = WireChecks.Index(confirmed.Stored, "confirmed entry"),
-                Incarnation = confirmed.Incarnation,
-            },
-            Capabilities = m.Abilities is not { } capabilities ? null : EntryFormat.Read(capabilities),
-            Release = m.Release.Length == 0 ? null : m.Release,
-            WhyStopped = m.WhyStopped.Length == 0 ? null : QuotedError.Short(m.WhyStopped),
-        };
-    }
-
-    public static CoalescedHeartbeat Read(Proto.Pulse m)
-    {
-        WireChecks.Version(m.Version);
-        return new CoalescedHeartbeat(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Resting);
-    }
-
-    public static IdentityRefused Read(Proto.IdentityRefused m)
-    {
-        WireChecks.Version(m.Version);
-        return new IdentityRefused(Read(m.Header), WireChecks.Storage(m.Storage),
-            WireChecks.Index(m.Index, "configuration's index"));
-    }
+    public static CoalescedHeartbeat Read(Proto.CoalescedHeartbeat m) =>
+        new(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Quiescent);
 
     // Without the entries: ElementsWriter adds them.
     static Proto.AppendEntries Write(AppendEntries m, Proto.PeerHeader header, long term)
@@ -268,11 +169,11 @@ internal static class PeerFormat
         FromStorage = WireChecks.Storage(header.FromStorage.Value).Value,
         FromAddress = WireChecks.Address(header.FromAddress),
         Incarnation = header.Incarnation,
-        Founders = header.InitialMembers,
+        InitialMembers = header.InitialMembers,
         ToStorage = EntryFormat.Storage(header.ToStorage),
         Configuration = WireChecks.Index(header.Configuration.Value, "configuration's index").Value,
-        RecoveryMark = header.RecoveryEpoch,
-        Reads = header.HighestFormat == Formats.First ? 0 : (uint)header.HighestFormat,
+        RecoveryEpoch = header.RecoveryEpoch,
+        HighestFormat = WireChecks.WriteFormatNumber(header.HighestFormat),
         HasData = header.HasData,
     };
 
@@ -283,13 +184,12 @@ internal static class PeerFormat
             WireChecks.Cluster(header.Cluster), WireChecks.Group(header.Group), WireChecks.Node(header.To),
             WireChecks.Node(header.From),
             WireChecks.Storage(header.FromStorage), WireChecks.Address(header.FromAddress), header.Incarnation,
-            header.Founders)
+            header.InitialMembers)
         {
             ToStorage = EntryFormat.Storage(header.ToStorage),
             Configuration = WireChecks.Index(header.Configuration, "configuration's index"),
-            RecoveryEpoch = header.RecoveryMark,
-            // A later release may read more formats.
-            HighestFormat = (int)Math.Clamp(header.Reads, Formats.First, int.MaxValue),
+            RecoveryEpoch = header.RecoveryEpoch,
+            HighestFormat = WireChecks.ReadFormatNumber(header.HighestFormat),
             HasData = header.HasData,
         };
     }

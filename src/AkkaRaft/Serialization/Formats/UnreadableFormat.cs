@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace AkkaRaft.Serialization;
 
 internal static class UnreadableFormat
@@ -10,15 +8,10 @@ internal static class UnreadableFormat
     public static UnreadableMessage Of(string manifest, string reason) =>
         new(Printable(manifest, MaxManifestLength), Printable(reason, MaxReasonLength));
 
-    public static IMessage Write(UnreadableMessage m) =>
-        new Proto.Unreadable { Version = WireChecks.FormatVersion, Manifest = m.Manifest, Reason = m.Reason };
+    // Used only with akka.actor.serialize-messages on, which also serializes messages between local actors.
+    public static Proto.Unreadable Write(UnreadableMessage m) => new() { Manifest = m.Manifest, Reason = m.Reason };
 
-    // Only with akka.actor.serialize-messages on, which serializes messages between local actors too.
-    public static UnreadableMessage Read(Proto.Unreadable m)
-    {
-        WireChecks.Version(m.Version);
-        return Of(m.Manifest, m.Reason);
-    }
+    public static UnreadableMessage Read(Proto.Unreadable m) => Of(m.Manifest, m.Reason);
 
     // For the log: short, without control characters.
     static string Printable(string? text, int maxLength)

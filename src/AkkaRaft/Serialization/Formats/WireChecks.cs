@@ -39,6 +39,14 @@ internal static class WireChecks
         return new LogMoment((int)format, Clock(clock));
     }
 
+    /// <summary>The first format is written as an absent field.</summary>
+    public static uint WriteFormatNumber(int format) => format == Formats.First ? 0 : (uint)format;
+
+    /// <summary>No upper limit: the sender may be a later release.</summary>
+    public static int ReadFormatNumber(uint format) => (int)Math.Clamp(format, Formats.First, int.MaxValue);
+
+    public static long Count(long count) => count >= 0 ? count : throw Bad($"its count {count} is negative");
+
     public static TimeSpan Clock(long ticks) => TimeSpan.FromTicks(Number(ticks, "group clock"));
 
     public static Term Term(long value, string what = "term") => new(Number(value, what));

@@ -38,7 +38,14 @@ public sealed class DeclaredTypeTests : CodecTest
     }
 
     [Fact]
-    public void A_hierarchy_that_never_ends_is_registered() => Types.Register<Nest<int>>();
+    public void An_infinite_generic_hierarchy_is_registered_to_a_limited_depth()
+    {
+        Types.Register<Nest<int>>();
+
+        Types.Admits(typeof(Nest<int>.Deeper)).ShouldBeTrue();
+        Types.Admits(typeof(Nest<List<List<List<int>>>>.Deeper)).ShouldBeTrue();
+        Types.Admits(typeof(Nest<List<List<List<List<int>>>>>.Deeper)).ShouldBeFalse();
+    }
 
     [Fact]
     public void Collection_expressions_and_queries_come_back_as_lists()
