@@ -25,8 +25,9 @@ public static class Conditions
     /// <summary>All members are up with equal logs and results, all committed and applied, and none changes.</summary>
     public static readonly Condition Converged = new(nameof(Converged), cluster => cluster.HasConverged());
 
-    /// <summary>The group uses all abilities of the leader's state machine.</summary>
-    public static readonly Condition Upgraded = new(nameof(Upgraded), cluster => cluster.IsUpgraded());
+    /// <summary>The group uses all capabilities of the leader's state machine.</summary>
+    public static readonly Condition Upgraded = new(nameof(Upgraded), cluster =>
+        cluster.Leader is { } leader && Cluster.ReleaseTracker.IsUpgraded(cluster.World.NodeAt(leader)));
 
     /// <summary>A node leads.</summary>
     /// <param name="node">Its number, from 1.</param>

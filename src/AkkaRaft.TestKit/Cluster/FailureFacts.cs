@@ -1,9 +1,12 @@
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary><c>What</c> may have several lines.</summary>
+/// <summary>The evidence of a failed run. <c>What</c> may have several lines.</summary>
 internal sealed record FailureFacts(string What, TimeSpan At, string ReplayCommand, string Nodes,
     Func<int, IReadOnlyList<string>> LastTrace)
 {
+    public string Heading(ulong seed, string problem) => string.Create(CultureInfo.InvariantCulture,
+        $"Seed {seed}: {problem} at {At.TotalSeconds:0.000000} virtual seconds: {What}\nRepeat it: {ReplayCommand}\n");
+
     public string Story(int lines)
     {
         var story = new StringBuilder().AppendLine("The nodes:").Append(Nodes);

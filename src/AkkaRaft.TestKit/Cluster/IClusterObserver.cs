@@ -11,7 +11,7 @@ internal interface IClusterObserver
     /// <summary><see cref="Ended"/> follows for each copy.</summary>
     void Doubled(Parcel parcel);
 
-    void Ended(Parcel parcel, ParcelFate fate);
+    void Ended(Parcel parcel, MessageFate fate);
 
     void Stepped(SimulatedNode node);
 

@@ -1,17 +1,17 @@
 namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>Judges how a cluster with auto-join ends up once its faults are over.</summary>
-internal sealed class JoinOutcome(SimulatedCluster cluster)
+internal sealed class JoinOutcome(SimulatedWorld world)
 {
     /// <summary>Long enough for several elections, and for each node to hear all others.</summary>
     static readonly TimeSpan LeaderlessFor = TimeSpan.FromSeconds(20);
 
-    TimeSpan _ledAt = cluster.Now;
+    TimeSpan _ledAt = world.Now;
 
-    public bool HaveAllJoined => cluster.Leader is { } number && cluster.AllNodes[number - 1].View.State is { } leader
+    public bool HaveAllJoined => world.Leader is { } number && world.Nodes[number - 1].View.State is { } leader
         && leader.Configurations.EffectiveIndex <= leader.CommitIndex
         && leader.CommitIndex >= leader.Leadership!.FirstIndex
-        && cluster.AllNodes.All(node => node.View.State?.Storage is { } storage
+        && world.Nodes.All(node => node.View.State?.Storage is { } storage
             && (leader.Configuration.HasRemoved(storage)
                 || (leader.Configuration.Names(node.Id, storage) && leader.Configuration.IsVoter(node.Id))));
 
@@ -19,30 +19,30 @@ internal sealed class JoinOutcome(SimulatedCluster cluster)
     {
         get
         {
-            if (cluster.Leader is not null) _ledAt = cluster.Now;
-            return cluster.Now - _ledAt >= LeaderlessFor && States.Count() == cluster.Nodes && IsMajorityLost;
+            if (world.Leader is not null) _ledAt = world.Now;
+            return world.Now - _ledAt >= LeaderlessFor && States.Count() == world.Nodes.Length && IsMajorityLost;
         }
     }
 
-    IEnumerable<NodeState> States => cluster.AllNodes.Select(node => node.View.State).OfType<NodeState>();
+    IEnumerable<NodeState> States => world.Nodes.Select(node => node.View.State).OfType<NodeState>();
 
     // By the latest log; without any, by a bootstrap that a node has accepted.
     bool IsMajorityLost => States.Where(state => state.Log.Last != EntryId.Zero)
         .MaxBy(state => (state.Log.Last.Term, state.Log.Last.Index)) is { } latest
             ? LacksMajority(latest.Configuration)
-            : cluster.AllNodes.SelectMany(node => node.Attempts).Any(LacksMajority);
+            : world.Nodes.SelectMany(node => node.Attempts).Any(LacksMajority);
 
     /// <summary>Null if the diagnosis that <c>akkaraft explain</c> prints names <c>recover</c>.</summary>
-    public string? WhyNotExplained() => $"{Diagnose(cluster, 1).NoLeader}" is var answer
+    public string? WhyNotExplained() => $"{Diagnose(world, 1).NoLeader}" is var answer
         && !answer.Contains("recover ", StringComparison.Ordinal) ? answer : null;
 
     /// <summary>By the client in a running node's process.</summary>
-    public static RaftDiagnosis Diagnose(SimulatedCluster cluster, int node)
+    public static RaftDiagnosis Diagnose(SimulatedWorld world, int node)
     {
-        var asker = cluster.AllNodes[node - 1];
+        var asker = world.Nodes[node - 1];
         Task<RaftDiagnosis> asked = null!;
-        cluster.Kernel.RunAs(asker.Host!, () => asked = asker.Group!.Client.Diagnose());
-        cluster.RunUntil(new Condition("the diagnosis", _ => asked.IsCompleted));
+        world.Kernel.RunAs(asker.Host!, () => asked = asker.Group!.Client.Diagnose());
+        world.RunUntil("the diagnosis", () => asked.IsCompleted);
         return asked.GetAwaiter().GetResult();
     }
 

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaRaft.TestKit;
 
-/// <summary>What happened in the runs: without events they prove nothing.</summary>
+/// <summary>Counts the events of runs, to show that they exercised what they were meant to.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunCounters
 {
     /// <summary>Runs.</summary>
@@ -170,61 +173,15 @@ public sealed record RunCounters
 
     internal void Add(RunCounters run)
     {
-        Runs += run.Runs;
         VirtualTime += run.VirtualTime;
-        Messages += run.Messages;
-        Elections += run.Elections;
-        Rests += run.Rests;
-        Commits += run.Commits;
-        OperationsDone += run.OperationsDone;
-        OperationsNotDone += run.OperationsNotDone;
-        OperationsUnknown += run.OperationsUnknown;
-        LocalOperations += run.LocalOperations;
-        StateMachineStalls += run.StateMachineStalls;
-        StateMachineHangs += run.StateMachineHangs;
-        InjectedHandlerFailures += run.InjectedHandlerFailures;
-        Crashes += run.Crashes;
-        Pauses += run.Pauses;
-        ClientRestarts += run.ClientRestarts;
-        TransfersAsked += run.TransfersAsked;
-        TransfersDone += run.TransfersDone;
-        Reconfigurations += run.Reconfigurations;
-        DisksWiped += run.DisksWiped;
-        WipedRefused += run.WipedRefused;
-        Recoveries += run.Recoveries;
-        Upgrades += run.Upgrades;
-        Rollbacks += run.Rollbacks;
-        TooOld += run.TooOld;
-        VersionsRaised += run.VersionsRaised;
-        FailedCommands += run.FailedCommands;
-        LargeCommands += run.LargeCommands;
-        StateChecks += run.StateChecks;
-        TimersFired += run.TimersFired;
-        Deliveries += run.Deliveries;
-        ChangesRead += run.ChangesRead;
-        Cuts += run.Cuts;
-        ClockChanges += run.ClockChanges;
-        Truncations += run.Truncations;
-        SnapshotsTaken += run.SnapshotsTaken;
-        SnapshotChunks += run.SnapshotChunks;
-        SnapshotGaps += run.SnapshotGaps;
-        SnapshotsInstalled += run.SnapshotsInstalled;
-        SnapshotStarts += run.SnapshotStarts;
-        Compactions += run.Compactions;
-        MessagesSent += run.MessagesSent;
-        MessagesLost += run.MessagesLost;
-        MessagesHeldUp += run.MessagesHeldUp;
-        MessagesDuplicated += run.MessagesDuplicated;
-        Writes += run.Writes;
-        WritesLost += run.WritesLost;
-        WritesKept += run.WritesKept;
-        WritesFailed += run.WritesFailed;
-        ReadErrors += run.ReadErrors;
-        Corruptions += run.Corruptions;
-        Repairs += run.Repairs;
-        BeyondRepair += run.BeyondRepair;
-        Bootstraps += run.Bootstraps;
-        MajoritiesLost += run.MajoritiesLost;
+        AddCounts(this, run);
+    }
+
+    /// <summary>Adds every public property of type long.</summary>
+    internal static void AddCounts<T>(T sum, T other)
+    {
+        foreach (var counter in typeof(T).GetProperties().Where(property => property.PropertyType == typeof(long)))
+            counter.SetValue(sum, (long)counter.GetValue(sum)! + (long)counter.GetValue(other)!);
     }
 
     internal void Count(LogEntry committed)
@@ -233,6 +190,22 @@ public sealed record RunCounters
         if (committed is NoteEntry { Note: CheckEnded }) StateChecks++;
         if (committed is NoteEntry { Note: TimerFired }) TimersFired++;
         if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
+    }
+
+    internal void Count(Effect effect)
+    {
+        if (effect is SendSnapshotChunk { Length: > 0 }) SnapshotChunks++;
+        if (effect is RestoreMachine) SnapshotsInstalled++;
+        if (effect is CompactLog) Compactions++;
+        if (effect is Send { Message: InstallSnapshotReply { Outcome: InstallOutcome.Gap } }) SnapshotGaps++;
+        if (effect is PersistFloor { Floor: null }) Repairs++;
+    }
+
+    internal void Count(OperationOutcome outcome)
+    {
+        if (outcome == OperationOutcome.Done) OperationsDone++;
+        else if (outcome == OperationOutcome.NotDone) OperationsNotDone++;
+        else OperationsUnknown++;
     }
 
     internal void Add(NetworkCounters network)

@@ -9,9 +9,9 @@ namespace AkkaRaft.TestKit.Cluster;
 /// The world around a machine that acts: an unreliable receiver of its outbox, a reader of each of its feeds, and an
 /// operator who resumes what is held when the faults have ended.
 /// </summary>
-internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, OutboxContext, object?>? receiver)
+internal sealed class SimulatedActions(SimulatedWorld world)
 {
-    readonly SimulationRandom _random = cluster.Random.For("outbox");
+    readonly SimulationRandom _random = world.Random.For("outbox");
     readonly Dictionary<string, (RaftClient? Client, ChangePosition At)> _readers = [];
     bool _isReliable;
     ulong _attempts;
@@ -21,11 +21,17 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
 
     public IOutboxSender SenderOf(SimulatedNode node) => new Sender(this, node);
 
+    public void OnReceived(string id)
+    {
+        world.Counters.Deliveries++;
+        world.History.View.Received.Add(id);
+    }
+
     /// <summary>Starts a reader for each feed, and again from its position when its client has restarted.</summary>
     public void KeepReading()
     {
-        var client = cluster.AllClients[0];
-        if (cluster.AllNodes.FirstOrDefault(node => node.Machine is not null)?.Machine!.Definition.Actions.Feeds
+        var client = world.Clients[0];
+        if (world.Nodes.FirstOrDefault(node => node.Machine is not null)?.Machine!.Definition.Actions.Feeds
             is not { Count: > 0 } feeds || client.Host is not { IsUp: true, IsPaused: false }) return;
         foreach (var (feed, type) in feeds)
         {
@@ -34,7 +40,7 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
             _readers[feed] = (client.Client, reader.At);
             var codec = PayloadCodec.Get(client.Host.System!);
             codec.Admit([type]);
-            cluster.RunAsClient(1, reading => _ = Read(new FeedReader(reading, codec, feed), reading, feed));
+            world.Clients[0].Run(reading => _ = Read(new FeedReader(reading, codec, feed), reading, feed));
         }
     }
 
@@ -42,9 +48,9 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
     public void Settle(TimeSpan until)
     {
         // After a restart of all nodes, a full outbox looks empty until the log is replayed.
-        if (cluster.AllNodes.Any(node => node.Machine?.Definition.Actions.Outboxes.Count > 0))
-            cluster.RunUntil(new Condition("a leader has replayed its log", _ => HasReplayed), until - cluster.Now);
-        if (cluster.AllNodes.All(node => node.View.Actions() is not { IsEmpty: false })) return;
+        if (world.Nodes.Any(node => node.Machine?.Definition.Actions.Outboxes.Count > 0))
+            world.RunUntil("a leader has replayed its log", () => HasReplayed, until - world.Now);
+        if (world.Nodes.All(node => node.View.Actions() is not { IsEmpty: false })) return;
         _isReliable = true;
         Order((client, timeout) => client.ResumeTimers(RaftSelection.Held, timeout));
         Order((client, timeout) => client.RetryOutbox(RaftSelection.Held, timeout));
@@ -52,32 +58,32 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
         for (var rounds = 0; rounds == 0 || (rounds < 3 && LeadersView?.Outbox.Failed > 0); rounds++)
         {
             Order((client, timeout) => client.RetryOutbox(RaftSelection.Failed, timeout));
-            cluster.RunUntil(new Condition("the outbox is empty",
-                _ => LeadersView?.Outbox is { Rows.Count: 0 } or { Failed: > 0 }), until - cluster.Now);
+            world.RunUntil("the outbox is empty",
+                () => LeadersView?.Outbox is { Rows.Count: 0 } or { Failed: > 0 }, until - world.Now);
         }
 
-        cluster.RunUntil(new Condition("no timer is overdue, and the readers have all changes", _ => IsDone()),
-            until - cluster.Now);
+        world.RunUntil("no timer is overdue, and the readers have all changes", () => IsDone(),
+            until - world.Now);
 
         void Order(Func<RaftClient, TimeSpan, Task> order)
         {
             Task? done = null;
-            cluster.RunAsClient(1, client => done = order(client, SimulatedCluster.DefaultPatience));
-            cluster.RunUntil(new Condition("an order is answered", _ => done!.IsCompletedSuccessfully),
-                until - cluster.Now);
+            world.Clients[0].Run(client => done = order(client, SimulatedWorld.DefaultPatience));
+            world.RunUntil("an order is answered", () => done!.IsCompletedSuccessfully,
+                until - world.Now);
         }
     }
 
-    bool HasReplayed => cluster.Leader is { } leader && cluster.AllNodes[leader - 1].View.State is { } state
+    bool HasReplayed => world.Leader is { } leader && world.Nodes[leader - 1].View.State is { } state
         && state.Applied >= state.Leadership?.FirstIndex;
 
-    ActionView? LeadersView => cluster.Leader is { } leader ? cluster.AllNodes[leader - 1].View.Actions() : null;
+    ActionView? LeadersView => world.Leader is { } leader ? world.Nodes[leader - 1].View.Actions() : null;
 
     bool IsDone()
     {
-        if (LeadersView is not { } view || cluster.AllNodes[cluster.Leader!.Value - 1] is not { } leader) return false;
+        if (LeadersView is not { } view || world.Nodes[world.Leader!.Value - 1] is not { } leader) return false;
         // Clocks that have drifted stay apart, and a time of day waits for a majority of them.
-        var wall = cluster.AllNodes.Min(node => node.Clock.Utc.UtcTicks);
+        var wall = world.Nodes.Min(node => node.Clock.Utc.UtcTicks);
         return view.Timers.ByClock.Scan().Take(1)
                 .All(row => TimerSection.DueOf(row) > GroupClock.Next(leader.View.State!).Clock.Ticks)
             && view.Timers.ByWall.Scan().Take(1).All(row => TimerSection.DueOf(row) > wall)
@@ -95,15 +101,15 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
                 await foreach (var change in reader.Read<object>(_readers[feed].At, CancellationToken.None))
                 {
                     if (_readers[feed].Client != client) return;
-                    cluster.OnRead(feed, _readers[feed].At, change.Position, null);
+                    OnRead(feed, _readers[feed].At, change.Position, null);
                     _readers[feed] = (client, change.Position);
                 }
             }
             catch (ChangesUnavailableException error)
             {
-                cluster.OnRead(feed, _readers[feed].At, null, error);
+                OnRead(feed, _readers[feed].At, null, error);
                 // As if it had read the state of the node that is furthest.
-                var state = cluster.AllNodes.Where(node => node.Machine is not null).MaxBy(node =>
+                var state = world.Nodes.Where(node => node.Machine is not null).MaxBy(node =>
                     (node.View.State?.Term ?? Term.Zero, node.Machine!.Replicated.Applied))?.Machine!.Replicated;
                 if (state is null || _readers[feed].Client != client) return;
                 _readers[feed] = (client, new(state.History, new ActionOrdinal(state.Applied.Value, int.MaxValue)));
@@ -114,17 +120,25 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
             }
             catch (Exception broken)
             {
-                cluster.Fail("a reader of a feed", broken.ToString());
+                world.Fail("a reader of a feed", broken.ToString());
                 return;
             }
         }
+    }
+
+    void OnRead(string feed, ChangePosition after, ChangePosition? change, ChangesUnavailableException? error)
+    {
+        if (change is not null) world.Counters.ChangesRead++;
+        foreach (var invariant in world.History.Invariants)
+            invariant.OnRead(feed, after, change, error, world.History.View);
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "What a receiver throws is a failed attempt.")]
     void Send(SimulatedNode node, OutboxAttempt attempt)
     {
         var id = attempt.Context.IdempotencyKey;
-        cluster.OnAttempt(node, id, attempt.Message);
+        foreach (var invariant in node.History.Invariants)
+            invariant.OnAttempt(node.View, id, attempt.Message, node.History.View);
         if (Script is { } script)
         {
             script(node, attempt);
@@ -135,13 +149,13 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
         var delay = _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(fate < 90 ? 30 : 400));
         // It hangs.
         if (fate < 3) return;
-        cluster.Kernel.After(delay, ++_attempts, node.Host, () =>
+        world.Kernel.After(delay, ++_attempts, node.Host, () =>
         {
             try
             {
                 if (fate < 18) throw new IOException("The request was lost.");
-                cluster.OnReceived(id);
-                var result = receiver?.Invoke(attempt.Message, attempt.Context);
+                OnReceived(id);
+                var result = world.Options.Outbox?.Invoke(attempt.Message, attempt.Context);
                 attempt.End(fate < 30 ? throw new IOException("The reply was lost.") : result, null);
             }
             catch (Exception cause)
@@ -151,10 +165,10 @@ internal sealed class SimulatedActions(SimulatedCluster cluster, Func<object, Ou
         });
     }
 
-    sealed class Sender(SimulatedActions world, SimulatedNode node) : IOutboxSender
+    sealed class Sender(SimulatedActions actions, SimulatedNode node) : IOutboxSender
     {
         public bool Handles(Type outbox) => true;
 
-        public void Send(OutboxAttempt attempt) => world.Send(node, attempt);
+        public void Send(OutboxAttempt attempt) => actions.Send(node, attempt);
     }
 }

@@ -8,20 +8,19 @@ internal sealed class SimulatedClient
 {
     static readonly SimulatedRead Plainly = new(ReadConsistency.Linearizable);
 
-    readonly SimulatedCluster _cluster;
+    readonly SimulatedWorld _world;
     readonly ClientHost _host;
     readonly Queue<SimulatedOperation> _waiting = [];
 
-    RaftClient _client;
     bool _isBusy;
     LogIndex _told;
 
-    public SimulatedClient(SimulatedCluster cluster, int number, ClientHost host)
+    public SimulatedClient(SimulatedWorld world, int number, ClientHost host)
     {
-        _cluster = cluster;
+        _world = world;
         _host = host;
         Number = number;
-        _client = MakeClient();
+        Client = MakeClient();
     }
 
     public int Number { get; }
@@ -29,7 +28,7 @@ internal sealed class SimulatedClient
     public SimulatedHost Host => _host.Host;
 
     /// <summary>Each restart makes another.</summary>
-    public RaftClient Client => _client;
+    public RaftClient Client { get; private set; }
 
     /// <summary>The node in whose process its next operations run while that node is up; null for none.</summary>
     public SimulatedNode? Node { get; set; }
@@ -40,20 +39,25 @@ internal sealed class SimulatedClient
     /// <summary>Operations that have not ended.</summary>
     public int Pending => _waiting.Count + (_isBusy ? 1 : 0);
 
+    Invariants.ClientBook Book => _world.History.View.Clients;
+
+    /// <summary>Uses the client in its process, concurrently with its operations.</summary>
+    public void Run(Action<RaftClient> call) => _world.Kernel.RunAs(Host, () => call(Client));
+
     public SimulatedOperation Begin(object input, bool isQuery, TimeSpan timeout, SimulatedRead? read)
     {
         var operation = new SimulatedOperation(Number, input, isQuery, timeout) { Read = read };
         _waiting.Enqueue(operation);
-        if (!_isBusy) _cluster.Kernel.RunAs(Host, () => _ = Work());
+        if (!_isBusy) _world.Kernel.RunAs(Host, () => _ = Work());
         return operation;
     }
 
     /// <summary>The present operation ends as unknown; the waiting ones go to a new client.</summary>
     public void Restart()
     {
-        var old = _client;
-        _client = MakeClient();
-        _cluster.Kernel.RunAs(Host, () => _ = old.DisposeAsync().AsTask());
+        var old = Client;
+        Client = MakeClient();
+        _world.Kernel.RunAs(Host, () => _ = old.DisposeAsync().AsTask());
     }
 
     /// <summary>A recovery may have lost the indexes that the client knows.</summary>
@@ -61,13 +65,13 @@ internal sealed class SimulatedClient
 
     /// <summary>Runs beside the client's operations.</summary>
     public void TransferLeadership(NodeId? to, Action done) =>
-        _cluster.Kernel.RunAs(Host, () => _ = Transfer(to, done));
+        _world.Kernel.RunAs(Host, () => _ = Transfer(to, done));
 
     async Task Transfer(NodeId? to, Action done)
     {
         try
         {
-            await _client.TransferLeadership(to);
+            await Client.TransferLeadership(to);
             done();
         }
         catch (Exception ended) when (ended is RaftException or ObjectDisposedException)
@@ -76,7 +80,7 @@ internal sealed class SimulatedClient
         }
         catch (Exception broken)
         {
-            _cluster.Fail("client", $"client {Number} threw {broken.GetType().Name} when it asked for another leader: "
+            _world.Fail("client", $"client {Number} threw {broken.GetType().Name} when it asked for another leader: "
                 + $"{broken.Message}");
         }
     }
@@ -98,33 +102,33 @@ internal sealed class SimulatedClient
     async Task Perform(SimulatedOperation operation)
     {
         var options = (operation.Read ?? Plainly).ToOptions(_told);
-        var started = _cluster.Recorder.Begin(operation.Client, operation.Input, operation.IsQuery, _cluster.Now) with
-        {
-            Read = operation.Read, MinIndex = options.MinIndex,
-        };
+        var started = new Operation(_world.Operations.Count + 1, Number, operation.Input, operation.IsQuery, _world.Now,
+            null, OperationOutcome.Unknown, null);
+        _world.Operations.Add(started);
+        started = started with { Read = operation.Read, MinIndex = options.MinIndex };
         var command = operation.IsQuery ? null : Encoded(operation.Input);
-        var doubled = _cluster.DoubledOf(command);
-        _cluster.OnBegun(started, command);
+        var doubled = DuplicatesOf(command);
+        Book.Begin(started.Number, command);
         Operation ended;
         try
         {
             var result = await Call(operation, options);
             ended = started with { Outcome = OperationOutcome.Done, Output = result.Value, Index = result.Index };
-            if (!_cluster.MayBeOfAnotherHistory(started)) _told = LogIndex.Max(_told, result.Index);
+            if (!MayBeOfAnotherHistory(started)) _told = LogIndex.Max(_told, result.Index);
         }
         catch (RaftException refused)
         {
             // The older release lacks inputs of the newer one.
             var ofNext = $"the type \"{TypeNames.Of(operation.Input.GetType())}\" is not registered";
-            var isOfNext = _cluster.HasNextRelease && refused.Message.Contains(ofNext, StringComparison.Ordinal);
+            var isOfNext = _world.HasNextRelease && refused.Message.Contains(ofNext, StringComparison.Ordinal);
             if (!isOfNext && refused.Message.Contains(PayloadTypes.HowToRegister("it"), StringComparison.Ordinal))
-                _cluster.FailForType($"Client {Number} and {operation.Input}: {refused.Message}");
+                _world.FailForType($"Client {Number} and {operation.Input}: {refused.Message}");
             // Not sure if only the result could not be sent, or if the network duplicated the message, which a real one
             // never does.
-            var isSure = refused.Outcome == RaftOutcome.NotApplied && _cluster.DoubledOf(command) == doubled;
+            var isSure = refused.Outcome == RaftOutcome.NotApplied && DuplicatesOf(command) == doubled;
             // A recovery may have lost the record of a failure, and kept the command.
             var failedAt = (refused as CommandFailedException)?.Index;
-            isSure &= failedAt is null || !_cluster.MayBeOfAnotherHistory(started);
+            isSure &= failedAt is null || !MayBeOfAnotherHistory(started);
             var outcome = isSure ? OperationOutcome.NotDone : OperationOutcome.Unknown;
             ended = started with
             {
@@ -137,20 +141,44 @@ internal sealed class SimulatedClient
         catch (Exception broken)
         {
             ended = started with { Outcome = OperationOutcome.Unknown, Error = broken.ToString() };
-            _cluster.Fail(
+            _world.Fail(
                 "client", $"client {Number} threw {broken.GetType().Name} for {operation.Input}: {broken.Message}");
         }
 
-        ended = ended with { Returned = _cluster.Now };
-        _cluster.Recorder.End(ended);
+        ended = ended with { Returned = _world.Now };
+        _world.Operations[ended.Number - 1] = ended;
         operation.Result = ended;
-        _cluster.OnEnded(ended);
+        Check(ended);
     }
+
+    void Check(Operation ended)
+    {
+        var history = _world.History;
+        var isOfAnother = MayBeOfAnotherHistory(ended);
+        _world.Counters.Count(ended.Outcome);
+        Book.Add(ended, isOfAnother);
+        if (!isOfAnother || ended.Outcome != OperationOutcome.Done)
+        {
+            foreach (var invariant in history.Invariants) invariant.OnEnded(ended, history.View);
+        }
+        else if (!ended.IsLocal && !_world.Lineage.Explains(ended, history))
+        {
+            history.View.Report("Clients Are Told The Truth", $"operation {ended.Number} of client {Number} "
+                + $"({ended.Input}) got index {ended.Index}, and no history since it was sent has it there");
+        }
+    }
+
+    /// <summary>Whether the operation may have run before a recovery, or on a node that one left behind.</summary>
+    bool MayBeOfAnotherHistory(Operation operation) => Book.IsOfEarlierHistory(operation.Number)
+        || (operation.IsLocal && (_world.LeftBehindUntil >= operation.Invoked
+            || _world.Nodes.Any(node => node.IsLeftBehind && node.Host is not null)));
+
+    int DuplicatesOf(Payload? command) => command is null ? 0 : Book.SentOf(command).Doubled;
 
     Task<RaftResult<object?>> Call(SimulatedOperation operation, ReadOptions options)
     {
-        if (Node is not { LocalCalls: { } local } node || !node.Knows(operation.Input)) return On(_client);
-        _cluster.OnLocalCall();
+        if (Node is not { LocalCalls: { } local } node || !node.Knows(operation.Input)) return On(Client);
+        _world.Counters.LocalOperations++;
         return local.Start(On);
 
         Task<RaftResult<object?>> On(RaftClient client) => operation.IsQuery
@@ -168,7 +196,7 @@ internal sealed class SimulatedClient
             var json = codec.Encode(command, Formats.Newest);
             var sent = EncodedRequest.InFirstFormat(codec, () => command) ?? json;
             foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
-                _cluster.CountAs(form, sent);
+                Book.CountAs(form, sent);
             return sent;
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)

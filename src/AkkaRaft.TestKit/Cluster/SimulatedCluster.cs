@@ -1,41 +1,21 @@
-using System.Runtime.CompilerServices;
-using Akka.Actor;
-using AkkaRaft.Diagnostics;
-using AkkaRaft.Journals;
-using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Cluster;
-using AkkaRaft.TestKit.Invariants;
-using AkkaRaft.TestKit.Kernel;
-using AkkaRaft.TestKit.Network;
-using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.TestKit;
 
 /// <summary>
 /// Real nodes, journals, state machines and clients on one thread. Only time, scheduling, network, disks and randomness
-/// are simulated, from the seed. A broken invariant of Raft ends the run with <see cref="SimulationFailedException"/>.
+/// are simulated, from the seed. A violated invariant ends the run with <see cref="SimulationFailedException"/>.
 /// </summary>
 /// <remarks>Use it from one thread. Its calls return after virtual, not real, time.</remarks>
-public sealed partial class SimulatedCluster : IDisposable
+public sealed class SimulatedCluster : IDisposable
 {
     /// <summary>The virtual time that <see cref="RunUntil"/> waits by default.</summary>
-    public static readonly TimeSpan DefaultPatience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan DefaultPatience = SimulatedWorld.DefaultPatience;
 
-    readonly ClusterOptions _options;
-    readonly RaftSettings _settings;
-    readonly SimulatedNode[] _nodes;
-    readonly SimulatedClient[] _clients;
-    readonly TraceLog _trace = new(4096);
-    readonly List<SimulatedHost> _clientHosts = [];
-    readonly HashSet<EntryId> _injectedFailures = [];
-
-    SimulationFailedException? _failure;
-    bool _isDisposed;
-    bool _isBeyondRepair;
-    JudgedHistory _history;
-    TimeSpan _ranUntil;
-    LogIndex _committed;
-    (Term Term, NodeId Leader) _lastElected;
+    readonly NodeProcesses _processes;
+    readonly FaultInjector _faults;
+    readonly MembershipOperator _membership;
+    readonly RecoveryOperator _recovery;
 
     /// <summary><see cref="Start"/> boots the nodes.</summary>
     /// <param name="seed">Decides all randomness.</param>
@@ -44,119 +24,69 @@ public sealed partial class SimulatedCluster : IDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Check();
-        Seed = seed;
-        _options = options;
-        _previousContext = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(null);   // xunit's would lead awaits out of the simulation
-        AkkaRandomness.Seed(StableHash.Of(seed, "akka"));
-        Random = new SimulationRandom(seed, "cluster");
-        Kernel = new SimulationKernel(seed) { AfterStep = OnStepped, WatchesThreads = options.WatchThreads };
-        _nodes = [.. Enumerable.Range(1, options.Nodes + options.Spares).Select(MakeNode)];
-        _history = JudgedHistory.Of(_nodes.Select(node => node.View));
-        Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
-            { OnOversize = OnOversize, OnDoubled = OnDoubled, Arrivals = _history.View.Arrivals };
-        _history.View.Clients.AsCounted = command => _counted.GetValueOrDefault(command, command);
-        _history.View.Clients.IsOfApplication = command => Application?.Proposes(command.Manifest) == true;
-        foreach (var node in _nodes) node.History = _history;
-        _settings = options.Settings(BaseSettings());
-        foreach (var node in _nodes) node.Disk.Owner = LogMarker.OwnerOf(_settings.ClusterId, GroupId, node.Id);
-        _clients = [.. MakeClients()];
+        World = new SimulatedWorld(seed, options);
+        Actions = new SimulatedActions(World);
+        _processes = new NodeProcesses(World, Actions);
+        _faults = new FaultInjector(World, _processes);
+        _membership = new MembershipOperator(World, _processes);
+        _recovery = new RecoveryOperator(World, _processes, _membership);
+        World.Kernel.AfterStep = _processes.OnStepped;
+        World.BootstrapAccepted = _membership.OnBootstrapAccepted;
+        World.BeforeRun = Actions.KeepReading;
     }
 
-    readonly SynchronizationContext? _previousContext;
-
     /// <summary>Decides all randomness.</summary>
-    public ulong Seed { get; }
+    public ulong Seed => World.Kernel.Seed;
 
     /// <summary>Virtual time since the cluster was made.</summary>
-    public TimeSpan Now => Kernel.Now;
+    public TimeSpan Now => World.Now;
 
     /// <summary>The clients' operations.</summary>
-    public History History => Recorder.History;
+    public History History => new(World.Operations);
 
     /// <summary>What has happened so far.</summary>
     public RunCounters Counters
     {
         get
         {
-            var counters = _counters with
-                { VirtualTime = Now, Messages = Kernel.Delivered, Commits = _committed.Value };
-            counters.Add(Network.Counters);
-            foreach (var node in _nodes) counters.Add(node.Disk.Counters);
+            var counters = World.Counters with
+                { VirtualTime = Now, Messages = World.Kernel.Delivered, Commits = World.Committed.Value };
+            counters.Add(World.Network.Counters);
+            foreach (var node in World.Nodes) counters.Add(node.Disk.Counters);
             return counters;
         }
     }
 
     /// <summary>Equal only for runs with the same steps.</summary>
-    public ulong TraceHash => Kernel.TraceHash;
+    public ulong TraceHash => World.Kernel.TraceHash;
 
     /// <summary>The number of nodes, up or not.</summary>
-    public int Nodes => _nodes.Length;
+    public int Nodes => World.Nodes.Length;
 
     /// <summary>The leader that a majority follows.</summary>
-    public int? Leader
-    {
-        get
-        {
-            foreach (var node in _nodes)
-            {
-                if (node.View.State is not { Role: RaftRole.Leader } leader) continue;
-                if (leader.Quorum.Holds(voter => Follows(voter, node.Id, leader.Term))) return node.Number;
-            }
-
-            return null;
-        }
-    }
-
-    bool Follows(NodeId follower, NodeId leader, Term term)
-    {
-        foreach (var node in _nodes)
-        {
-            if (node.Id == follower)
-                return node.View.State is { } state && state.Term == term && state.Leader == leader;
-        }
-
-        return false;
-    }
+    public int? Leader => World.Leader;
 
     /// <summary>Operations of clients that have not ended.</summary>
-    public int PendingOperations => _clients.Sum(client => client.Pending);
+    public int PendingOperations => World.Clients.Sum(client => client.Pending);
 
-    internal SimulationKernel Kernel { get; }
+    internal SimulatedWorld World { get; }
 
-    internal SimulatedNetwork Network { get; }
+    internal SimulatedActions Actions { get; }
 
-    internal SimulationRandom Random { get; }
+    internal IReadOnlyList<SimulatedNode> AllNodes => World.Nodes;
 
-    internal SimulatedActions Actions => field ??= new SimulatedActions(this, _options.Outbox);
-
-    /// <summary>Some seeds have a Hyperion per host, as in production.</summary>
-    internal bool SharesCode => Seed % 16 != 0;
-
-    internal bool SharedDatabase => _options.SharedDatabase;
-
-    /// <summary>Else journals and snapshots are rows of simulated plug-ins.</summary>
-    internal bool HasDataFolders => _options.OwnLog && !SharedDatabase;
-
-    internal GroupId GroupId => _settings.GroupId;
-
-    internal HistoryRecorder Recorder { get; } = new();
-
-    internal IReadOnlyList<SimulatedNode> AllNodes => _nodes;
-
-    internal IReadOnlyList<SimulatedClient> AllClients => _clients;
+    /// <summary>Null if no check failed.</summary>
+    internal Verdict? FailedVerdict { get; private set; }
 
     /// <summary>Null while the node is down or recovering.</summary>
     /// <param name="node">Its number, from 1.</param>
-    public RaftStatus? StatusOf(int node) => NodeAt(node).View.State is { } state
-        ? StatusReport.Of(state.Role, state, state.Now.Monotonic, _ => null)
-        : null;
+    public RaftStatus? StatusOf(int node) => World.StatusOf(node);
 
     /// <summary>Starts all nodes that are down.</summary>
     public void Start()
     {
-        RequireUsable();
-        foreach (var node in _nodes)
+        World.RequireUsable();
+        foreach (var node in World.Nodes)
         {
             if (node.Host is null) Restart(node.Number);
         }
@@ -189,16 +119,6 @@ public sealed partial class SimulatedCluster : IDisposable
         return IsQuery(input) ? Query(input, client, timeout, read) : Propose(input, client, timeout);
     }
 
-    SimulatedOperation Begin(object input, int client, bool isQuery, TimeSpan? timeout, SimulatedRead? read = null)
-    {
-        if (read is { Node: > 0 and var node }) NodeAt(node);
-        ArgumentNullException.ThrowIfNull(input);
-        var limit = timeout ?? TimeSpan.FromSeconds(5);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, RaftClient.MaxTimeout, nameof(timeout));
-        return ClientAt(client).Begin(input, isQuery, limit, read);
-    }
-
     /// <summary>Retries an input, each time as a new operation, until it succeeds or is permanently rejected.</summary>
     /// <param name="input">The command or query.</param>
     /// <param name="client">Its number, from 1.</param>
@@ -225,26 +145,18 @@ public sealed partial class SimulatedCluster : IDisposable
     public void Check(Func<History, Verdict> check)
     {
         ArgumentNullException.ThrowIfNull(check);
-        ThrowIfFailed();
-        var verdict = _lineage.Of(History, _history).Select(check).FirstOrDefault(found => !found.IsPassed);
+        World.ThrowIfFailed();
+        var verdict = World.Lineage.Of(History, World.History).Select(check).FirstOrDefault(found => !found.IsPassed);
         if (verdict is null) return;
         FailedVerdict = verdict;
-        Fail(verdict.IsUndecided ? "history undecided" : "history", verdict.Failure!);
-        ThrowIfFailed();
+        World.Fail(verdict.IsUndecided ? "history undecided" : "history", verdict.Failure!);
+        World.ThrowIfFailed();
     }
 
     /// <summary>Lets virtual time pass. The next call subtracts what the last step took too long.</summary>
     /// <param name="duration">How long.</param>
     /// <exception cref="SimulationFailedException">The run failed.</exception>
-    public void RunFor(TimeSpan duration)
-    {
-        RequireDuration(duration);
-        Actions.KeepReading();
-        Application?.KeepRunning();
-        _ranUntil += duration;
-        ThrowIfFailed();
-        while (Kernel.Step(_ranUntil)) ThrowIfFailed();
-    }
+    public void RunFor(TimeSpan duration) => World.RunFor(duration);
 
     /// <summary>Lets virtual time pass until a condition holds.</summary>
     /// <param name="condition">Checked after every step.</param>
@@ -253,216 +165,353 @@ public sealed partial class SimulatedCluster : IDisposable
     public void RunUntil(Condition condition, TimeSpan? patience = null)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        Actions.KeepReading();
-        Application?.KeepRunning();
-        // Negative if a longer wait is over.
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(patience ?? DefaultPatience, LongestWait, nameof(patience));
-        var until = Now + (patience ?? DefaultPatience);
-        ThrowIfFailed();
-        while (!condition.Holds(this))
-        {
-            if (!Kernel.Step(until))
-            {
-                _isBeyondRepair = _failure is null && RepairLimits.AreExceeded(_nodes);
-                // Named after the condition: each is another problem.
-                Fail($"{condition.Name} does not come",
-                    $"\"{condition.Name}\" did not hold in time, up to {until.TotalSeconds:0.######} virtual seconds. "
-                    + $"{WhyNotConverged()}{LastError()}");
-            }
-
-            ThrowIfFailed();
-        }
-
-        _ranUntil = Now;
+        World.RunUntil(condition.Name, () => condition.Holds(this), patience);
     }
-
-    static readonly TimeSpan LongestWait = TimeSpan.FromDays(365);
-
-    static void RequireDuration(TimeSpan duration, [CallerArgumentExpression(nameof(duration))] string name = "")
-    {
-        ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero, name);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, LongestWait, name);
-    }
-
-    /// <summary>Of the last failed operation, as a sentence.</summary>
-    internal string LastError() =>
-        History.Operations.LastOrDefault(operation => operation.Error is not null) is { } refused
-        ? $" The last operation that was not carried out, {refused.Input} of client {refused.Client}, got this error: "
-        + $"{refused.Error}"
-        : "";
 
     /// <summary>Why <see cref="Conditions.Converged"/> does not hold.</summary>
     /// <returns>Null if it holds.</returns>
-    public string? WhyNotConverged() => WhyNotConverged(out _);
+    public string? WhyNotConverged() => World.WhyNotConverged();
+
+    /// <summary>Ends the simulation.</summary>
+    public void Dispose() => World.Dispose();
+
+    /// <summary>Changes the network. Messages in flight are affected only by partitions.</summary>
+    public NetworkFaults NetworkFaults
+    {
+        get => World.Network.Faults;
+        set => _faults.SetNetworkFaults(value);
+    }
+
+    /// <summary>Partitions the network. A node in no group is isolated. Clients reach only the first group.</summary>
+    /// <param name="groups">Numbers of nodes, each at most once.</param>
+    public void Partition(params int[][] groups) => _faults.Partition(groups, clientsReachAll: false);
+
+    /// <summary>Like <see cref="Partition"/>, but clients reach all nodes.</summary>
+    /// <param name="groups">Numbers of nodes, each at most once.</param>
+    public void PartitionNodes(params int[][] groups) => _faults.Partition(groups, clientsReachAll: true);
+
+    /// <summary>Cuts one direction of a link.</summary>
+    /// <param name="from">The sender's number.</param>
+    /// <param name="to">The receiver's number.</param>
+    public void CutOneWay(int from, int to) => _faults.CutOneWay(from, to);
+
+    /// <summary>Isolates a node from all nodes and clients.</summary>
+    /// <param name="node">Its number.</param>
+    public void Isolate(int node) => _faults.Isolate(node);
+
+    /// <summary>
+    /// Delays all messages between a node and the others, and keeps their order. Clients still reach the node. Neither
+    /// <see cref="Heal"/> nor a restart ends it, but <see cref="EndFaults"/> does. Of two stalls the later end counts.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="duration">How long.</param>
+    /// <param name="direction">Seen from the node.</param>
+    public void StallLinks(int node, TimeSpan duration, LinkDirection direction = LinkDirection.Both) =>
+        _faults.StallLinks(node, duration, direction);
+
+    /// <summary>Does <see cref="StallLinks"/> to the <see cref="Leader"/>, if there is one.</summary>
+    /// <param name="duration">How long.</param>
+    /// <param name="direction">Seen from the leader.</param>
+    public void StallLeaderLinks(TimeSpan duration, LinkDirection direction = LinkDirection.Both)
+    {
+        if (Leader is { } leader) StallLinks(leader, duration, direction);
+    }
+
+    /// <summary>Heals all partitions and cut links.</summary>
+    public void Heal() => _faults.Heal();
+
+    /// <summary>
+    /// Kills a node, like <c>kill -9</c> or a power failure: unacknowledged writes may be lost, also in part.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void Crash(int node) => _processes.Crash(node);
+
+    /// <summary>Crashes the <see cref="Leader"/>, if there is one.</summary>
+    public void CrashLeader()
+    {
+        if (Leader is { } leader) Crash(leader);
+    }
+
+    /// <summary>Crashes a node in the middle of its work. No effect if it is down.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="messages">The messages that its actors handle before; at least 1.</param>
+    public void CrashAfter(int node, int messages) => _faults.CrashAfter(node, messages);
+
+    /// <summary>Crashes a node during the next snapshot that it gets. It may be down now.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="messages">The messages that its actors handle after the begin; at least 1.</param>
+    public void CrashInInstall(int node, int messages) => _faults.CrashInInstall(node, messages);
+
+    /// <summary>
+    /// Starts a node that is down. No effect if a recovery forbids its return (<see cref="RecoverFrom"/>).
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void Restart(int node) => _processes.Restart(node);
+
+    /// <summary>Pauses a node, as in a long garbage collection; its clock runs on.</summary>
+    /// <param name="node">Its number.</param>
+    public void Pause(int node) => _faults.Pause(node);
+
+    /// <summary>Ends a pause.</summary>
+    /// <param name="node">Its number.</param>
+    public void Resume(int node) => _faults.Resume(node);
+
+    /// <summary>Restarts a client: its operation ends as unknown, and it knows only the contact points.</summary>
+    /// <param name="client">Its number, from 1.</param>
+    public void RestartClient(int client) => _faults.RestartClient(client);
+
+    /// <summary>
+    /// Runs a client's next operations in a node's process, through <see cref="RaftGroup.Client"/>. Its messages to
+    /// that node are not serialized, and a crash of the node ends its operation as unknown. While the node is down, or
+    /// has no handler for the input, the client uses its own process.
+    /// </summary>
+    /// <param name="client">Its number, from 1.</param>
+    /// <param name="node">The node's number; 0 for the client's own process.</param>
+    public void MoveClient(int client, int node) => _faults.MoveClient(client, node);
+
+    /// <summary>Does <see cref="MoveClient"/> to the <see cref="Leader"/>, if there is one.</summary>
+    /// <param name="client">Its number, from 1.</param>
+    public void MoveClientToLeader(int client)
+    {
+        if (Leader is { } leader) MoveClient(client, leader);
+    }
+
+    /// <summary>
+    /// Blocks a node's state machine, as a slow handler does. It resumes with the first command that reaches the node
+    /// after the duration, or one second later. No effect if the node is down.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="duration">How long at least.</param>
+    public void StallStateMachine(int node, TimeSpan duration) => _faults.StallStateMachine(node, duration);
+
+    /// <summary>Does <see cref="StallStateMachine"/> to the <see cref="Leader"/>, if there is one.</summary>
+    /// <param name="duration">How long at least.</param>
+    public void StallLeaderStateMachine(TimeSpan duration)
+    {
+        if (Leader is { } leader) StallStateMachine(leader, duration);
+    }
+
+    /// <summary>
+    /// Blocks a node's state machine until its process ends. After <see cref="EndFaults"/> an operator restarts the
+    /// process, but not while it leads other voters: it must hand over by itself.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void HangStateMachine(int node) => _faults.HangStateMachine(node);
+
+    /// <summary>
+    /// The next command handler on this node throws after it has made its writes, as a logger with a full disk would
+    /// make it. A machine without tables is exempt, and an only voter unless it replays.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void FailNextHandler(int node) => World.NodeAt(node).Failure.IsArmed = true;
+
+    /// <summary>A client requests a leadership transfer (thesis 3.10). Does not wait for it.</summary>
+    /// <param name="to">Null for the most up-to-date node.</param>
+    /// <param name="client">Its number, from 1.</param>
+    public void TransferLeadership(int? to = null, int client = 1) => _faults.TransferLeadership(to, client);
+
+    /// <summary>Changes the speed of a node's clock.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="rate">Its seconds per true second, 0.01 to 100.</param>
+    public void SetClockRate(int node, double rate) => _faults.SetClockRate(node, rate);
+
+    /// <summary>Sets a node's wall clock wrong.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="skew">Positive for ahead; at most a year.</param>
+    public void SetClockSkew(int node, TimeSpan skew) => _faults.SetClockSkew(node, skew);
+
+    /// <summary>Changes a node's disk.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="faults">Its faults from now on.</param>
+    public void SetDiskFaults(int node, DiskFaults faults) => _faults.SetDiskFaults(node, faults);
+
+    /// <summary>Stalls a node's disk: no operation takes effect.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="duration">How long.</param>
+    public void StallDisk(int node, TimeSpan duration) => _faults.StallDisk(node, duration);
+
+    /// <summary>
+    /// Corrupts a node's data permanently; the node should repair itself when it detects this. No effect where it could
+    /// not (docs/repair.md): without a data folder, before format 5, on an only voter, on both copies of the vote, or
+    /// with zeros, a truncation or a deletion that looks like a crash during a write. Those three need a node that is
+    /// down.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="file">Where.</param>
+    /// <param name="how">What happens there.</param>
+    /// <param name="place">Counts the blocks in use from the last one, 0, and wraps around.</param>
+    /// <returns>Whether it had an effect.</returns>
+    public bool Corrupt(int node, NodeFile file, Corruption how = Corruption.FlippedBit, int place = 0) =>
+        _faults.Corrupt(node, file, how, place);
+
+    /// <summary>From now on another group writes to the node's log, and verifies its part at each start.</summary>
+    /// <param name="node">Its number.</param>
+    public void ShareLog(int node) => _faults.ShareLog(node);
+
+    /// <summary>Ends all faults and pauses, starts all nodes, and moves clients back to their own processes.</summary>
+    public void EndFaults() => _faults.EndFaults();
+
+    /// <summary>
+    /// Flips a bit of the newest snapshot on a node's disk. A running node that finds it takes a new one. A starting
+    /// node repairs itself from its peers if it can, and else stops. <see cref="EndFaults"/> does not repair it.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="chunk">Number of the stored chunk, from 1.</param>
+    /// <exception cref="InvalidOperationException">The disk has no such snapshot or chunk.</exception>
+    public void DamageSnapshot(int node, int chunk = 1) => _faults.DamageSnapshot(node, chunk);
+
+    /// <summary>
+    /// The next time that the node's state machine restores a snapshot while it arrives, storing it hangs until the
+    /// leader has begun to resend it, and then fails.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void FailInstall(int node) => _faults.FailInstall(World.NodeAt(node));
+
+    /// <summary>
+    /// Requests a membership change from the leader (Raft 6), once. Does not wait for it. No effect without a leader.
+    /// </summary>
+    /// <param name="voters">Numbers of all voters.</param>
+    /// <param name="learners">Numbers of permanent learners.</param>
+    /// <param name="promote">Numbers of learners that vote once they have caught up.</param>
+    /// <param name="joint">Whether even one new voter needs a joint configuration.</param>
+    public void ChangeMembers(IReadOnlyList<int> voters, IReadOnlyList<int>? learners = null,
+        IReadOnlyList<int>? promote = null, bool joint = false) =>
+        _membership.ChangeMembers(voters, learners, promote, joint);
+
+    /// <summary>Adds a node by <see cref="ChangeMembers"/>, unless it is a member.</summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="learner">Whether it stays a learner; else it votes once it has caught up.</param>
+    public void AddMember(int node, bool learner = false) => _membership.AddMember(node, learner);
+
+    /// <summary>Removes a member by <see cref="ChangeMembers"/>.</summary>
+    /// <param name="node">Its number.</param>
+    public void RemoveMember(int node) => _membership.RemoveMember(node);
+
+    /// <summary>Makes a learner a voter, or a voter a learner, by <see cref="ChangeMembers"/>.</summary>
+    /// <param name="node">Its number.</param>
+    public void SwitchRole(int node) => _membership.SwitchRole(node);
+
+    /// <summary>Replaces a voter by a learner in one <see cref="ChangeMembers"/>.</summary>
+    /// <param name="old">The voter's number.</param>
+    /// <param name="by">The learner's number.</param>
+    public void ReplaceMember(int old, int by) => _membership.ReplaceMember(old, by);
+
+    /// <summary>
+    /// Crashes a node and empties its disk. The others refuse it until it is removed and added again
+    /// (<see cref="StartEmpty"/>). No effect unless a majority without it has all committed entries: no cluster
+    /// survives more. With <see cref="ClusterOptions.AutoJoin"/> it is replaced by itself, and any node may lose its
+    /// disk but the last initial member that still has its first one (<see cref="RunUntilJoined"/>).
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    public void WipeDisk(int node) => _membership.WipeDisk(node);
+
+    /// <summary>
+    /// Does <see cref="WipeDisk"/> and <see cref="Restart"/> while a cluster with auto-join forms. Each call is for
+    /// another acceptance of a bootstrap that some node stores. <see cref="EndFaults"/> cancels it.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="after">The time from that acceptance.</param>
+    public void WipeDiskInBootstrap(int node, TimeSpan after) => _membership.WipeDiskInBootstrap(node, after);
+
+    /// <summary>Starts a node with a wiped disk, to be added. No effect until its removal is committed.</summary>
+    /// <param name="node">Its number.</param>
+    public void StartEmpty(int node) => _membership.StartEmpty(node);
+
+    /// <summary>Removes each node with a wiped disk, and starts it empty.</summary>
+    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    public void MendWipedDisks(TimeSpan? patience = null) => _membership.MendWipedDisks(patience);
+
+    /// <summary>
+    /// With <see cref="ClusterOptions.AutoJoin"/>: lets virtual time pass until every node votes, unless it was
+    /// removed.
+    /// </summary>
+    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <returns>False if a majority of the voters has lost its disks: then all wait, and say to run recover.</returns>
+    /// <exception cref="SimulationFailedException">Neither happened in time, or the run failed.</exception>
+    public bool RunUntilJoined(TimeSpan? patience = null) => _membership.RunUntilJoined(patience);
+
+    /// <summary>
+    /// Loses a majority permanently: all nodes crash, and the survivor becomes the only voter with its own data
+    /// (<see cref="RaftOfflineNode.Recover"/>). The others are left behind: one at a time may <see cref="Restart"/>
+    /// with old data, if it cannot serve clients alone. <see cref="StartAnew"/> and a membership change bring them
+    /// back. No effect if the survivor was left behind, wiped or corrupted, has no data, or is no member.
+    /// </summary>
+    /// <param name="survivor">Its number.</param>
+    /// <param name="others">Numbers of nodes that stay members, if the survivor knows them, and only need
+    /// <see cref="StartAnew"/>.</param>
+    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    public void RecoverFrom(int survivor, params int[] others) => _recovery.RecoverFrom(survivor, others);
+
+    /// <summary>Empties a node that a recovery left behind, and starts it for <see cref="AddMember"/>.</summary>
+    /// <param name="node">Its number.</param>
+    public void StartAnew(int node) => _recovery.StartAnew(node);
+
+    /// <summary>Starts all nodes that recoveries left behind anew, and adds them.</summary>
+    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    public void MendRecoveries(TimeSpan? patience = null) => _recovery.MendRecoveries(patience);
+
+    /// <summary>
+    /// Restarts a node with the application's next release (<see cref="ClusterOptions.NextStateMachine"/>), unless it
+    /// has it.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <exception cref="InvalidOperationException">There is no next release.</exception>
+    public void Upgrade(int node)
+    {
+        if (_processes.ChangeRelease(node, isNext: true)) World.Counters.Upgrades++;
+    }
+
+    /// <summary>
+    /// Restarts a node with the older release, unless it has it. If the group uses more than that has, the node stops,
+    /// which is no failure: <see cref="Upgrade"/> it, or set <see cref="ClusterOptions.RestartStoppedNodes"/>.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <exception cref="InvalidOperationException">There is no next release.</exception>
+    public void RollBack(int node)
+    {
+        if (_processes.ChangeRelease(node, isNext: false)) World.Counters.Rollbacks++;
+    }
+
+    /// <summary>Gives all nodes the next release at once.</summary>
+    /// <exception cref="InvalidOperationException">There is no next release.</exception>
+    public void UpgradeAll()
+    {
+        foreach (var node in World.Nodes) Upgrade(node.Number);
+    }
+
+    /// <inheritdoc cref="RecoveryOperator.Recover" />
+    internal RaftOfflineReport Recover(int node, params int[] survivors) => _recovery.Recover(node, survivors);
 
     /// <summary>Fails the run if state machines differ at one index: waiting cannot help.</summary>
     internal bool HasConverged()
     {
-        var why = WhyNotConverged(out var isForGood);
-        if (isForGood) Fail("state machines differ", why!);
+        var why = World.WhyNotConverged(out var isPermanent);
+        if (isPermanent) World.Fail("state machines differ", why!);
         return why is null;
     }
-
-    string? WhyNotConverged(out bool isForGood)
-    {
-        isForGood = false;
-        if (Leader is not { } leading) return "No node leads with a majority behind it.";
-        var leader = NodeAt(leading);
-        var log = leader.View.State!.Log;
-        if (WhyMembershipIsUnsettled(leader.View.State) is { } unsettled) return unsettled;
-        var members = _nodes.Where(node => leader.View.State.Configuration.Find(node.Id) is not null).ToList();
-        foreach (var node in members)
-        {
-            if (node.View.State is not { } state) return $"Node {node.Number} is down or recovering.";
-            if (state.Repair is not null || state.ReplaceSnapshotAt is not null)
-                return $"Node {node.Number} has not completed its repair.";
-            if (state.Log.Last != log.Last)
-                return $"Node {node.Number} has a log up to {state.Log.Last}, leader {leading} up to {log.Last}.";
-            if (state.CommitIndex != log.Last.Index || state.Applied != log.Last.Index)
-                return $"Node {node.Number} has committed {state.CommitIndex} and applied {state.Applied} of "
-                    + $"{log.Last.Index}.";
-        }
-
-        // Only now: this runs after each step, and a fingerprint is expensive.
-        var leaders = Fingerprints.Of(leader, _options);
-        foreach (var node in members.Where(node => node != leader))
-        {
-            var own = Fingerprints.Of(node, _options);
-            var differs = own?.DiffersFrom(leaders) == true;
-            var resultsDiffer = node.AppliedHash != leader.AppliedHash && _injectedFailures.Count == 0;
-            isForGood = node.AppliedUpTo == leader.AppliedUpTo && (resultsDiffer || differs);
-            if (node.AppliedUpTo != leader.AppliedUpTo || resultsDiffer)
-                return $"The results of node {node.Number} are not those of node {leading}: its state machine is not "
-                    + "deterministic.";
-            if (differs)
-                return $"The state of node {node.Number} is {own}, that of node {leading} is "
-                    + $"{leaders}: its state machine is not deterministic.";
-            if (!SessionsOf(node).SequenceEqual(SessionsOf(leader)))
-            {
-                isForGood = node.AppliedUpTo == leader.AppliedUpTo;
-                return $"The table of client sessions of node {node.Number} is not that of node {leading}.";
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Ends the simulation.</summary>
-    public void Dispose()
-    {
-        if (_isDisposed) return;
-        _isDisposed = true;
-        foreach (var node in _nodes) node.Host?.Crash();
-        foreach (var host in _clientHosts) host.Crash();
-        SynchronizationContext.SetSynchronizationContext(_previousContext);
-    }
-
-    /// <summary>
-    /// Forgets the failure if the run only waited in vain because corruption has left no majority with its data. Such
-    /// a group must wait, and lose nothing.
-    /// </summary>
-    internal bool TryAcceptWaiting()
-    {
-        if (!_isBeyondRepair) return false;
-        (_failure, _isBeyondRepair) = (null, false);
-        _counters.BeyondRepair++;
-        return true;
-    }
-
-    internal SimulationFailedException? Failure => _failure;
-
-    /// <summary>Null if no check failed.</summary>
-    internal Verdict? FailedVerdict { get; private set; }
-
-    /// <summary>Limits the waiting operations of a client.</summary>
-    internal bool CanTake(int client) => ClientAt(client).Pending < 3 && _nodes.Any(node => node.Machine is not null);
 
     internal bool IsQuery(object input)
     {
         // A next release may have more queries.
-        foreach (var node in _nodes)
+        foreach (var node in World.Nodes)
         {
             if (node.Machine?.Definition.Queries.Types.Contains(input.GetType()) == true) return true;
         }
 
-        return _nodes.Any(node => node.Machine is not null) ? false
+        return World.Nodes.Any(node => node.Machine is not null) ? false
             : throw new InvalidOperationException("No node has started yet: whether this is a command or a query is "
             + "not known. Call Start() and wait for a leader, or use Propose or Query.");
     }
 
-    IEnumerable<object> SessionsOf(SimulatedNode node) =>
-        node.Machine is not { } machine ? []
-        : Fingerprints.OfSections(machine, withResults: !node.MayFixHandlers && _injectedFailures.Count == 0);
-
-    SimulatedNode NodeAt(int number) => number >= 1 && number <= _nodes.Length
-        ? _nodes[number - 1]
-        : throw new ArgumentOutOfRangeException(nameof(number), number,
-            $"The cluster's nodes are numbered from 1 to {_nodes.Length}.");
-
-    SimulatedClient ClientAt(int number)
+    SimulatedOperation Begin(object input, int client, bool isQuery, TimeSpan? timeout, SimulatedRead? read = null)
     {
-        RequireUsable();
-        return number >= 1 && number <= _clients.Length
-            ? _clients[number - 1]
-            : throw new ArgumentOutOfRangeException(nameof(number), number,
-                $"The cluster's clients are numbered from 1 to {_clients.Length}.");
-    }
-
-    SimulatedNode MakeNode(int number)
-    {
-        // Machines have different uptimes.
-        var clock = new HostClock(() => Kernel.Now,
-            TimeSpan.FromHours(number) + Random.Between(TimeSpan.Zero, TimeSpan.FromMinutes(50)));
-        var disk = new SimulatedDisk(new DiskClock(Kernel, StableHash.Of($"disk {number}")),
-            Random.For($"disk of node {number}"));
-        var node = new SimulatedNode(this, number, clock, disk) { Joins = number > _options.Nodes };
-        disk.EventStored = (_, number, stored) => OnStored(node, number, (JournalEvent)stored);
-        disk.EventsDeleted = (id, upTo) => OnDeleted(node, id, upTo);
-        disk.SnapshotStored = (id, number, stored) => OnSnapshotStored(node, id, number, stored);
-        disk.SnapshotDeleted = (id, number) => OnSnapshotDeleted(node, id, number);
-        disk.FileChanged = (folder, name) => OnFileChanged(node, folder, name);
-        return node;
-    }
-
-    RaftSettings BaseSettings() => RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))
-        .WithClusterId(new ClusterId("simulation"))
-        .WithMembers(_nodes.Take(_options.Nodes).Select(node => node.Member))
-        .WithAutoJoin(_options.AutoJoin)
-        .WithJournalPluginId(HasDataFolders ? SimulatedStorage.LogPluginId : SimulatedStorage.JournalPluginId)
-        .WithSnapshotPluginId(HasDataFolders ? "" : SimulatedStorage.SnapshotPluginId);
-
-    IEnumerable<SimulatedClient> MakeClients()
-    {
-        ClientHost[] hosts = [.. Enumerable.Range(1, Math.Min(2, _options.Clients))
-            .Select(number => new ClientHost(Kernel, MakeClientHost(number),
-                _settings.WithMembers(_nodes.Select(node => node.Member))))];
-        _clientHosts.AddRange(hosts.Select(host => host.Host));
-        return Enumerable.Range(1, _options.Clients)
-            .Select(number => new SimulatedClient(this, number, hosts[(number - 1) % hosts.Length]));
-    }
-
-    SimulatedHost MakeClientHost(int number)
-    {
-        var clock = new HostClock(() => Kernel.Now, TimeSpan.FromHours(100 + number));
-        var host = new SimulatedHost(Kernel, new Address("akka.tcp", HostConfig.SystemName, $"c{number}", 2551), clock,
-            Network)
-        {
-            Trace = line => OnTrace(line, null),
-            SharesCode = SharesCode,
-        };
-        Network.Attach(host);
-        var entropy = Random.For($"entropy of client host {number}");
-        var system = host.Boot(HostConfig.SystemName, HostConfig.Bootstrap,
-            RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(entropy.Bits));
-        PayloadTypes.Get(system).Register([.. KnownTypes,
-            .. _settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
-        return host;
-    }
-
-    sealed class DiskClock(SimulationKernel kernel, ulong key) : IDiskClock
-    {
-        public TimeSpan Now => kernel.Now;
-
-        public void After(TimeSpan delay, Action what) => kernel.After(delay, key, null, what);
+        if (read is { Node: > 0 and var node }) World.NodeAt(node);
+        ArgumentNullException.ThrowIfNull(input);
+        var limit = timeout ?? TimeSpan.FromSeconds(5);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(timeout));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, RaftClient.MaxTimeout, nameof(timeout));
+        return World.ClientAt(client).Begin(input, isQuery, limit, read);
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Internal;
 using AkkaRaft.Diagnostics;
+using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using AkkaRaft.TestKit.Invariants;
@@ -12,19 +13,19 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>The clock and disk of its machine stay; its process comes and goes.</summary>
 internal sealed class SimulatedNode : INodeObserver
 {
-    readonly SimulatedCluster _cluster;
+    readonly SimulatedWorld _world;
     readonly SimulationRandom _entropy;
 
     IPayloadCodec? _codec;
     ProtocolTrace? _trace;
-    bool _rests;
+    bool _isQuiescent;
 
     // While the invariants check an entry: the timers, outbox and feeds right after it.
     AkkaRaft.StateMachine.ActionView? _checkedView;
 
-    public SimulatedNode(SimulatedCluster cluster, int number, HostClock clock, SimulatedDisk disk)
+    public SimulatedNode(SimulatedWorld world, int number, HostClock clock, SimulatedDisk disk)
     {
-        _cluster = cluster;
+        _world = world;
         Number = number;
         Id = new NodeId($"{number}");
         Address = new Address("akka.tcp", HostConfig.SystemName, $"n{number}", 2551);
@@ -35,10 +36,12 @@ internal sealed class SimulatedNode : INodeObserver
             Id = Id, Monotonic = () => clock.Monotonic,
             LatestWall = () => clock.LatestUtc, Actions = () => _checkedView ?? Machine?.Replicated.View,
         };
-        _entropy = cluster.Random.For($"entropy of node {number}");
+        _entropy = world.Random.For($"entropy of node {number}");
     }
 
     public int Number { get; }
+
+    public string Name => Address.Host!;
 
     public NodeId Id { get; }
 
@@ -92,7 +95,7 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>
     /// Whether a command at which one release throws may be refused by the other, with the same state.
     /// </summary>
-    public bool MayFixHandlers => _cluster.HasNextRelease && Machine!.Replica.HasTables;
+    public bool MayFixHandlers => _world.HasNextRelease && Machine!.Replica.HasTables;
 
     public InjectedFailure Failure { get; } = new();
 
@@ -106,13 +109,13 @@ internal sealed class SimulatedNode : INodeObserver
     public bool IsDamaged { get; set; }
 
     public NodeCorruption Corruption => field ??=
-        new NodeCorruption(this, _cluster.GroupId, _cluster.Random.For($"corruption of node {Number}"));
+        new NodeCorruption(this, _world.GroupId, _world.Random.For($"corruption of node {Number}"));
 
     /// <summary>Null unless another group shares its log.</summary>
     public NeighborGroup? Neighbor { get; set; }
 
-    /// <summary>The next snapshot that its state machine restores on arrival will not be stored.</summary>
-    public bool FailsInstall { get; set; }
+    /// <summary>If set, runs at the last chunk of a snapshot that the machine restores as it arrives.</summary>
+    public Action? FailInstall { get; set; }
 
     /// <summary>It has refused to start, as its only voter with corrupt data.</summary>
     public bool IsBeyondRepair { get; set; }
@@ -126,33 +129,25 @@ internal sealed class SimulatedNode : INodeObserver
     /// With tables on disk, a restart now and then tries the switch to memory, and the next one back.
     /// </summary>
     public bool SwitchesToMemory() => View.Incarnation > 0
-        && _cluster.Random.For($"table store of node {Number} in life {View.Incarnation}").Chance(0.15);
+        && _world.Random.For($"table store of node {Number} in life {View.Incarnation}").Chance(0.15);
 
     /// <summary>Call it before the node starts.</summary>
     public void TraceTo(ITraceSink sink) => _trace = new ProtocolTrace(sink);
 
     public RaftMember Member => new(Id, $"{Address.Host}:{Address.Port}");
 
-    public void Boot(RaftSettings settings, Func<RaftStateMachine> machine)
+    public void Boot(RaftSettings settings, Func<RaftStateMachine> machine, IOutboxSender outbox)
     {
         View.Incarnation++;
-        Host = new SimulatedHost(_cluster.Kernel, Address, Clock, _cluster.Network) 
-        {
-            Trace = OnTrace,
-            SharesCode = _cluster.SharesCode,
-        };
-        _cluster.Network.Attach(Host);
-        var system = Host.Boot(HostConfig.SystemName, HostConfig.Bootstrap,
-            RaftSetup.Create().WithTimeProvider(Host.Time).WithEntropy(_entropy.Bits)
-                .WithObserver(NodeObservers.Of(_trace, this)!).WithOwnJournals(!_cluster.SharedDatabase)
-                .WithDataFolder(DataFolder)
-                .WithHighestFormat(_cluster.UpgradesLibrary && !RunsNext ? Formats.Upgrades : Formats.Newest),
-                new SimulatedDiskSetup(Disk));
-        PayloadTypes.Get(system).Register([.. _cluster.KnownTypes]);
+        var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
+        Host = _world.NewHost(Address, Clock, OnTrace);
+        var system = Host.Boot(SetupOf(Host).WithObserver(NodeObservers.Of(_trace, this)!)
+            .WithHighestFormat(hasOldLibrary ? Formats.Upgrades : Formats.Newest), new SimulatedDiskSetup(Disk));
+        PayloadTypes.Get(system).Register([.. _world.Options.PayloadTypes]);
         _codec = PayloadCodec.Get(system);
-        _cluster.Kernel.RunAs(Host,
+        _world.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).StartWith(
-                Props.CreateBy(new MachineProducer(this, machine)), settings, _cluster.Actions.SenderOf(this)));
+                Props.CreateBy(new MachineProducer(this, machine)), settings, outbox));
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();
     }
@@ -160,10 +155,13 @@ internal sealed class SimulatedNode : INodeObserver
     public void StartNeighbor()
     {
         if (Host is { } host && DataFolder is not null)
-            _cluster.Kernel.RunAs(host, () => Neighbor?.StartIn(host.System!));
+            _world.Kernel.RunAs(host, () => Neighbor?.StartIn(host.System!));
     }
 
-    SimulatedDataFolder? DataFolder => _cluster.HasDataFolders ? Disk.Data : null;
+    RaftSetup SetupOf(SimulatedHost host) => RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits)
+        .WithOwnJournals(!_world.Options.SharedDatabase).WithDataFolder(DataFolder);
+
+    SimulatedDataFolder? DataFolder => _world.HasDataFolders ? Disk.Data : null;
 
     /// <summary>Whether the release of the application that runs here could send this command or query.</summary>
     public bool Knows(object input) => View.State is not null
@@ -173,26 +171,22 @@ internal sealed class SimulatedNode : INodeObserver
     void OnTrace(TraceLine line)
     {
         if (line.Message is ProposeBatch) Host!.MachineStall.OnCommands();
-        _cluster.OnTrace(line, View.State);
+        _world.OnTrace(line, View.State);
     }
 
     /// <summary>Runs an offline tool on the disk of a node that is down.</summary>
     public SimulatedHost BootOffline(Action<ActorSystem> work)
     {
-        var host = new SimulatedHost(_cluster.Kernel, Address, Clock, _cluster.Network)
-            { Trace = line => _cluster.OnTrace(line, null), SharesCode = _cluster.SharesCode };
-        _cluster.Network.Attach(host);
-        var system = host.Boot(HostConfig.SystemName, HostConfig.Bootstrap,
-            RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits)
-                .WithOwnJournals(!_cluster.SharedDatabase).WithDataFolder(DataFolder), new SimulatedDiskSetup(Disk));
-        _cluster.Kernel.RunAs(host, () => work(system));
+        var host = _world.NewHost(Address, Clock);
+        var system = host.Boot(SetupOf(host), new SimulatedDiskSetup(Disk));
+        _world.Kernel.RunAs(host, () => work(system));
         return host;
     }
 
     public void EndOffline(SimulatedHost host)
     {
         host.Crash();
-        _cluster.Network.Detach(host);
+        _world.Network.Detach(host);
         Disk.Crash();
     }
 
@@ -215,7 +209,7 @@ internal sealed class SimulatedNode : INodeObserver
     public void Crash()
     {
         Host!.Crash();
-        _cluster.Network.Detach(Host);
+        _world.Network.Detach(Host);
         Disk.Crash();
         View.State = null;
         MessagesToCrash = null;
@@ -229,26 +223,57 @@ internal sealed class SimulatedNode : INodeObserver
     public void Joined(RaftCore core)
     {
         View.State = core.State;
-        _cluster.TellClientsOfTypes(Machine!);
-        _cluster.OnJoined(this);
+        // Clients have no other way to learn the result types.
+        foreach (var host in _world.ClientHosts)
+            PayloadTypes.Get(host.System!).Codec.Admit(Machine!.Definition.ResultTypes);
+        if (View.Disk.Snapshots is { IsDirectoryLost: true } lost)
+            lost.Replace(new SnapshotDirectory(0, []), _ => null);
+        if (core.State.Snapshot is not null) _world.Counters.SnapshotStarts++;
+        foreach (var invariant in History.Invariants) invariant.OnJoined(View, History.View);
     }
 
     public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects)
     {
-        _cluster.OnInput(input);
+        if (input is SnapshotStored) _world.Counters.SnapshotsTaken++;
         if (input is Applied applied) Failure.OnApplied(applied.Index);
-        if (core.State.Quiescence.IsQuiescent && !_rests) _cluster.OnQuiesced();
-        _rests = core.State.Quiescence.IsQuiescent;
-        foreach (var effect in effects)
+        if (core.State.Quiescence.IsQuiescent && !_isQuiescent) _world.Counters.Rests++;
+        _isQuiescent = core.State.Quiescence.IsQuiescent;
+        foreach (var effect in effects) OnEffect(core.State, effect);
+    }
+
+    void OnEffect(NodeState state, Effect effect)
+    {
+        _world.Counters.Count(effect);
+        if (effect is TellRole { To: RaftRole.Leader, From: not RaftRole.Leader } elected)
+            _world.OnElected(elected.Term, Id);
+        if (_world.HasNextRelease && effect is AppendToLog append) _world.Releases.OnAppended(this, append.Entries);
+        foreach (var invariant in History.Invariants) invariant.OnEffect(View, effect, History.View);
+        switch (effect)
         {
-            _cluster.OnEffect(this, effect);
-            if (effect is RenewMachine) MachineActor = null;
-            if (FailsInstall && effect is StoreSnapshotChunk
-                && core.State.Incoming is { FeedsMachine: true } incoming && incoming.Next == incoming.Snapshot.Length)
-                _cluster.OnInstallToFail(this);
-            if (effect is not BeginReceiving || MessagesToCrashInInstall is not { } messages) continue;
-            (MessagesToCrash, MessagesToCrashInInstall) = (messages, null);
+            case TakeSnapshot take when _world.SnapshotIndexes.Add(take.At.Last.Index):
+                // Nodes that reach this index later are compared then. A machine that is restoring has no state.
+                foreach (var node in _world.Nodes.Where(node => node.View.State is { IsMachineTaken: false }))
+                    node.CheckState();
+                break;
+            case RenewMachine:
+                MachineActor = null;
+                break;
+            case StoreSnapshotChunk when state.Incoming is { FeedsMachine: true } incoming
+                && incoming.Next == incoming.Snapshot.Length:
+                FailInstall?.Invoke();
+                break;
+            case BeginReceiving when MessagesToCrashInInstall is { } messages:
+                (MessagesToCrash, MessagesToCrashInInstall) = (messages, null);
+                break;
         }
+    }
+
+    /// <summary>Compares the machine's state with the other nodes' if it is at the index of any snapshot.</summary>
+    void CheckState()
+    {
+        if (Host is null || Failure.Pending is not null || !_world.SnapshotIndexes.Contains(AppliedUpTo)
+            || Fingerprints.Of(this, _world.Options) is not { } state) return;
+        foreach (var invariant in History.Invariants) invariant.OnState(View, AppliedUpTo, state, History.View);
     }
 
     public void Stored(AppendToLog stored)
@@ -266,7 +291,7 @@ internal sealed class SimulatedNode : INodeObserver
             bytes = result switch
             {
                 null => default,
-                CommandFailure when MayFixHandlers || _cluster.HasInjectedFailureAt(entry.Id) =>
+                CommandFailure when MayFixHandlers || _world.InjectedFailures.Contains(entry.Id) =>
                     StateMachineSafety.AnyResult,
                 CommandFailure => "the command failed"u8.ToArray(),
                 _ => _codec!.Encode(result, Formats.Newest).Bytes,
@@ -274,7 +299,7 @@ internal sealed class SimulatedNode : INodeObserver
         }
         catch (PayloadUnwritableException unknown)
         {
-            _cluster.FailForType($"{Machine!.GetType()} answered a command, entry {entry.Id}, with what no client can "
+            _world.FailForType($"{Machine!.GetType()} answered a command, entry {entry.Id}, with what no client can "
                 + $"be sent: {unknown.Message}");
             return;
         }
@@ -287,10 +312,10 @@ internal sealed class SimulatedNode : INodeObserver
         Failure.Check(() =>
         {
             _checkedView = view;
-            _cluster.OnApplied(this, entry, bytes);
+            foreach (var invariant in History.Invariants) invariant.OnApplied(View, entry, bytes, History.View);
             _checkedView = null;
         });
-        _cluster.Look(this);
+        CheckState();
     }
 
     // From here its results must equal those of nodes that applied all entries.
@@ -300,17 +325,27 @@ internal sealed class SimulatedNode : INodeObserver
         Failure.Discard();
         AppliedUpTo = last.Index;
         AppliedHash = History.Chains.At(last.Index);
-        _cluster.OnRestored(this, last);
+        foreach (var invariant in History.Invariants) invariant.OnRestored(View, last, History.View);
+        _world.SnapshotIndexes.Add(last.Index);
+        CheckState();
     }
 
-    public void HandlerRuns(CommandEntry entry) => Failure.Check(() => _cluster.OnHandlerRuns(this, entry));
+    public void HandlerRuns(CommandEntry entry) => Failure.Check(() =>
+    {
+        foreach (var invariant in History.Invariants) invariant.OnHandlerRuns(View, entry, History.View);
+    });
 
     public void HandlerReturns(CommandEntry entry)
     {
+        if (Failure is not { IsArmed: true, Pending: null } || IsFromReplacedMachine || !Machine!.Replica.HasTables)
+            return;
         // In its own term an only voter decides alone, so the failure would be the group's and not one replica's.
-        if (Failure is { IsArmed: true, Pending: null } && !IsFromReplacedMachine && Machine!.Replica.HasTables
-            && View.State is { } state && (!state.IsOnlyVoter || entry.Term < state.Term)
-            && _cluster.TryInjectFailure(this, entry.Id)) throw Failure.At(entry.Index);
+        if (View.State is not { } state || (state.IsOnlyVoter && entry.Term >= state.Term)) return;
+        // Each entry fails at most once, on one replica.
+        if (!_world.InjectedFailures.Add(entry.Id)) return;
+        _world.Note(Name, $"the handler of entry {entry.Id} throws");
+        _world.Counters.InjectedHandlerFailures++;
+        throw Failure.At(entry.Index);
     }
 
     static IActorRef RunningActor => InternalCurrentActorCellKeeper.Current!.Self;

@@ -13,7 +13,9 @@ internal sealed class TraceLog(int capacity)
 
     public void Add(TraceLine line, NodeState? state)
     {
-        if (!IsNoise(line)) Keep(line, state);
+        if (IsNoise(line)) return;
+        _lines[_count++ % capacity] = new Entry(line, state?.Role, state?.Term ?? Term.Zero,
+            state?.CommitIndex ?? LogIndex.Zero);
     }
 
     /// <summary>Akka's housekeeping.</summary>
@@ -21,12 +23,6 @@ internal sealed class TraceLog(int capacity)
         line.Actor.StartsWith("/system/EventStreamUnsubscriber", StringComparison.Ordinal)
         || line.Actor.StartsWith("/system/recoveryPermitter", StringComparison.Ordinal)
         || line.Actor.StartsWith("/system/akka.persistence.no-snapshot", StringComparison.Ordinal);
-
-    void Keep(TraceLine line, NodeState? state) =>
-        _lines[_count++ % capacity] = new Entry(line, state?.Role, state?.Term ?? Term.Zero,
-            state?.CommitIndex ?? LogIndex.Zero);
-
-    public void Note(TimeSpan at, string host, string text) => Add(new TraceLine(at, host, "", text, null), null);
 
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<string> Last(int lines)

@@ -8,11 +8,14 @@ internal sealed class ClientBook
     readonly List<Operation> _ended = [];
     readonly Dictionary<int, BegunOperation> _begun = [];
     readonly Dictionary<Payload, SentCommands> _commands = [];
+    readonly Dictionary<Payload, Payload> _counted = [];
     LogIndex _highest;
     int _history;
 
     /// <summary>The form in which a command is counted: nodes log it in the group's format.</summary>
-    public Func<Payload, Payload> AsCounted { get; set; } = command => command;
+    public Payload AsCounted(Payload command) => _counted.GetValueOrDefault(command, command);
+
+    public void CountAs(Payload form, Payload command) => _counted.TryAdd(form, command);
 
     /// <summary>Commands that no operation has sent, and that are not counted.</summary>
     public Func<Payload, bool> IsOfApplication { get; set; } = _ => false;

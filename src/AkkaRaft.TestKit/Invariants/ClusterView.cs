@@ -58,11 +58,13 @@ internal sealed class ClusterView
         set => _run.SlowestClockRate = value;
     }
 
-    public TimeSpan Now
+    public Func<TimeSpan> Clock
     {
-        get => _run.Now;
-        set => _run.Now = value;
+        get => _run.Clock;
+        set => _run.Clock = value;
     }
+
+    public TimeSpan Now => Clock();
 
     /// <summary>Ends the run after the step.</summary>
     public Violation? Violation => _run.Violation;
@@ -83,7 +85,7 @@ internal sealed class ClusterView
 
         public double SlowestClockRate { get; set; } = 1;
 
-        public TimeSpan Now { get; set; }
+        public Func<TimeSpan> Clock { get; set; } = () => TimeSpan.Zero;
 
         public Violation? Violation { get; set; }
 

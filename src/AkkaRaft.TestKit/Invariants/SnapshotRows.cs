@@ -26,15 +26,7 @@ internal sealed class SnapshotRows
     /// <summary>The snapshot that covers the most entries.</summary>
     public StoredSnapshot? Newest { get; private set; }
 
-    public bool Has(EntryId last)
-    {
-        foreach (var slot in Slots)
-        {
-            if (slot.Snapshot.Last == last) return true;
-        }
-
-        return false;
-    }
+    public bool Has(EntryId last) => Slots.Any(slot => slot.Snapshot.Last == last);
 
     public void Store(long number, SnapshotDirectory directory)
     {
@@ -101,10 +93,6 @@ internal sealed class SnapshotRows
         if (slot is not null) return;
         DirectoryVersion++;
         Slots = _directories.Count > 0 ? _directories.Values.Last().Slots : [];
-        Newest = null;
-        foreach (var there in Slots)
-        {
-            if (Newest is null || there.Snapshot.Last.Index > Newest.Last.Index) Newest = there.Snapshot;
-        }
+        Newest = Slots.MaxBy(each => each.Snapshot.Last.Index)?.Snapshot;
     }
 }

@@ -68,16 +68,16 @@ internal sealed class SimulatedHost
 
     public Action<TraceLine>? Trace { get; set; }
 
-    public ActorSystem Boot(string name, BootstrapSetup bootstrap, params Setup[] setups)
+    public ActorSystem Boot(params Setup[] setups)
     {
         Kernel.RunAs(this, () =>
         {
             _booting = this;
             try
             {
-                var own = bootstrap.And(new SimulationSetup(this));
+                var own = Cluster.HostConfig.Bootstrap.And(new SimulationSetup(this));
                 var setup = setups.Aggregate(SharesCode ? own.And(Shared) : own, (all, next) => all.And(next));
-                System = ActorSystem.Create(name, setup);
+                System = ActorSystem.Create(Address.System, setup);
             }
             finally
             {

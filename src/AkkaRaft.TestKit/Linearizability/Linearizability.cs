@@ -29,9 +29,9 @@ public static class Linearizability
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(configurationLimit);
 
         Verdict? undecided = null;
-        foreach (var (key, operations) in Parts(history, model))
+        foreach (var operations in Parts(history, model))
         {
-            var space = model.NewSpace();
+            var (key, space) = (operations.Key, model.NewSpace());
             var calls = operations.Select(operation => Call.Of(operation, space)).ToList();
             switch (Judge(space, calls, configurationLimit, out var offender, out var result))
             {
@@ -62,34 +62,15 @@ public static class Linearizability
     }
 
     // Keys in the order of their appearance.
-    static IEnumerable<(object? Key, List<Operation> Operations)> Parts(History history, SequentialModel model)
+    static ILookup<object?, Operation> Parts(History history, SequentialModel model)
     {
-        var withoutKey = new List<Operation>();
-        var keys = new List<object>();
-        var byKey = new Dictionary<object, List<Operation>>();
-        foreach (var operation in history.Operations)
-        {
-            if (operation.Outcome == OperationOutcome.NotDone || operation.IsLocal) continue;
-            if (model.KeyOf(operation.Input) is not { } key)
-            {
-                withoutKey.Add(operation);
-                continue;
-            }
-
-            if (!byKey.TryGetValue(key, out var operations))
-            {
-                keys.Add(key);
-                byKey.Add(key, operations = []);
-            }
-
-            operations.Add(operation);
-        }
-
-        if (withoutKey.Count == 0) return keys.Select(key => ((object?)key, byKey[key]));
-        if (keys.Count == 0) return [(null, withoutKey)];
+        var byKey = history.Operations.Where(each => each is { Outcome: not OperationOutcome.NotDone, IsLocal: false })
+            .ToLookup(operation => model.KeyOf(operation.Input));
+        if (byKey.Count == 1 || !byKey.Contains(null)) return byKey;
+        var (keyed, withoutKey) = (byKey.First(part => part.Key is not null).First(), byKey[null].First());
         throw new ArgumentException(
-            $"{model.GetType().Name} gives a key to {model.DescribeInput(byKey[keys[0]][0].Input)} and none to "
-            + $"{model.DescribeInput(withoutKey[0].Input)}. Parts of a state are judged apart, so an input that "
+            $"{model.GetType().Name} gives a key to {model.DescribeInput(keyed.Input)} and none to "
+            + $"{model.DescribeInput(withoutKey.Input)}. Parts of a state are judged apart, so an input that "
             + "touches all of them cannot be judged: give every input a key, or none.", nameof(model));
     }
 }

@@ -47,10 +47,18 @@ internal sealed class Parcel(long number, Link link, ActorPath? sender, ActorPat
     public int Copies { get; set; } = 1;
 }
 
-internal enum ParcelFate
+internal enum MessageFate
 {
+    /// <summary>Still in flight when the run ended.</summary>
+    InFlight,
+
     Delivered,
+
+    /// <summary>Dropped at random.</summary>
     Lost,
+
+    /// <summary>Dropped by a partition.</summary>
     Cut,
-    NobodyThere,
+
+    ReceiverDown,
 }

@@ -54,19 +54,12 @@ internal sealed record NetworkCounters
 {
     public long Sent { get; set; }
 
-    public long Delivered { get; set; }
-
     public long Lost { get; set; }
 
     public long Duplicated { get; set; }
-
-    public long Late { get; set; }
 
     /// <summary>Delayed by a stalled link.</summary>
     public long HeldUp { get; set; }
 
     public long Cut { get; set; }
-
-    /// <summary>The receiving host was down.</summary>
-    public long NobodyThere { get; set; }
 }

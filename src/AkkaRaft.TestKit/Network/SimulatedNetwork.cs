@@ -112,7 +112,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         if (link.Random.Chance(Faults.Loss))
         {
             Counters.Lost++;
-            Observer?.Ended(parcel, ParcelFate.Lost);
+            Observer?.Ended(parcel, MessageFate.Lost);
             return;
         }
 
@@ -135,11 +135,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         var faults = Faults;
         var arrival = kernel.Now + link.Random.Between(faults.DelayMin, faults.DelayMax);
         if (link.Random.Chance(faults.Stragglers))
-        {
-            Counters.Late++;
             arrival += link.Random.Between(TimeSpan.Zero, faults.StragglerDelay);
-        }
-
         if (faults.Ordered)
         {
             if (arrival <= link.LastArrival) arrival = link.LastArrival + TimeSpan.FromTicks(1);
@@ -155,7 +151,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         if (parcel.Link.IsCut || parcel.SentAt < _droppedBefore.GetValueOrDefault(parcel.Link.To))
         {
             Counters.Cut++;
-            Observer?.Ended(parcel, ParcelFate.Cut);
+            Observer?.Ended(parcel, MessageFate.Cut);
             return;
         }
 
@@ -168,8 +164,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
 
         if (!_hosts.TryGetValue(parcel.Link.To, out var host))
         {
-            Counters.NobodyThere++;
-            Observer?.Ended(parcel, ParcelFate.NobodyThere);
+            Observer?.Ended(parcel, MessageFate.ReceiverDown);
             HandBack(parcel, from, to);
             return;
         }
@@ -183,9 +178,8 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
             return;
         }
 
-        Counters.Delivered++;
         kernel.Mix((ulong)parcel.Bytes.Length);
-        Observer?.Ended(parcel, ParcelFate.Delivered);
+        Observer?.Ended(parcel, MessageFate.Delivered);
         kernel.RunAs(host, () => Receive(host, parcel.Bytes, to, serializerId, manifest, senderPath));
     }
 

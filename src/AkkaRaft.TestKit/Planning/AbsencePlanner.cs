@@ -4,75 +4,45 @@ namespace AkkaRaft.TestKit.Planning;
 /// Keeps one node at a time away until it needs a snapshot. Only in a cluster of two does that cost the majority.
 /// </summary>
 internal sealed class AbsencePlanner(SimulationRandom random, int nodes, TimeSpan duration)
+    : Planner(random, nodes, duration)
 {
-    /// <summary>Each list is an episode.</summary>
     public IEnumerable<IReadOnlyList<PlannedAction>> Plan()
     {
-        if (nodes == 1) yield break;
+        if (Nodes == 1) yield break;
         var at = TimeSpan.Zero;
-        if (random.Chance(0.4))
+        if (Random.Chance(0.4))
         {
             at = Share(0.1, 0.5);
-            yield return StartLate(at);
+            // A crash before the node's actors run makes it start later with an empty disk.
+            var late = AnyNode();
+            yield return [Crash(TimeSpan.Zero, late), Restart(at, late)];
         }
 
-        for (at += Share(0.02, 0.3); at < duration; at += Share(0.02, 0.3))
+        for (at += Share(0.02, 0.3); at < Duration; at += Share(0.02, 0.3))
         {
             var back = at + Share(0.1, 0.5);
-            yield return random.Between(0, 3) switch
+            var (kind, node) = (Random.Between(0, 3), AnyNode());
+            yield return kind switch
             {
-                0 => CutOff(at, back),
-                1 => GoDown(at, back),
-                _ => GoDownAndCrashInInstall(at, back),
+                0 => [Isolate(at, node), Heal(back)],
+                1 => [Crash(at, node), Restart(back, node)],
+                _ => CrashInInstall(at, back, node),
             };
             at = back;
         }
     }
 
-    /// <summary>Crashes a node before its actors run, so that it really starts later, with an empty disk.</summary>
-    IReadOnlyList<PlannedAction> StartLate(TimeSpan at)
+    /// <summary>The node returns, and crashes again during or soon after its snapshot transfer.</summary>
+    IReadOnlyList<PlannedAction> CrashInInstall(TimeSpan at, TimeSpan back, int node)
     {
-        var node = AnyNode();
-        return [Crash(TimeSpan.Zero, node), Restart(at, node)];
-    }
-
-    IReadOnlyList<PlannedAction> CutOff(TimeSpan at, TimeSpan back)
-    {
-        var node = AnyNode();
-        return [Of(at, $"cluster.Isolate({node});", cluster => cluster.Isolate(node), node),
-            new PlannedAction(back, "cluster.Heal();", cluster => cluster.Heal())];
-    }
-
-    IReadOnlyList<PlannedAction> GoDown(TimeSpan at, TimeSpan back)
-    {
-        var node = AnyNode();
-        return [Crash(at, node), Restart(back, node)];
-    }
-
-    /// <summary>During or soon after the transfer.</summary>
-    IReadOnlyList<PlannedAction> GoDownAndCrashInInstall(TimeSpan at, TimeSpan back)
-    {
-        var (node, messages) = (AnyNode(), random.Between(1, 80));
+        var messages = Random.Between(1, 80);
         return
         [
             Crash(at, node),
-            Of(back, $"cluster.CrashInInstall({node}, messages: {messages});",
+            Of(back, $"CrashInInstall({node}, messages: {messages})",
                 cluster => cluster.CrashInInstall(node, messages), node),
             Restart(back, node),
-            Restart(back + random.Between(300.Milliseconds(), 2.Seconds()), node),
+            Restart(back + Random.Between(300.Milliseconds(), 2.Seconds()), node),
         ];
     }
-
-    static PlannedAction Crash(TimeSpan at, int node) =>
-        Of(at, $"cluster.Crash({node});", cluster => cluster.Crash(node), node);
-
-    static PlannedAction Restart(TimeSpan at, int node) =>
-        Of(at, $"cluster.Restart({node});", cluster => cluster.Restart(node), node);
-
-    static PlannedAction Of(TimeSpan at, string code, Action<SimulatedCluster> run, int node) =>
-        new(at, code, run) { Nodes = [node] };
-
-    int AnyNode() => random.Between(1, nodes);
-
-    TimeSpan Share(double min, double max) => duration * (min + ((max - min) * random.Fraction()));
 }

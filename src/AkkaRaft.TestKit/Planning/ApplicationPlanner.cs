@@ -2,16 +2,17 @@ namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>What the application in a node's process does: it calls the group, and its handlers fail.</summary>
 internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int clients, TimeSpan duration)
+    : Planner(random, nodes, duration)
 {
-    /// <summary>Each list is an episode. The swarm draws each kind for half of the seeds.</summary>
+    /// <summary>The swarm draws each kind for half of the seeds.</summary>
     public IEnumerable<IReadOnlyList<PlannedAction>> Plan(FaultKinds kinds)
     {
-        if (random.Chance(0.5) && (kinds & FaultKinds.LocalClients) != 0)
+        if (Random.Chance(0.5) && (kinds & FaultKinds.LocalClients) != 0)
         {
             foreach (var at in Times(100.Milliseconds(), 2.Seconds())) yield return [MoveClient(at)];
         }
 
-        if (random.Chance(0.5) && (kinds & FaultKinds.SlowStateMachine) != 0)
+        if (Random.Chance(0.5) && (kinds & FaultKinds.SlowStateMachine) != 0)
         {
             foreach (var at in Times(1.Seconds(), 8.Seconds())) yield return [Stall(at)];
         }
@@ -20,13 +21,13 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
     /// <inheritdoc cref="Plan(FaultKinds)" />
     public IEnumerable<IReadOnlyList<PlannedAction>> Plan(MachineFaults faults)
     {
-        if (random.Chance(0.5) && faults.HasFlag(MachineFaults.HandlerThrowsOnce))
+        if (Random.Chance(0.5) && faults.HasFlag(MachineFaults.HandlerThrowsOnce))
         {
             foreach (var at in Times(300.Milliseconds(), 4.Seconds()))
                 yield return [AtAnyNode(at, nameof(SimulatedCluster.FailNextHandler), of => of.FailNextHandler)];
         }
 
-        if (random.Chance(0.5) && faults.HasFlag(MachineFaults.Hang))
+        if (Random.Chance(0.5) && faults.HasFlag(MachineFaults.Hang))
         {
             foreach (var at in Times(1.Seconds(), 15.Seconds()))
                 yield return [AtAnyNode(at, nameof(SimulatedCluster.HangStateMachine), of => of.HangStateMachine)];
@@ -41,18 +42,18 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
 
     PlannedAction AtAnyNode(TimeSpan at, string method, Func<SimulatedCluster, Action<int>> fault)
     {
-        var node = random.Between(1, nodes);
-        return random.Chance(0.4)
+        var node = Random.Between(1, Nodes);
+        return Random.Chance(0.4)
             ? new PlannedAction(at, $"cluster.{method}(cluster.Leader ?? 1);",
                 cluster => fault(cluster)(cluster.Leader ?? 1))
-            : new PlannedAction(at, $"cluster.{method}({node});", cluster => fault(cluster)(node)) { Nodes = [node] };
+            : Of(at, $"{method}({node})", cluster => fault(cluster)(node), node);
     }
 
     // Mostly to the leader: only there do commands stay within the process.
     PlannedAction MoveClient(TimeSpan at)
     {
-        var (client, node) = (random.Between(1, clients), random.Between(0, nodes));
-        return random.Chance(0.7)
+        var (client, node) = (Random.Between(1, clients), Random.Between(0, Nodes));
+        return Random.Chance(0.7)
             ? new PlannedAction(at, $"cluster.MoveClientToLeader({client});",
                 cluster => cluster.MoveClientToLeader(client)) { MovedClient = client }
             : new PlannedAction(at, $"cluster.MoveClient({client}, node: {node});",
@@ -62,16 +63,16 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
     // Around the clients' retry interval of one second.
     PlannedAction Stall(TimeSpan at)
     {
-        var (node, time) = (random.Between(1, nodes), random.Between(300, 3000).Milliseconds());
-        return random.Chance(0.6)
+        var (node, time) = (Random.Between(1, Nodes), Random.Between(300, 3000).Milliseconds());
+        return Random.Chance(0.6)
             ? new PlannedAction(at, $"cluster.StallLeaderStateMachine({CodeText.Of(time)});",
                 cluster => cluster.StallLeaderStateMachine(time))
-            : new PlannedAction(at, $"cluster.StallStateMachine({node}, {CodeText.Of(time)});",
-                cluster => cluster.StallStateMachine(node, time)) { Nodes = [node] };
+            : Of(at, $"StallStateMachine({node}, {CodeText.Of(time)})",
+                cluster => cluster.StallStateMachine(node, time), node);
     }
 
     IEnumerable<TimeSpan> Times(TimeSpan min, TimeSpan max)
     {
-        for (var at = random.Between(min, max); at < duration; at += random.Between(min, max)) yield return at;
+        for (var at = Random.Between(min, max); at < Duration; at += Random.Between(min, max)) yield return at;
     }
 }

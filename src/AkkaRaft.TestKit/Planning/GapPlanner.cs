@@ -7,14 +7,14 @@ namespace AkkaRaft.TestKit.Planning;
 /// Nodes that run exchange heartbeats, and a virtual hour of those costs as much as twenty whole runs. So idle periods
 /// get rarer as they get longer. An outage of all nodes costs nothing, and always takes hours.
 /// </remarks>
-internal sealed class GapPlanner(SimulationRandom random, int nodes)
+internal sealed class GapPlanner(SimulationRandom random, int nodes) : Planner(random, nodes, TimeSpan.Zero)
 {
     /// <summary>An operator restarts a node that has stopped by itself within this time.</summary>
     static readonly TimeSpan LateRestart = TimeSpan.FromSeconds(6);
 
     public RunPlan Insert(RunPlan plan, FaultKinds kinds)
     {
-        var (kind, at) = (random.Fraction(), random.Between(0, (int)plan.Duration.TotalSeconds).Seconds());
+        var (kind, at) = (Random.Fraction(), Random.Between(0, (int)plan.Duration.TotalSeconds).Seconds());
         var (length, first, last) = kind switch
         {
             < 0.12 when (kinds & FaultKinds.IdlePeriods) != 0 => (IdleTime(), [], []),
@@ -41,36 +41,26 @@ internal sealed class GapPlanner(SimulationRandom random, int nodes)
 
     (TimeSpan, PlannedAction[], PlannedAction[]) OneNodeDown()
     {
-        var node = random.Between(1, nodes);
-        return (IdleTime(), [Crash(node)], [Restart(node)]);
+        var node = AnyNode();
+        return (IdleTime(), [Crash(TimeSpan.Zero, node)], [Restart(TimeSpan.Zero, node)]);
     }
 
     // A power failure, or virtual machines that are suspended while their clocks run on.
     (TimeSpan, PlannedAction[], PlannedAction[]) AllNodesDown()
     {
-        var all = Enumerable.Range(1, nodes).ToList();
-        Func<int, PlannedAction> down = Crash, up = Restart;
-        if (random.Chance(0.5)) (down, up) = (Pause, Resume);
-        return (random.Between(3600, 3 * 3600).Seconds(),
-            [.. all.Select(down), .. all.Select(node => down(node) with { At = LateRestart })], [.. all.Select(up)]);
+        var all = Enumerable.Range(1, Nodes).ToList();
+        Func<TimeSpan, int, PlannedAction> down = Crash, up = Restart;
+        if (Random.Chance(0.5)) (down, up) = (Pause, Resume);
+        return (Random.Between(3600, 3 * 3600).Seconds(),
+            [.. all.Select(node => down(TimeSpan.Zero, node)), .. all.Select(node => down(LateRestart, node))],
+            [.. all.Select(node => up(TimeSpan.Zero, node))]);
     }
 
     // Past the test of a silent connection (20 s); past the default session timeout (10 min); hours.
-    TimeSpan IdleTime() => (random.Fraction() switch
+    TimeSpan IdleTime() => (Random.Fraction() switch
     {
-        < 0.95 => random.Between(2, 40),
-        < 0.995 => random.Between(60, 900),
-        _ => random.Between(3600, 3 * 3600),
+        < 0.95 => Random.Between(2, 40),
+        < 0.995 => Random.Between(60, 900),
+        _ => Random.Between(3600, 3 * 3600),
     }).Seconds();
-
-    static PlannedAction Crash(int node) => Of(node, "Crash", cluster => cluster.Crash(node));
-
-    static PlannedAction Restart(int node) => Of(node, "Restart", cluster => cluster.Restart(node));
-
-    static PlannedAction Pause(int node) => Of(node, "Pause", cluster => cluster.Pause(node));
-
-    static PlannedAction Resume(int node) => Of(node, "Resume", cluster => cluster.Resume(node));
-
-    static PlannedAction Of(int node, string method, Action<SimulatedCluster> run) =>
-        new(TimeSpan.Zero, $"cluster.{method}({node});", run) { Nodes = [node] };
 }

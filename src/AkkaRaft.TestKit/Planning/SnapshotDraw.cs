@@ -32,15 +32,4 @@ internal sealed record SnapshotDraw(int Entries, long Bytes, int TrailingEntries
             settings.WithSnapshotEntries(Entries).WithSnapshotBytes(Bytes).WithSnapshotTrailingEntries(TrailingEntries)
             .WithSnapshotChunkBytes(ChunkBytes).WithSnapshotWindowBytes(WindowBytes)
             .WithSnapshotStoreChunkBytes(StoreChunkBytes));
-
-    /// <summary>For cores without a node.</summary>
-    public CoreOptions ToCoreOptions() => new()
-    {
-        TakesSnapshots = true,
-        SnapshotEntries = Entries,
-        SnapshotBytes = Bytes,
-        TrailingEntries = TrailingEntries,
-        SnapshotChunkBytes = ChunkBytes,
-        SnapshotWindowBytes = WindowBytes,
-    };
 }

@@ -25,7 +25,7 @@ internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
     /// <summary>New cuts are one fault. After a repair the remaining cuts are another.</summary>
     public void CutsChanged(string what)
     {
-        var now = cluster.Network.CutLinks.ToList();
+        var now = cluster.World.Network.CutLinks.ToList();
         if (_cutLinks.Except(now).Any())
         {
             foreach (var cut in _cuts) record.Ended(cut, Now);

@@ -1,3 +1,5 @@
+using AkkaRaft.TestKit.Network;
+
 namespace AkkaRaft.TestKit.Reports;
 
 /// <summary>Nodes from 0, then clients.</summary>
@@ -28,22 +30,6 @@ internal enum NodeCondition
 internal readonly record struct NodeSample(
     NodeCondition Condition, Term Term, Lane? Leader, EntryId Last, LogIndex Durable, LogIndex Commit,
     LogIndex Applied);
-
-internal enum MessageFate
-{
-    /// <summary>Under way when the run ended.</summary>
-    InFlight,
-
-    Delivered,
-
-    /// <summary>Lost by chance.</summary>
-    Lost,
-
-    Cut,
-
-    /// <summary>Down, or restarted since.</summary>
-    ReceiverDown,
-}
 
 internal enum FaultKind
 {

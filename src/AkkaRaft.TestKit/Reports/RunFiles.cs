@@ -42,7 +42,7 @@ internal sealed class RunFiles : IDisposable
     {
         if (_html is not null)
             _recorder = new RunRecorder(cluster,
-                $"{_title}: {cluster.Nodes} nodes, {cluster.AllClients.Count} clients");
+                $"{_title}: {cluster.Nodes} nodes, {cluster.World.Clients.Length} clients");
         if (_trace is not null) _events = SimulationTrace.Of(cluster);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Reports;
 

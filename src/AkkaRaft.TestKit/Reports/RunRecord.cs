@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Reports;
 

@@ -21,14 +21,14 @@ internal sealed class RunRecorder : IClusterObserver
     {
         _cluster = cluster;
         Record = new RunRecord(cluster.Seed, title, [.. cluster.AllNodes.Select(node => node.Id)],
-            cluster.AllClients.Count) { Replay = cluster.ReplayCommand };
+            cluster.World.Clients.Length) { Replay = cluster.World.ReplayCommand };
         foreach (var node in cluster.AllNodes)
         {
             _lanesOfHost[node.Address.Host!] = [LaneOf(node)];
             node.Disk.WriteBegan = events => OnWrite(node, events);
         }
 
-        foreach (var client in cluster.AllClients)
+        foreach (var client in cluster.World.Clients)
         {
             var lane = Record.ClientLane(client.Number);
             if (!_lanesOfHost.TryGetValue(client.Host.Name, out var lanes)) _lanesOfHost[client.Host.Name] = lanes = [];
@@ -37,7 +37,7 @@ internal sealed class RunRecorder : IClusterObserver
 
         _faults = new FaultSpans(cluster, Record, _lanesOfHost);
         Record.Phase(cluster.Now, "faults");
-        cluster.Observer = this;
+        cluster.World.Observer = this;
     }
 
     public RunRecord Record { get; }
@@ -61,27 +61,14 @@ internal sealed class RunRecorder : IClusterObserver
     public void Doubled(Parcel parcel) =>
         _underWay[parcel.Number].Enqueue(Record.Duplicated(_underWay[parcel.Number].Peek()));
 
-    public void Ended(Parcel parcel, ParcelFate fate)
+    public void Ended(Parcel parcel, MessageFate fate)
     {
         // Copies are equal: either may come first.
         var copies = _underWay[parcel.Number];
         var message = copies.Dequeue();
         if (copies.Count == 0) _underWay.Remove(parcel.Number);
-        switch (fate)
-        {
-            case ParcelFate.Delivered:
-                Record.Delivered(message, _cluster.Now);
-                break;
-            case ParcelFate.Lost:
-                Record.Lost(message, _cluster.Now, MessageFate.Lost);
-                break;
-            case ParcelFate.Cut:
-                Record.Lost(message, _cluster.Now, MessageFate.Cut);
-                break;
-            default:
-                Record.Lost(message, _cluster.Now, MessageFate.ReceiverDown);
-                break;
-        }
+        if (fate == MessageFate.Delivered) Record.Delivered(message, _cluster.Now);
+        else Record.Lost(message, _cluster.Now, fate);
     }
 
     public void Stepped(SimulatedNode node)
@@ -145,7 +132,7 @@ internal sealed class RunRecorder : IClusterObserver
     /// <summary>Clients may share a host.</summary>
     Lane LaneOf(string host, ActorPath? actor) =>
         actor is not null
-        && _cluster.AllClients.FirstOrDefault(client => client.Host.Name == host
+        && _cluster.World.Clients.FirstOrDefault(client => client.Host.Name == host
             && client.ActorNames.Contains(actor.Name)) is { } client
             ? Record.ClientLane(client.Number)
             : _lanesOfHost[host][0];
@@ -154,26 +141,15 @@ internal sealed class RunRecorder : IClusterObserver
     {
         if (node.Host is null) return OnDisk(node, NodeCondition.Down);
         if (node.View.State is not { } state) return OnDisk(node, NodeCondition.Recovering);
+        var condition = Enum.Parse<NodeCondition>(state.Role.ToString());
         Lane? leader = state.Leader is { } leading ? Record.NodeLane(leading) : null;
-        return new NodeSample(ConditionOf(state.Role), state.Term, leader, state.Log.Last, state.Log.Durable,
+        return new NodeSample(condition, state.Term, leader, state.Log.Last, state.Log.Durable,
             state.CommitIndex, state.Applied);
     }
 
     static NodeSample OnDisk(SimulatedNode node, NodeCondition condition) =>
         new(condition, node.View.Disk.Term, null, node.View.Disk.Last, node.View.Disk.Last.Index, LogIndex.Zero,
             LogIndex.Zero);
-
-    static NodeCondition ConditionOf(RaftRole role) => role switch
-    {
-        RaftRole.Recovering => NodeCondition.Recovering,
-        RaftRole.Follower => NodeCondition.Follower,
-        RaftRole.PreCandidate => NodeCondition.PreCandidate,
-        RaftRole.Candidate => NodeCondition.Candidate,
-        RaftRole.Leader => NodeCondition.Leader,
-        RaftRole.Stopping => NodeCondition.Stopping,
-        RaftRole.InstallingSnapshot => NodeCondition.InstallingSnapshot,
-        _ => throw new ArgumentOutOfRangeException(nameof(role), role, "The page knows no such role."),
-    };
 
     Action<WriteResult> OnWrite(SimulatedNode node, IEnumerable<object> events)
     {

@@ -12,7 +12,7 @@ internal sealed class SimulationTrace(SimulationKernel kernel) : ITraceSink
     /// <summary>Call it before the cluster starts.</summary>
     public static SimulationTrace Of(SimulatedCluster cluster)
     {
-        var trace = new SimulationTrace(cluster.Kernel);
+        var trace = new SimulationTrace(cluster.World.Kernel);
         foreach (var node in cluster.AllNodes) node.TraceTo(trace);
         return trace;
     }

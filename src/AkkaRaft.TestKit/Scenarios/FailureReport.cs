@@ -151,11 +151,7 @@ internal sealed class FailureReport
     string OriginalReport()
     {
         var facts = _original.Failure!.Facts!;
-        var report = new StringBuilder();
-        report.AppendLine(CultureInfo.InvariantCulture,
-            $"Seed {_original.Plan.Seed}: {_original.Failure.Problem} at {facts.At.TotalSeconds:0.000000} virtual "
-            + $"seconds: {facts.What}");
-        report.AppendLine(CultureInfo.InvariantCulture, $"Repeat it: {facts.ReplayCommand}").AppendLine();
+        var report = new StringBuilder(facts.Heading(_original.Plan.Seed, _original.Failure.Problem)).AppendLine();
         report.AppendLine(CultureInfo.InvariantCulture, $"What really happened: {_original.Counters}").AppendLine();
         report.AppendLine("The full plan as a script; an operation of a client that was far behind was left out, and "
             + "the script does not do that:").AppendLine();

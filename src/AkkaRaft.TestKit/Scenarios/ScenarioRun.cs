@@ -10,6 +10,8 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
 
     readonly List<PlannedAction> _performed = [];
 
+    Cluster.ISimulatedApplication? _application;
+
     /// <summary>Gets the cluster before its start.</summary>
     public Action<SimulatedCluster>? Made { get; init; }
 
@@ -21,8 +23,15 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     [SuppressMessage("Design", "CA1031", Justification = "Whatever a run throws is its result.")]
     public RunResult Go()
     {
-        using var cluster = new SimulatedCluster(plan.Seed, Options()) { ReplayCommand = ReplayCommand };
-        cluster.Application = scenario.Application?.Invoke(cluster);
+        using var cluster = new SimulatedCluster(plan.Seed, Options());
+        cluster.World.ReplayCommand = ReplayCommand;
+        _application = scenario.Application?.Invoke(cluster);
+        if (_application is { } application)
+        {
+            cluster.World.BeforeRun += application.KeepRunning;
+            cluster.World.History.View.Clients.IsOfApplication = command => application.Proposes(command.Manifest);
+        }
+
         Made?.Invoke(cluster);
         SimulationFailedException? failure = null;
         try
@@ -38,8 +47,8 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         }
         catch (Exception broken)
         {
-            cluster.Fail("simulation", broken.ToString());
-            failure = cluster.Failure;
+            cluster.World.Fail("simulation", broken.ToString());
+            failure = cluster.World.Failure;
         }
 
         return new RunResult(plan, failure, cluster.FailedVerdict, cluster.Counters, cluster.TraceHash, cluster.History)
@@ -78,7 +87,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         foreach (var action in plan.Actions)
         {
             Pass(action.At);
-            if (!plan.IsScript && action.Operation is { } operation && !cluster.CanTake(operation.Client)) continue;
+            if (!plan.IsScript && action.Operation is { } operation && !CanTake(cluster, operation.Client)) continue;
             // Read consistency is for queries only.
             var performed = action.Operation is { Read: not null } asked && !cluster.IsQuery(asked.Input)
                 ? PlannedAction.Of(action.At, asked with { Read = null }) with { Episode = action.Episode }
@@ -96,13 +105,17 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         }
     }
 
+    /// <summary>Limits the queued operations of a client.</summary>
+    static bool CanTake(SimulatedCluster cluster, int client) =>
+        cluster.World.ClientAt(client).Pending < 3 && cluster.AllNodes.Any(node => node.Machine is not null);
+
     bool TryHeal(SimulatedCluster cluster)
     {
         try
         {
             if (Heal(cluster)) return true;
         }
-        catch (SimulationFailedException) when (cluster.TryAcceptWaiting())
+        catch (SimulationFailedException) when (cluster.World.TryAcceptWaiting())
         {
             // The group must wait, and lose nothing.
         }
@@ -129,7 +142,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         cluster.Actions.Settle(healed);
         // The application has its own deadline, which may be later.
         var left = healed - cluster.Now;
-        cluster.Application?.Settle(healed);
+        _application?.Settle(healed);
         cluster.RunUntil(Conditions.Converged, left);
         return true;
     }
@@ -137,7 +150,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     static void RequireEvents(SimulatedCluster cluster)
     {
         if (cluster.Counters is { Elections: > 0, Commits: > 0, OperationsDone: > 0 }) return;
-        cluster.Fail(NothingHappened, $"{cluster.Counters}.{cluster.LastError()}");
+        cluster.World.Fail(NothingHappened, $"{cluster.Counters}.{cluster.World.LastError()}");
         cluster.RunFor(TimeSpan.Zero);
     }
 }

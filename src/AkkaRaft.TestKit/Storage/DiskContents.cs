@@ -84,24 +84,15 @@ internal sealed class DiskContents
 
     sealed class Journal
     {
+        static readonly Comparer<StoredEvent> BySequenceNr =
+            Comparer<StoredEvent>.Create((left, right) => left.SequenceNr.CompareTo(right.SequenceNr));
+
         public List<StoredEvent> Events { get; } = [];
 
         public long Highest { get; set; }
 
         /// <summary>The index, or the complement of the insertion point.</summary>
-        public int Find(long sequenceNr)
-        {
-            if (Events.Count == 0 || Events[^1].SequenceNr < sequenceNr) return ~Events.Count;
-            int low = 0, high = Events.Count - 1;
-            while (low <= high)
-            {
-                var middle = (low + high) / 2;
-                if (Events[middle].SequenceNr == sequenceNr) return middle;
-                if (Events[middle].SequenceNr < sequenceNr) low = middle + 1;
-                else high = middle - 1;
-            }
-
-            return ~low;
-        }
+        public int Find(long sequenceNr) =>
+            Events.BinarySearch(new StoredEvent(sequenceNr, "", 0, "", default), BySequenceNr);
     }
 }

@@ -56,22 +56,7 @@ public sealed class DiskCounters
     public void Add(DiskCounters other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        Writes += other.Writes;
-        Events += other.Events;
-        Bytes += other.Bytes;
-        Slow += other.Slow;
-        TimedOut += other.TimedOut;
-        Failed += other.Failed;
-        FailedButStored += other.FailedButStored;
-        Conflicts += other.Conflicts;
-        Rejected += other.Rejected;
-        Reads += other.Reads;
-        ReadErrors += other.ReadErrors;
-        Snapshots += other.Snapshots;
-        Crashes += other.Crashes;
-        Lost += other.Lost;
-        KeptWhole += other.KeptWhole;
-        KeptPrefix += other.KeptPrefix;
+        RunCounters.AddCounts(this, other);
     }
 
     /// <summary>One line.</summary>

@@ -8,7 +8,7 @@ internal abstract class DiskOperation(DiskSession session, string lane)
     /// <summary>Within a lane, operations take effect in order.</summary>
     public string Lane { get; } = lane;
 
-    public TimeSpan Started { get; init; }
+    public TimeSpan Started { get; } = session.Disk.Now;
 
     /// <summary>Earlier operations of its lane may still delay it.</summary>
     public bool IsReady { get; set; }

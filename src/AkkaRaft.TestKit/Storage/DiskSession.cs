@@ -32,16 +32,14 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
             decided.Add(write with { Rejection = rejection });
         }
 
-        Start(new WriteOperation(this, persistenceId, decided, Disk.Dice.Failure(Disk.Faults, decided.Count), answer)
-            { Started = Disk.Now });
+        Start(new WriteOperation(this, persistenceId, decided, Disk.Dice.Failure(Disk.Faults, decided.Count), answer));
     }
 
     public void Read(string persistenceId, long from, long to, long max, Action<ReadResult> answer)
     {
         if (IsDead) return;
         Disk.Counters.Reads++;
-        Start(new ReadOperation(this, persistenceId, from, to, max, Disk.Dice.ReadError(Disk.Faults), answer)
-            { Started = Disk.Now });
+        Start(new ReadOperation(this, persistenceId, from, to, max, Disk.Dice.ReadError(Disk.Faults), answer));
     }
 
     public void DeleteTo(string persistenceId, long to, Action<Exception?> answer) => Change(
@@ -57,8 +55,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
     {
         if (IsDead) return;
         Disk.Counters.Reads++;
-        Start(new LoadOperation(this, persistenceId, fits, Disk.Dice.ReadError(Disk.Faults).Fails, answer)
-            { Started = Disk.Now });
+        Start(new LoadOperation(this, persistenceId, fits, Disk.Dice.ReadError(Disk.Faults).Fails, answer));
     }
 
     public void DeleteSnapshots(string persistenceId, Predicate<SnapshotMetadata> which,
@@ -71,8 +68,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
     void Change(string lane, string what, Action change, Action<Exception?> answer)
     {
         if (IsDead) return;
-        Start(new ChangeOperation(this, lane, what, change, Disk.Dice.Failure(Disk.Faults, 1), answer)
-            { Started = Disk.Now });
+        Start(new ChangeOperation(this, lane, what, change, Disk.Dice.Failure(Disk.Faults, 1), answer));
     }
 
     void Start(DiskOperation operation)

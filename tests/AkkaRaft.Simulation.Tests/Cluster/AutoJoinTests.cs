@@ -187,5 +187,5 @@ public sealed class AutoJoinTests
     }
 
     static RaftDiagnosis Diagnose(SimulatedCluster cluster, int node) =>
-        TestKit.Cluster.JoinOutcome.Diagnose(cluster, node);
+        TestKit.Cluster.JoinOutcome.Diagnose(cluster.World, node);
 }

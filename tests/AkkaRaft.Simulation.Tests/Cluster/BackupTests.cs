@@ -19,7 +19,7 @@ public sealed class BackupTests
             var stream = new MemoryStream();
             var givers = new List<NodeId>();
             Task<RaftBackup>? backup = null;
-            cluster.RunAsClient(2, client => backup = client.Backup(stream, progress: new Told(progress =>
+            cluster.World.ClientAt(2).Run(client => backup = client.Backup(stream, progress: new Told(progress =>
             {
                 if (progress.Bytes > 0 && !givers.Contains(progress.Node)) givers.Add(progress.Node);
             })));
@@ -38,7 +38,7 @@ public sealed class BackupTests
             var told = ResultOf(backup!);
             if (givers.Count > 1) startedOver++;
 
-            var lines = LinesOf(stream, told, cluster.SystemOfClient(2));
+            var lines = LinesOf(stream, told, cluster.World.ClientAt(2).Host.System!);
             lines.Take(15).ShouldBe(Enumerable.Range(0, 15).Select(i => $"before{i}"));
             cluster.SendUntilDone(new AddLine("after"));
             var read = cluster.Query(new ReadLines());

@@ -79,9 +79,9 @@ public sealed class DiagnosisTests
 
     static RaftDiagnosis Diagnose(SimulatedCluster cluster)
     {
-        var client = cluster.AllClients[0];
+        var client = cluster.World.Clients[0];
         Task<RaftDiagnosis>? asked = null;
-        cluster.Kernel.RunAs(client.Host, () => asked = client.Client.Diagnose(500.Milliseconds()));
+        cluster.World.Kernel.RunAs(client.Host, () => asked = client.Client.Diagnose(500.Milliseconds()));
         cluster.RunUntil(new Condition("the diagnosis is made", _ => asked!.IsCompleted));
         return asked!.GetAwaiter().GetResult();
     }

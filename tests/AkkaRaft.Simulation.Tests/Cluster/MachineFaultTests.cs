@@ -177,7 +177,7 @@ public sealed class MachineFaultTests
         {
             var leader = cluster.AllNodes[cluster.Leader!.Value - 1];
             Task<RaftStatus>? status = null;
-            cluster.Kernel.RunAs(leader.Host!, () => status = leader.Group!.GetStatus());
+            cluster.World.Kernel.RunAs(leader.Host!, () => status = leader.Group!.GetStatus());
             cluster.RunFor(1.Seconds());
             status!.IsCompletedSuccessfully.ShouldBeTrue();
             return status.Result.Machine.Trouble;

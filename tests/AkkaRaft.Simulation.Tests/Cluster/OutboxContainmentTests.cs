@@ -72,7 +72,7 @@ public sealed class OutboxContainmentTests : IDisposable
         _attempts.Last(attempt => attempt.Message is Card { Text: Fatal }).Attempt.ShouldBe(4);
         ((Office)_cluster.AllNodes[_cluster.Leader!.Value - 1].Machine!).Errors.Keys.ShouldBe([Fatal]);
         _isFixed = true;
-        _cluster.RunAsClient(1, client => _ = client.RetryOutbox(RaftSelection.Failed));
+        _cluster.World.ClientAt(1).Run(client => _ = client.RetryOutbox(RaftSelection.Failed));
         _cluster.RunUntil(new Condition("it is delivered", _ => Outbox == (0, 0)));
     }
 
@@ -164,9 +164,9 @@ public sealed class OutboxContainmentTests : IDisposable
             return;
         }
 
-        _cluster.Kernel.After(50.Milliseconds(), (ulong)_attempts.Count, node.Host, () =>
+        _cluster.World.Kernel.After(50.Milliseconds(), (ulong)_attempts.Count, node.Host, () =>
         {
-            _cluster.OnReceived(attempt.Context.IdempotencyKey);
+            _cluster.Actions.OnReceived(attempt.Context.IdempotencyKey);
             attempt.End(null, null);
         });
     }

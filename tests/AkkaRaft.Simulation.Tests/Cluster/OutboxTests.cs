@@ -52,7 +52,7 @@ public sealed class OutboxTests
 
         for (var order = 0; order < 5; order++)
         {
-            cluster.RunAsClient(1, client => _ = client.RetryOutbox(RaftSelection.Failed));
+            cluster.World.ClientAt(1).Run(client => _ = client.RetryOutbox(RaftSelection.Failed));
             cluster.RunFor(TimeSpan.FromSeconds(3));
         }
 

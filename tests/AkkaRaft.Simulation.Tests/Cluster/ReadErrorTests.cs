@@ -15,9 +15,9 @@ public sealed class ReadErrorTests
         cluster.Corrupt(1, NodeFile.Log, Corruption.Deletion).ShouldBeTrue();
 
         cluster.Restart(1);
-        data.Group(cluster.GroupId).ReadErrorProbability = 1;
+        data.Group(cluster.World.GroupId).ReadErrorProbability = 1;
         cluster.RunFor(5.Seconds());
-        data.Group(cluster.GroupId).ReadErrorProbability = 0;
+        data.Group(cluster.World.GroupId).ReadErrorProbability = 0;
 
         cluster.AllNodes[0].Host.ShouldNotBeNull("the node still runs");
         cluster.RunUntil(Conditions.Converged);
@@ -37,7 +37,7 @@ public sealed class ReadErrorTests
         foreach (var witness in log.List().Where(other => SegmentLayout.NumberOf(other) is null)) log.Lose(witness);
         var (file, bytes) = (log.Find(name)!, log.Find(name)!.Bytes.ToArray());
         for (var block = 0; block < bytes.Length / SegmentLayout.Block; block++)
-            file.Corrupt(block, Corruption.ReadError, cluster.Random);
+            file.Corrupt(block, Corruption.ReadError, cluster.World.Random);
 
         cluster.Restart(1);
         cluster.RunFor(5.Seconds());
@@ -52,7 +52,7 @@ public sealed class ReadErrorTests
     {
         using var cluster = Started(seed, nodes: 1);
         var node = cluster.AllNodes[0];
-        var (log, files) = (node.Disk.Data.Log, node.Disk.Data.Group(cluster.GroupId));
+        var (log, files) = (node.Disk.Data.Log, node.Disk.Data.Group(cluster.World.GroupId));
         log.HasShortWrites = hasShortWrites;
         for (var round = 1; round <= 4; round++)
         {

@@ -167,14 +167,14 @@ public sealed class SelfRepairTests : IDisposable
         var data = _cluster.AllNodes[0].Disk.Data;
         if (file == NodeFile.Log) CorruptLast("line23", node: 1);
         else if (file == NodeFile.Snapshot) _cluster.DamageSnapshot(1);
-        else data.Group(_cluster.GroupId).Find(VoteFile.FileName)!.Flip(9);
+        else data.Group(_cluster.World.GroupId).Find(VoteFile.FileName)!.Flip(9);
 
         _cluster.RunFor(5.Seconds());
         _cluster.Crash(1);
         _cluster.Restart(1);
 
         ExpectAllLines();
-        VoteFile.TryRead(data.Group(_cluster.GroupId)).ShouldNotBeNull();
+        VoteFile.TryRead(data.Group(_cluster.World.GroupId)).ShouldNotBeNull();
     }
 
     [Theory, InlineData(NodeFile.Log), InlineData(NodeFile.Snapshot), InlineData(NodeFile.Vote)]
@@ -183,7 +183,7 @@ public sealed class SelfRepairTests : IDisposable
     {
         Start(nodes: 1, lines: 23, scrub: 1.Seconds());
         _cluster.RunFor(3.Seconds());
-        var (node, group) = (_cluster.AllNodes[0], _cluster.GroupId);
+        var (node, group) = (_cluster.AllNodes[0], _cluster.World.GroupId);
         var (folder, prefix) = file switch
         {
             NodeFile.Log => (node.Disk.Data.Log, "0"),
@@ -227,7 +227,7 @@ public sealed class SelfRepairTests : IDisposable
     {
         Start();
         _cluster.Crash(Hurt);
-        var folder = _cluster.AllNodes[Hurt - 1].Disk.Data.Group(_cluster.GroupId);
+        var folder = _cluster.AllNodes[Hurt - 1].Disk.Data.Group(_cluster.World.GroupId);
         var (group, identity, state) = VoteFile.Read(folder)!;
         new VoteFile(folder, group).Store(identity, state with { Term = Term.Zero, VotedFor = null }, true, _ => { });
         _cluster.RunFor(1.Seconds());
@@ -270,7 +270,7 @@ public sealed class SelfRepairTests : IDisposable
         foreach (var (file, bytes) in files)
         {
             for (var block = 0; block < bytes.Length / SegmentLayout.Block; block++)
-                file.Corrupt(block, Corruption.ReadError, _cluster.Random);
+                file.Corrupt(block, Corruption.ReadError, _cluster.World.Random);
         }
 
         _cluster.Restart(Hurt);

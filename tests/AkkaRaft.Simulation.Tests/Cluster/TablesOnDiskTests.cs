@@ -101,7 +101,7 @@ public sealed class TablesOnDiskTests
     }
 
     static SimulatedFolder SnapshotsOf(SimulatedCluster cluster, int node) =>
-        cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.GroupId);
+        cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.World.GroupId);
 
     static SimulatedCluster Started(int nodes, bool keepsLog = true)
     {

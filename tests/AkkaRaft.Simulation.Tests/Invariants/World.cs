@@ -141,7 +141,8 @@ internal sealed partial class World
 
     public World Waits(TimeSpan time)
     {
-        View.Now += time;
+        var now = View.Now + time;
+        View.Clock = () => now;
         return this;
     }
 

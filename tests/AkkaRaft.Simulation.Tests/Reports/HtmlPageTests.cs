@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using AkkaRaft.TestKit.Network;
 using AkkaRaft.TestKit.Reports;
 
 namespace AkkaRaft.Simulation.Tests.Reports;

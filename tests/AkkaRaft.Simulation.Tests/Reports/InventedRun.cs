@@ -1,3 +1,4 @@
+using AkkaRaft.TestKit.Network;
 using AkkaRaft.TestKit.Reports;
 
 namespace AkkaRaft.Simulation.Tests.Reports;

@@ -1,4 +1,5 @@
 using AkkaRaft.TestKit.Planning;
+using AkkaRaft.TestKit.Network;
 using AkkaRaft.TestKit.Reports;
 using AkkaRaft.TestKit.Scenarios;
 

@@ -71,7 +71,7 @@ public sealed class ExactlyOnceTests
         lost.Result.Output.ShouldBe(11L);
         cluster.SendUntilDone(new Read()).Result!.Output.ShouldBe(111L);
 
-        void Answers(bool cut) => cluster.Network.SetCut($"n{leader}", "c1", cut);
+        void Answers(bool cut) => cluster.World.Network.SetCut($"n{leader}", "c1", cut);
     }
 
     [Fact, Trait("RaftBug", "B50"), Trait("RaftBug", "B85")]

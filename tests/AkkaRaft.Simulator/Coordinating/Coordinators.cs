@@ -19,7 +19,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
     /// <summary>Contenders stop after so many attempts, so that long idle periods stay idle.</summary>
     const int Attempts = 6;
 
-    readonly SimulationRandom _random = cluster.Random.For("coordinators");
+    readonly SimulationRandom _random = cluster.World.Random.For("coordinators");
     readonly List<Process> _processes = [];
     readonly List<(SimulatedHost Host, int Pauses, RaftLock Lock)> _owners = [];
     long _lastToken;
@@ -42,7 +42,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
             };
             var process = new Process(node, host, new(group.Client, options), new(group.Client, options));
             _processes.Add(process);
-            cluster.Kernel.Ready(host, host.NextTaskKey(), () =>
+            cluster.World.Kernel.Ready(host, host.NextTaskKey(), () =>
             {
                 _ = Guarded(Contend(process));
                 foreach (var watch in process.Watches) _ = Guarded(Follow(process, watch));
@@ -62,7 +62,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         KeepRunning();
         var process = _processes.FindLast(known => known.Node == cluster.AllNodes[cluster.Leader!.Value - 1])!;
         Task<KeyPage>? last = null;
-        cluster.Kernel.Ready(process.Host, process.Host.NextTaskKey(), () => last = LockAndRead(process));
+        cluster.World.Kernel.Ready(process.Host, process.Host.NextTaskKey(), () => last = LockAndRead(process));
         cluster.RunUntil(new Condition("the lock is granted, and the watchers have all changes", _ =>
             last is { IsCompletedSuccessfully: true } && process.Watches.All(watch => last.Result.Entries
                 .Where(entry => entry.Key.StartsWith(watch.Prefix, StringComparison.Ordinal)).Select(Identity)
@@ -109,11 +109,11 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         // A paused process cannot run its timer, and one that has just resumed may not have run it yet.
         // Any other owner must have got its signal.
         if (_owners.Find(owner => owner.Host.Pauses == owner.Pauses || owner.Lock.IsHeld) is { Lock: not null } other)
-            cluster.Fail("two owners", $"{host.Name} got token {held.FencingToken} while {other.Host.Name} holds "
+            cluster.World.Fail("two owners", $"{host.Name} got token {held.FencingToken} while {other.Host.Name} holds "
                 + $"token {other.Lock.FencingToken}");
         // Across a recovery the order depends on wall clocks, which are wrong here.
         if (held.FencingToken <= _lastToken && cluster.Counters.Recoveries == 0)
-            cluster.Fail("fencing tokens grow", $"{host.Name} got {held.FencingToken} after {_lastToken}");
+            cluster.World.Fail("fencing tokens grow", $"{host.Name} got {held.FencingToken} after {_lastToken}");
         _lastToken = held.FencingToken;
         _owners.Add((host, host.Pauses, held));
     }
@@ -169,7 +169,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         var follows = change.Entry is not { } entry ? old is not null
             : entry.Revision > (old?.Revision ?? 0) && (entry.CreatedRevision == entry.Revision
                 || (entry.CreatedRevision == old?.CreatedRevision && entry.Version - old.Version is 1 or 2));
-        if (!follows) cluster.Fail("watches miss nothing", $"{process.Host.Name} got {change} after {old}");
+        if (!follows) cluster.World.Fail("watches miss nothing", $"{process.Host.Name} got {change} after {old}");
         if (change.Entry is null) watch.Seen.Remove(change.Key);
         else watch.Seen[change.Key] = change.Entry;
     }
@@ -204,7 +204,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         }
         catch (Exception broken)
         {
-            cluster.Fail("coordination", broken.ToString());
+            cluster.World.Fail("coordination", broken.ToString());
         }
     }
 
