@@ -2,11 +2,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace AkkaRaft.AspNetCore;
 
-/// <summary>What an HTTP client hears of an error. The error's own message has names and addresses of nodes: it is for
-/// the log.</summary>
+/// <summary>
+/// The HTTP response to a Raft failure. The exception's own message contains names and addresses of nodes, so it is
+/// only logged.
+/// </summary>
 /// <param name="Status">The status code.</param>
 /// <param name="Detail">What is known, and what to do.</param>
-/// <param name="RetryAfter">In whole seconds; null if another try would not help.</param>
+/// <param name="RetryAfter">In whole seconds; null if a retry would not help.</param>
 internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryAfter = null)
 {
     static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
@@ -21,8 +23,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         CommandFailedException { Outcome: RaftOutcome.Unknown } => new(StatusCodes.Status500InternalServerError,
             "The request failed, and may have been partly applied. Check the state before you retry."),
         CommandRejectedException or CommandFailedException or QueryFailedException =>
-            new(StatusCodes.Status500InternalServerError,
-            "The service cannot do this. Nothing was changed."),
+            new(StatusCodes.Status500InternalServerError, "The service cannot do this. Nothing was changed."),
         OverloadedException { RetryAfter: { } wait } => NotNow(wait),
         IRaftFailure { Outcome: RaftOutcome.NotApplied } or OutcomeUnknownException { IsQuery: true } =>
             NotNow(ShortestWait),

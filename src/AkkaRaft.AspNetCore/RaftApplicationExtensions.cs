@@ -8,14 +8,14 @@ using Microsoft.Extensions.Options;
 
 namespace AkkaRaft.AspNetCore;
 
-/// <summary>Groups in the pipeline of an ASP.NET Core application.</summary>
+/// <summary>Adds AkkaRaft to the request pipeline of an ASP.NET Core application.</summary>
 public static class RaftApplicationExtensions
 {
     /// <summary>Maps Raft failures to HTTP responses, and drains clients from a stopping host.</summary>
     /// <remarks>
     /// <para>An <see cref="IRaftFailure"/> that an endpoint does not catch becomes problem details: 503 with
     /// <c>Retry-After</c> where definitely nothing was changed, 504 where that is not known, and 500 where a retry
-    /// would not help. They speak of the operation that failed: an endpoint that proposes several commands has to catch
+    /// would not help. They describe the operation that failed: an endpoint that proposes several commands has to catch
     /// errors itself.</para>
     /// <para>While the host drains, answers carry <c>Connection: close</c>. Then event streams and web sockets end:
     /// their <c>HttpContext.RequestAborted</c> is cancelled.</para>

@@ -9,7 +9,7 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
 {
     public async Task InvokeAsync(HttpContext context)
     {
-        context.Response.OnStarting(SendAway, context);
+        context.Response.OnStarting(CloseIfDraining, context);
         try
         {
             await Answer(context).NoContext();
@@ -27,11 +27,12 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         }
     }
 
-    /// <summary>Lets a client take another connection, which a load balancer gives to another host.</summary>
-    Task SendAway(object state)
+    /// <summary>Makes the client open a new connection, which a load balancer routes to another host.</summary>
+    Task CloseIfDraining(object state)
     {
         var context = (HttpContext)state;
-        // HTTP/2 has no such header: the web server itself ends its connections. That of a web socket says "Upgrade".
+        // HTTP/2 has no such header; the web server closes those connections itself. A web socket needs "Upgrade" in
+        // it.
         if (drain.IsDraining && HttpProtocol.IsHttp11(context.Request.Protocol)
             && context.Response.StatusCode != StatusCodes.Status101SwitchingProtocols)
             context.Response.Headers.Connection = "close";
@@ -40,17 +41,17 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
 
     async Task Answer(HttpContext context)
     {
-        var end = new StreamEnd(context, drain.Over);
-        await using var ending = end.NoContext();
-        var feeds = FeedsOfRequest.Current.Value = new FeedsOfRequest(drain.Over);
+        var stream = new StreamDrain(context, drain.Over);
+        await using var ending = stream.NoContext();
+        HostDrain.BeginFeed.Value = stream.BeginFeed;
         try
         {
             await next(context).NoContext();
         }
-        catch (OperationCanceledException cancelled) when (end.HasCome || feeds.AreEnded)
+        catch (OperationCanceledException cancelled) when (stream.IsDrained)
         {
-            // A stream ends here, whole. So does one without an event so far: a browser comes back only after status
-            // 200. Whatever else was asked for may have been done, or not.
+            // A stream ends cleanly here, even before its first event, because a browser reconnects only after status
+            // 200. The outcome of any other request is unknown.
             if (context.Response.HasStarted || HttpMethods.IsGet(context.Request.Method)) return;
             throw new OutcomeUnknownException("The host stops, and has ended the request before its answer began. "
                 + "What the endpoint had sent to a group may be applied.", cancelled);

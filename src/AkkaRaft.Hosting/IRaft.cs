@@ -1,6 +1,6 @@
 namespace AkkaRaft.Hosting;
 
-/// <summary>A group, for the constructors of services, endpoints and actors.</summary>
+/// <summary>A Raft group, to be injected into services, endpoints and actors.</summary>
 /// <remarks>
 /// <para>It can be used at once: an operation waits for the start of the group within its time-out.</para>
 /// <para>Where one type identifies several groups, <c>[FromKeyedServices("eu")]</c> names the group.</para>
@@ -59,7 +59,7 @@ public interface IRaft<T>
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         QueryDetailed<TResult>((object)query, options, timeout, cancellationToken);
 
-    /// <summary>The group's client, for members, backups and all else.</summary>
+    /// <summary>The group's client, for membership changes, backups and other operations.</summary>
     /// <param name="timeout">How long to wait for the start. Default 5 s.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>Fails with <see cref="GroupNotRunningException"/> if the group does not start in time.</returns>
@@ -78,7 +78,7 @@ public interface IRaft<T>
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(
-            cancellationToken, Stopping.FeedsOfRequest.Current.Value?.BeginReading() ?? default);
+            cancellationToken, Stopping.HostDrain.BeginFeed.Value?.Invoke() ?? default);
         var client = await GetClient(Timeout.InfiniteTimeSpan, end.Token).NoContext();
         await foreach (var change in client.Changes<TChange>(feed, after, end.Token).NoContext()) yield return change;
     }

@@ -4,7 +4,7 @@ namespace AkkaRaft.Hosting;
 public sealed class RaftBackupScheduleOptions
 {
     /// <summary>
-    /// The folder for the backups, best one on other storage that all nodes share. Default: no backups.
+    /// The folder for the backups, ideally on separate storage that all nodes share. Default: no backups.
     /// </summary>
     public string? Folder { get; set; }
 

@@ -1,7 +1,9 @@
 namespace AkkaRaft.Hosting;
 
-/// <summary>The settings of a client, in code or from an <c>IConfiguration</c>. What is null has the value of
-/// <c>akka.raft.client</c> in HOCON, or its default.</summary>
+/// <summary>
+/// The settings of a client, in code or from an <c>IConfiguration</c>. A null property keeps the value of
+/// <c>akka.raft.client</c> in HOCON, or its default.
+/// </summary>
 /// <remarks>hocon/raft.conf explains each setting.</remarks>
 public sealed class RaftClientOptions : RaftRemotingOptions
 {
@@ -11,7 +13,9 @@ public sealed class RaftClientOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftClientSettings.GroupId" />
     public string? GroupId { get; set; }
 
-    /// <summary>Some nodes, better all, as <c>id=host:port</c>. Required without <see cref="Discovery"/>.</summary>
+    /// <summary>
+    /// Some or, preferably, all nodes, as <c>id=host:port</c>. Required without <see cref="Discovery"/>.
+    /// </summary>
     public IList<string>? ContactPoints { get; set; }
 
     /// <inheritdoc cref="RaftClientSettings.Discovery" />

@@ -14,12 +14,12 @@ public static class RaftHostingExtensions
 {
     /// <summary>Makes <see cref="IRaft{T}"/> a service, for each group that <c>AddAkka</c> declares.</summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="configure">Says how the host ends.</param>
+    /// <param name="configure">Configures how the host shuts down.</param>
     public static IServiceCollection AddRaft(this IServiceCollection services,
         Action<RaftHostingOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
-        // A second call goes on with the options of the first one.
+        // A second call reuses the options of the first.
         var options = services.Select(service => service.ImplementationInstance).OfType<RaftHostingOptions>()
             .FirstOrDefault() ?? new RaftHostingOptions();
         configure?.Invoke(options);
@@ -70,12 +70,12 @@ public static class RaftHostingExtensions
     /// settings cannot work.</para>
     /// <para>With <c>AddRaft</c> in the Development environment, settings without members and a node id run a durable
     /// single node on loopback.</para>
-    /// <para>Three health checks, with the tags <c>live</c>, <c>ready</c> and <c>state</c>, tell how the node
-    /// is.</para>
-    /// <para>Akka.Remote is set up as nodes need it, where nothing else is said before this call.</para>
+    /// <para>Health checks with the tags <c>live</c>, <c>ready</c>, <c>state</c> and <c>actions</c> report on the
+    /// node.</para>
+    /// <para>Akka.Remote gets the settings that nodes need, unless they were set before this call.</para>
     /// </remarks>
-    /// <typeparam name="TMachine">The state machine. Dependency injection makes it, anew whenever the node starts it
-    /// again; it needs no registration.</typeparam>
+    /// <typeparam name="TMachine">The state machine. Dependency injection creates a new one each time the node restarts
+    /// it; it needs no registration.</typeparam>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>
     /// <param name="configure">Sets what HOCON leaves out; a contradiction is an error. Null if HOCON has all.</param>
     public static AkkaConfigurationBuilder WithRaft<TMachine>(this AkkaConfigurationBuilder akka,
@@ -121,8 +121,10 @@ public static class RaftHostingExtensions
     }
 
     /// <summary>Connects this process to a group that runs elsewhere, with settings in code and in HOCON.</summary>
-    /// <remarks>Akka.Remote is set up as clients need it, where nothing else is said before this call. Nodes must reach
-    /// this process at its address, too.</remarks>
+    /// <remarks>
+    /// Akka.Remote gets the settings that clients need, unless they were set before this call. Nodes must also be able
+    /// to reach this process at its address.
+    /// </remarks>
     /// <typeparam name="T">Any type that identifies the group in <see cref="IRaft{T}"/>.</typeparam>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>
     /// <param name="configure">Sets what HOCON leaves out; a contradiction is an error. Null if HOCON has all.</param>

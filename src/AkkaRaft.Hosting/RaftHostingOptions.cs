@@ -1,11 +1,13 @@
 namespace AkkaRaft.Hosting;
 
-/// <summary>How a host with groups ends.</summary>
+/// <summary>How a host with Raft groups shuts down.</summary>
 public sealed class RaftHostingOptions
 {
-    /// <summary>How long a host that was told to stop still answers. Default 0.</summary>
-    /// <remarks>Its nodes are not ready from then on, so load balancers go elsewhere. Let it be longer than they need
-    /// to notice, and shorter than <c>HostOptions.ShutdownTimeout</c>, in which all has to stop.</remarks>
+    /// <summary>How long a host keeps serving after it has been asked to stop. Default 0.</summary>
+    /// <remarks>
+    /// Its nodes are not ready during this time, so load balancers move away. Make it longer than they need to notice,
+    /// and shorter than <c>HostOptions.ShutdownTimeout</c>, within which everything must stop.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>
     public TimeSpan DrainTime
     {

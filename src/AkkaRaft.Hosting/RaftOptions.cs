@@ -1,7 +1,9 @@
 namespace AkkaRaft.Hosting;
 
-/// <summary>The settings of a node, in code or from an <c>IConfiguration</c>. What is null has the value of
-/// <c>akka.raft</c> in HOCON, or its default.</summary>
+/// <summary>
+/// The settings of a node, in code or from an <c>IConfiguration</c>. A null property keeps the value of
+/// <c>akka.raft</c> in HOCON, or its default.
+/// </summary>
 /// <remarks>hocon/raft.conf explains each setting.</remarks>
 public sealed class RaftOptions : RaftRemotingOptions
 {

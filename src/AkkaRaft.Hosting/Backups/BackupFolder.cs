@@ -11,7 +11,7 @@ internal sealed partial class BackupFolder(string path, ClusterId cluster, Group
 {
     const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>A file from further ahead was written by a wrong clock, and must not hold up the schedule.</summary>
+    /// <summary>A file dated further ahead came from a wrong clock, and must not delay the schedule.</summary>
     static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(5);
 
     readonly string _prefix = $"{cluster}+{group}+";
@@ -19,7 +19,7 @@ internal sealed partial class BackupFolder(string path, ClusterId cluster, Group
     public DateTimeOffset? Newest(DateTimeOffset now) =>
         Files(now).Where(file => file.Index is not null).Max(file => (DateTimeOffset?)file.Time);
 
-    /// <summary>Deletes what failed backups have left, and says where the one of this time is written.</summary>
+    /// <summary>Deletes the remains of failed backups, and returns the path for the new one.</summary>
     public string Begin(DateTimeOffset time)
     {
         Directory.CreateDirectory(path);
@@ -38,10 +38,10 @@ internal sealed partial class BackupFolder(string path, ClusterId cluster, Group
 
     /// <summary>
     /// Deletes all but the newest backups. A backup with more entries than its successor shows that the cluster has
-    /// lost data, or has begun anew under its old name: that one and all before it may be the only copies. They stay,
-    /// and so does the successor, which proves it.
+    /// lost data, or was bootstrapped again under its old name. That backup and all earlier ones may be the only
+    /// copies, so they are kept, and so is the successor, as the evidence.
     /// </summary>
-    /// <returns>The newest of those; null if there is none.</returns>
+    /// <returns>The newest backup with more entries than its successor, or null.</returns>
     public string? Prune(int keep, DateTimeOffset now)
     {
         var files = Files(now).Where(file => file.Index is not null).OrderByDescending(file => file.Time).ToList();

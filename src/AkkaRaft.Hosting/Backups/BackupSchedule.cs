@@ -12,7 +12,7 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
     const string ScheduleKey = "backup.schedule";
     const string KeepKey = "backup.keep";
 
-    /// <summary>Null if there are no backups, or <paramref name="errors"/> has grown.</summary>
+    /// <summary>Null if no backups are configured, or if it has added to <paramref name="errors"/>.</summary>
     public static BackupSchedule? Read(OptionSource options, RaftSettings node, List<string> errors)
     {
         var given = options.ValuesOf(OptionScope.Host);
@@ -41,11 +41,11 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
         return CronExpression.TryParse(text, format, out var times)
             && times.GetNextOccurrence(DateTime.UnixEpoch) is not null
             ? times
-            : throw new FormatException("it must be a cron expression that comes true, such as \"0 3 * * *\" or "
+            : throw new FormatException("it must be a cron expression that can occur, such as \"0 3 * * *\" or "
                 + "@hourly.");
     }
 
     static bool IsWithin(string folder, string outer) =>
-        Path.GetRelativePath(outer, folder) is var way && !Path.IsPathRooted(way)
-        && way.Split(Path.DirectorySeparatorChar)[0] != "..";
+        Path.GetRelativePath(outer, folder) is var relative && !Path.IsPathRooted(relative)
+        && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
 }

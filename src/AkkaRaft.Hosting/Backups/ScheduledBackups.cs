@@ -5,12 +5,12 @@ using AkkaRaft.Metrics;
 namespace AkkaRaft.Hosting.Backups;
 
 /// <summary>
-/// The leader takes a backup whenever its folder lacks the last scheduled one. The folder is the only state: so a time
-/// that a restart or a failover has missed is made up for, and nodes that share a folder take each backup once.
+/// Takes a backup on the leader whenever its folder lacks the last scheduled one. The folder is the only state, so a
+/// backup missed during a restart or failover is taken late, and nodes that share a folder take each backup once.
 /// </summary>
 internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule, TimeProvider time, ILoggingAdapter log)
 {
-    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
     static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     readonly BackupFolder _folder = new(schedule.Folder, group.Settings.ClusterId, group.Settings.GroupId);
@@ -37,7 +37,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
             var pause = RetryAfter;
             try
             {
-                pause = await Look(metrics, stop).NoContext();
+                pause = await BackUpIfDue(metrics, stop).NoContext();
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
@@ -50,16 +50,16 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
         }
     }
 
-    /// <returns>The time until the next look.</returns>
-    async Task<TimeSpan> Look(BackupMetrics metrics, CancellationToken stop)
+    /// <returns>The time until the next check.</returns>
+    async Task<TimeSpan> BackUpIfDue(BackupMetrics metrics, CancellationToken stop)
     {
         var now = time.GetUtcNow();
         var newest = _folder.Newest(now);
         var due = newest is { } last ? schedule.After(last) : _started;
         metrics.Set(newest, due);
         if (newest is not null && now < due)
-            return due - now < LookEvery ? due - now + TimeSpan.FromMilliseconds(1) : LookEvery;
-        if ((await group.GetProgress(stop).NoContext()).Status.Role != RaftRole.Leader) return LookEvery;
+            return due - now < CheckInterval ? due - now + TimeSpan.FromMilliseconds(1) : CheckInterval;
+        if ((await group.GetProgress(stop).NoContext()).Status.Role != RaftRole.Leader) return CheckInterval;
 
         var file = _folder.Begin(now);
         await group.Client.Backup(file, cancellationToken: stop).NoContext();

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Hosting.Health;
 
-/// <summary>Whether a new process would help: the node has failed for good, or its actors do not answer.</summary>
+/// <summary>The liveness check. It fails if the node has failed permanently, or its actors do not respond.</summary>
 internal static class Liveness
 {
     public static async Task<string?> WhyNot(RaftGroup? node, CancellationToken cancellationToken)

@@ -9,8 +9,8 @@ namespace AkkaRaft.Hosting.Health;
 /// <summary>The health checks of a node, which each call of <c>WithRaft</c> adds.</summary>
 internal static class NodeChecks
 {
-    // A node that does not answer for so long is neither ready nor alive.
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    // A node that does not respond for this long is neither ready nor live.
+    static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public static void Add(AkkaConfigurationBuilder akka, string group, DeclaredGroup declared,
         IReadOnlyList<DeclaredGroup> all)
@@ -26,7 +26,7 @@ internal static class NodeChecks
         Add("actions", new NodeCheck(declared, WhyOperatorIsNeeded), HealthStatus.Degraded);
 
         void Add(string kind, NodeCheck check, HealthStatus onFailure = HealthStatus.Unhealthy) =>
-            akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Patience);
+            akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Timeout);
     }
 
     static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>
@@ -45,11 +45,11 @@ internal static class NodeChecks
         };
 }
 
-/// <summary>Gives the reason why a node is not well, if there is one.</summary>
+/// <summary>A health check that fails if its function returns a reason.</summary>
 internal sealed class NodeCheck(DeclaredGroup declared, Func<RaftGroup?, CancellationToken, Task<string?>> whyNot)
     : IAkkaHealthCheck
 {
-    /// <summary>Whether a host that is about to stop is enough of a reason.</summary>
+    /// <summary>Whether the check also fails while the host drains.</summary>
     public bool EndsWithHost { get; init; }
 
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context,

@@ -7,8 +7,8 @@ namespace AkkaRaft.Hosting.Health;
 /// ready, and the rest must then form a majority with it. Contact with the leader is not enough: it may be next.
 /// </summary>
 /// <remarks>
-/// A node sends a handshake to each member until it is answered. One message since the start counts for good, so a
-/// later outage of other nodes takes no healthy one out of service.
+/// A node sends handshakes to each member until it responds. One message since the start is enough, so a later outage
+/// of other nodes does not take a healthy one out of service.
 /// </remarks>
 internal static class VoterContact
 {

@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace AkkaRaft.Hosting.Logs;
 
-/// <summary>What Akka.Remote logs for each connection that ends or fails. A node reports the outage itself.</summary>
+/// <summary>Recognizes Akka.Remote's log lines for each lost connection. A node reports the outage itself.</summary>
 internal static class ConnectionNoise
 {
     // Listed, because the same sources also report oversized and unserializable messages.

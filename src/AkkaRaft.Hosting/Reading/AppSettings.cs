@@ -4,9 +4,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>
-/// A service's configuration as HOCON, for the tool, which does not see its calls of <c>WithRaft</c>.
-/// </summary>
+/// <summary>Converts a service's configuration to HOCON, for the tool, which cannot see <c>WithRaft</c>.</summary>
 internal static class AppSettings
 {
     const string UsualSection = "Raft";
@@ -18,7 +16,7 @@ internal static class AppSettings
     /// <param name="configuration">The service's configuration.</param>
     /// <param name="developmentFolder">Its content root in the Development environment, the only one in which a
     /// section without nodes means a single node.</param>
-    /// <returns>Empty if no section is of AkkaRaft.</returns>
+    /// <returns>Empty if no section configures AkkaRaft.</returns>
     /// <exception cref="FormatException">A setting has an unknown name or the wrong form.</exception>
     public static Config ToHocon(IConfiguration configuration, string? developmentFolder = null)
     {

@@ -3,7 +3,7 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>Makes HOCON of values, without a text in which they would need quotes.</summary>
+/// <summary>Builds a HOCON tree directly from values, which avoids quoting and escaping.</summary>
 internal sealed class HoconBlock
 {
     readonly HoconObject _root = new();

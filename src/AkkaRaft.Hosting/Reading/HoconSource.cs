@@ -4,7 +4,7 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>What an application says in HOCON, without any defaults.</summary>
+/// <summary>The settings that an application has put in HOCON, without any defaults.</summary>
 /// <param name="hocon">The application's own configuration.</param>
 /// <param name="blocks">The blocks that have the settings; the first one that has a key counts.</param>
 internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blocks)
@@ -13,13 +13,13 @@ internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blo
     public string? PathOf(string key) =>
         hocon.IsEmpty ? null : blocks.Select(block => $"{block}.{key}").FirstOrDefault(hocon.HasPath);
 
-    /// <summary>The options over HOCON. What neither has is called as the options call it.</summary>
+    /// <summary>The options, to override HOCON. Errors name a key as an option unless only HOCON sets it.</summary>
     public GivenSettings With(OptionSource options) => new(options.Values, options.Keys
         .Where(option => option.Scope == OptionScope.Group)
         .Where(option => options.Given.Contains(option) || PathOf(option.Key) is null)
         .ToDictionary(option => option.Key, options.PathOf));
 
-    /// <summary>Values that HOCON and the options give, and that differ.</summary>
+    /// <summary>An error for each setting to which HOCON and the options give different values.</summary>
     /// <param name="options">The options.</param>
     /// <param name="byHocon">The settings without the options.</param>
     /// <param name="all">The settings with them, of the same type.</param>

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>The options that an application gives, as HOCON.</summary>
+/// <summary>An application's options, from code or <c>IConfiguration</c>, converted to HOCON.</summary>
 internal sealed class OptionSource
 {
     readonly HoconBlock[] _blocks = [.. Enum.GetValues<OptionScope>().Select(_ => new HoconBlock())];
@@ -14,24 +14,24 @@ internal sealed class OptionSource
 
     OptionSource(IReadOnlyList<OptionKey> keys, Func<string, string> pathOf) => (Keys, _pathOf) = (keys, pathOf);
 
-    /// <summary>All that there are.</summary>
+    /// <summary>All known options.</summary>
     public IReadOnlyList<OptionKey> Keys { get; }
 
-    /// <summary>Those that have a value here.</summary>
+    /// <summary>The options that are set.</summary>
     public IReadOnlyList<OptionKey> Given => _given;
 
-    /// <summary>What is wrong with the options' names; <see cref="RaftSettings"/> checks the values.</summary>
+    /// <summary>Errors in the options' names and shapes; <see cref="RaftSettings"/> checks the values.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>Those of the node or client, by the keys of HOCON.</summary>
+    /// <summary>The values of the node or client, under their HOCON keys.</summary>
     public Config Values => ValuesOf(OptionScope.Group);
 
     public Config ValuesOf(OptionScope scope) => _blocks[(int)scope].ToConfig();
 
-    /// <summary>What the user calls the option with this key.</summary>
+    /// <summary>The user's name for the option with this HOCON key.</summary>
     public string PathOf(string key) => PathOf(Keys.First(option => option.Key == key));
 
-    /// <summary>What the user calls an option.</summary>
+    /// <summary>The user's name for an option.</summary>
     public string PathOf(OptionKey option) => _pathOf(option.Name);
 
     /// <summary>From code: an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
@@ -85,10 +85,10 @@ internal sealed class OptionSource
         var items = value.GetChildren().ToList();
         var isList = option.IsList;
         // IConfiguration keeps both, and does not tell which of its sources came later.
-        if (isList && items.Count > 0 && value.Value is { Length: > 0 } whole)
+        if (isList && items.Count > 0 && value.Value is { Length: > 0 } inline)
         {
-            _errors.Add($"{PathOf(option)} = {whole}: it is also set as a list, from {items[0].Path} on. Remove one of "
-                + "them; an environment variable does not replace a list of appsettings.json.");
+            _errors.Add($"{PathOf(option)} = {inline}: it is also set as a list, from {items[0].Path} on. Remove one "
+                + "of them; an environment variable does not replace a list of appsettings.json.");
         }
 
         if (isList && items.Count > 0 && items.All(item => item.Value is not null))
@@ -107,7 +107,7 @@ internal sealed class OptionSource
         + NearestKey.Hint(name, Keys.Select(key => key.Name)
             .Concat(Keys.Select(key => key.Parent).OfType<string>())));
 
-    // Empty means the default in HOCON, and nothing in an environment variable.
+    // Empty text counts as unset: it means the default in HOCON, and no value in an environment variable.
     void Set(OptionKey option, string text)
     {
         if (text.Length == 0) return;
@@ -128,7 +128,7 @@ internal sealed class OptionSource
         _ => string.Create(CultureInfo.InvariantCulture, $"{value}"),
     };
 
-    // As .NET writes a time, 00:00:05; all else is HOCON's 5s. .NET would take "5" for days.
+    // Converts .NET's form, 00:00:05, and leaves all else to HOCON. .NET would read "5" as days.
     static string TimeOf(string text) =>
         text.Contains(':') && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var time)
             ? SettingText.Of(time)

@@ -5,9 +5,9 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>The address and TLS of the process, by the options of one node or client.</summary>
+/// <summary>Translates one node's or client's options for address and TLS into Akka.Remote settings.</summary>
 /// <param name="options">The options.</param>
-/// <param name="hocon">What the application had said before them.</param>
+/// <param name="hocon">The application's HOCON so far.</param>
 /// <param name="node">The node's settings; null for a client.</param>
 internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSettings? node)
 {
@@ -17,7 +17,7 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
 
     bool HasTls => _given.HasPath(TlsSettings.Section);
 
-    /// <summary>What the options say. It stands over the application's HOCON.</summary>
+    /// <summary>The settings that the options give. They override the application's HOCON.</summary>
     public Config Given
     {
         get
@@ -30,7 +30,7 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
         }
     }
 
-    /// <summary>Lets the process listen at the address by which others know it, where nothing else is said.</summary>
+    /// <summary>Fallbacks that bind the process to its public address.</summary>
     public Config Defaults
     {
         get
@@ -49,14 +49,13 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
 
     public string? PublicHost => _given.GetString(OptionKeys.Host, null) ?? OwnAddress?[..OwnAddress.LastIndexOf(':')];
 
-    // A further node takes the port of the initial members.
+    // A node that is not an initial member uses their port.
     public string? PublicPort => _given.GetString(OptionKeys.Port, null)
         ?? (OwnAddress
             ?? (node is { AutoJoin: true, Members: [var first, ..] } ? first.Address : null))?.Split(':')[^1];
 
-    string? OwnAddress => node is not null && LocalMember.AddressOf(node) is var address && RaftMember.IsAddress(address)
-        ? address
-        : null;
+    string? OwnAddress =>
+        node is not null && LocalMember.AddressOf(node) is var own && RaftMember.IsAddress(own) ? own : null;
 
     public IEnumerable<string> Errors()
     {

@@ -8,7 +8,7 @@ internal static class SingleNode
     public const string Address = Host + ":4051";
     public const string DataDir = "raft-data";
 
-    /// <summary>Whether the settings say nothing about who the nodes are.</summary>
+    /// <summary>Whether the settings name neither this node nor any members.</summary>
     public static bool IsWanted(RaftSettings settings) =>
         settings is { NodeId.Value: null, Members.Count: 0, Join: false, AutoJoin: false };
 
@@ -17,11 +17,11 @@ internal static class SingleNode
         Alone(settings, system, address)
             .WithDataDir(settings.DataDir.Length > 0 ? settings.DataDir : Path.Combine(folder, DataDir));
 
-    /// <summary>With the usual address, which options may change.</summary>
+    /// <summary>Makes the node its group's only member. Options may override the default address.</summary>
     public static RaftSettings At(RaftSettings settings, string address = Address) =>
         settings.WithNodeId(new NodeId(Id)).WithMembers(new RaftMember(new NodeId(Id), address));
 
-    /// <summary>Replaces all that says where the group runs and keeps its data.</summary>
+    /// <summary>Overrides all settings for membership and storage.</summary>
     public static RaftSettings InMemory(RaftSettings settings, string system, string address) =>
         Alone(settings, system, address).WithJoin(false).WithAutoJoin(false).WithDiscovery("").WithDataDir("")
             .WithTraceFile("").WithAllowInMemoryJournal(true).WithJournalPluginId("akka.persistence.journal.inmem")

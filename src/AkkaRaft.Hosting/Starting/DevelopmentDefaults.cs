@@ -5,8 +5,8 @@ using Microsoft.Extensions.Hosting;
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>
-/// Tells the nodes of the Development environment, which <c>WithRaft</c> cannot see. It is the host's first service:
-/// the constructor of any other may make the ActorSystem, which opens its port.
+/// Applies the Development environment, which <c>WithRaft</c> cannot see, to the nodes. It is the host's first service,
+/// because the constructor of any other may create the ActorSystem, which opens its port.
 /// </summary>
 internal sealed class DevelopmentDefaults : IHostedService
 {

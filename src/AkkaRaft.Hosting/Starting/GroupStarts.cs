@@ -20,7 +20,7 @@ internal static class GroupStarts
         var node = new NodeDeclaration(akka, options);
         var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { UseDevelopment = node.UseDevelopment };
         NodeChecks.Add(akka, node.Group.Value, declared, Declared.GetOrCreateValue(akka));
-        // The resolver makes the state machine anew whenever the node starts it again.
+        // The resolver creates a new state machine each time the node restarts it.
         return Add(akka, declared, (system, resolver) => node.Start(system, resolver, resolver.Props<TMachine>()));
     }
 
@@ -44,7 +44,7 @@ internal static class GroupStarts
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 
-    /// <summary>Makes each node without settings a cluster of its own.</summary>
+    /// <summary>Runs each node without settings as a single-node cluster.</summary>
     public static void UseDevelopment(AkkaConfigurationBuilder akka, IHostEnvironment environment)
     {
         foreach (var declared in Declared.GetOrCreateValue(akka)) declared.UseDevelopment?.Invoke(environment);
@@ -66,7 +66,7 @@ internal static class GroupStarts
         all.Add(declared);
         return akka.WithActors((system, _, resolver) =>
         {
-            // Whoever uses Raft.Get(system) alone needs no AddRaft.
+            // An application that uses only Raft.Get(system) need not call AddRaft.
             if (resolver.GetService(typeof(HostedGroups)) is HostedGroups groups) groups.Declare([.. all]);
             if (all[0] == declared) RemotingDefaults.Check(system);
             declared.Started(start(system, resolver));

@@ -27,7 +27,7 @@ internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?
     public void Started(HostedGroup group) => _started.SetResult(group);
 }
 
-/// <summary>The groups of this process, by the types that stand for them. Thread-safe.</summary>
+/// <summary>The groups of this process, by the types that identify them. Thread-safe.</summary>
 internal sealed class HostedGroups(TimeProvider time)
 {
     readonly TaskCompletionSource<IReadOnlyList<DeclaredGroup>> _declared =
@@ -35,8 +35,9 @@ internal sealed class HostedGroups(TimeProvider time)
 
     public TimeProvider Time => time;
 
-    /// <summary>All of them at once, so that a type with several groups never stands for the one that starts
-    /// first.</summary>
+    /// <summary>
+    /// Takes all groups at once, so that a type with several never resolves to the first one started.
+    /// </summary>
     public void Declare(IReadOnlyList<DeclaredGroup> all) => _declared.TrySetResult(all);
 
     /// <summary>Waits for the start of a group.</summary>

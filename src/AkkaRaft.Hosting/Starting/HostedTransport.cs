@@ -30,9 +30,9 @@ internal sealed class HostedTransport : AkkaTransport
             Logging.GetLogger(system, typeof(Raft)).Warning("{0}",
                 "Akka.Remote keeps its own transport, DotNetty, because AkkaRaft's faster sockets do not support "
                 + $"these settings: {string.Join(" ", unsupported.Errors)} To keep DotNetty without this warning, set "
-                + $"{SocketSettings.TransportKey} = \"{SocketSettings.AkkasOwn}\" before WithRaft.");
+                + $"{SocketSettings.TransportKey} = \"{SocketSettings.DotNettyTransport}\" before WithRaft.");
             _chosen = (AkkaTransport)Activator.CreateInstance(
-                Type.GetType(SocketSettings.AkkasOwn, throwOnError: true)!, system, config)!;
+                Type.GetType(SocketSettings.DotNettyTransport, throwOnError: true)!, system, config)!;
         }
     }
 

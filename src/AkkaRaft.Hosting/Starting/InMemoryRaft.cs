@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>As a service it says that each group of the host is one node in memory.</summary>
+/// <summary>A marker service: if it is registered, each group of the host is a single node in memory.</summary>
 internal sealed class InMemoryRaft
 {
     /// <exception cref="InvalidOperationException"><c>AddAkka</c> has not been called.</exception>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>What a constructor gets. Making it starts nothing and waits for nothing.</summary>
+/// <summary>The injected <see cref="IRaft{T}"/>. Creating it starts nothing and does not wait for the group.</summary>
 internal class InjectedRaft<T> : IRaft<T>
 {
     static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);

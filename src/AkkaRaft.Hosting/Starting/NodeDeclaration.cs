@@ -11,9 +11,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>
-/// One call of <c>WithRaft</c>: the node's settings by options, HOCON and environment, and its start.
-/// </summary>
+/// <summary>One call of <c>WithRaft</c>: merges the node's options and HOCON, and starts the node.</summary>
 internal sealed class NodeDeclaration
 {
     readonly AkkaConfigurationBuilder _akka;
@@ -26,24 +24,24 @@ internal sealed class NodeDeclaration
     public NodeDeclaration(AkkaConfigurationBuilder akka, OptionSource options)
     {
         (_akka, _options) = (akka, options);
-        Group = Known.GroupId;
-        _remotingErrors = RemotingDefaults.AddOptions(akka, options, Known);
+        Group = CurrentSettings.GroupId;
+        _remotingErrors = RemotingDefaults.AddOptions(akka, options, CurrentSettings);
     }
 
     public GroupId Group { get; }
 
     string? GroupOfOptions => _options.Values.GetString(SettingKeys.GroupId, null);
 
-    /// <summary>By what the application has said until now.</summary>
-    RaftSettings Known => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
+    /// <summary>The settings that the application has configured so far.</summary>
+    RaftSettings CurrentSettings => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
         new GivenSettings(_options.Values, ImmutableDictionary<string, string>.Empty));
 
-    /// <summary>When the application has said all, and before the ActorSystem is made.</summary>
+    /// <summary>Runs after all configuration, and before the ActorSystem is created.</summary>
     public void UseDevelopment(IHostEnvironment environment)
     {
-        if (!SingleNode.IsWanted(Known)) return;
+        if (!SingleNode.IsWanted(CurrentSettings)) return;
         _developmentFolder = environment.ContentRootPath;
-        if (_remotingErrors.Count == 0) RemotingDefaults.AddOptions(_akka, _options, SingleNode.At(Known));
+        if (_remotingErrors.Count == 0) RemotingDefaults.AddOptions(_akka, _options, SingleNode.At(CurrentSettings));
     }
 
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
@@ -87,9 +85,9 @@ internal sealed class NodeDeclaration
         if (_developmentFolder is { } folder)
             settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
         errors.AddRange(_remotingErrors);
-        if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var said
-            && said != name)
-            errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {said}: AddAkka calls the system \"{name}\".");
+        if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var given
+            && given != name)
+            errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {given}: AddAkka calls the system \"{name}\".");
         var backups = BackupSchedule.Read(_options, settings, errors);
         return (Checked(settings, errors), backups);
     }

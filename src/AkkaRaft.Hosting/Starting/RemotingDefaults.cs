@@ -8,7 +8,7 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>What Akka.Remote needs, where the application says nothing else.</summary>
+/// <summary>Adds the Akka.Remote settings that nodes and clients need, unless the application sets them.</summary>
 internal static class RemotingDefaults
 {
     const string Provider = "akka.actor.provider";
@@ -27,16 +27,16 @@ internal static class RemotingDefaults
         // Closing a connection drops the messages queued for it. Raft retries its own; an application may not.
         if (HasOwnRemoting(akka))
             defaults.Set($"{Remoting}.{SocketSettings.StalledKey}", SettingText.Of(RemotingTimeout(HoconOf(akka))));
-        // The host stops Akka, after the web server. By itself Akka would stop at once at a SIGTERM.
+        // The host stops Akka, after the web server. On its own, Akka would stop immediately at SIGTERM.
         defaults.Set("akka.coordinated-shutdown.run-by-clr-shutdown-hook", "off");
         defaults.Set("akka.coordinated-shutdown.exit-clr", "off");
-        // Akka's default: the marker also keeps out what the cluster has downed.
+        // Keep Akka's default, because the marker also keeps downed members out.
         if (isClustered) defaults.Set(RemotingChecks.QuarantineKey, "5d");
         akka.AddHocon(defaults.ToConfig().WithFallback(Raft.RemotingConfig()), HoconAddMode.Append);
     }
 
     /// <summary>Adds the address and TLS that the options of a node or client give.</summary>
-    /// <returns>What is wrong with them.</returns>
+    /// <returns>Their errors.</returns>
     public static IReadOnlyList<string> AddOptions(AkkaConfigurationBuilder akka, OptionSource options,
         RaftSettings? node)
     {
@@ -48,7 +48,7 @@ internal static class RemotingDefaults
         return errors;
     }
 
-    /// <summary>A free port on loopback without TLS, whatever the application says.</summary>
+    /// <summary>Forces a free port on loopback without TLS, overriding the application.</summary>
     public static void AddInMemory(AkkaConfigurationBuilder akka)
     {
         var local = new HoconBlock();
@@ -86,5 +86,4 @@ internal static class RemotingDefaults
         akka.ActorRefProvider.HasValue
             ? akka.ActorRefProvider.Value is ProviderSelection.Cluster
             : HoconOf(akka).GetString(Provider, "").Contains("cluster", StringComparison.OrdinalIgnoreCase);
-
 }

@@ -29,7 +29,7 @@ internal sealed class SettingsCheck
         }).ValidateOnStart();
     }
 
-    /// <summary>The host logs what its start throws, and whoever gets the exception reports it a second time.</summary>
+    /// <summary>Mutes the host's log of a failed start, which the receiver of the exception would repeat.</summary>
     sealed class HostLog : IOptionsChangeTokenSource<LoggerFilterOptions>
     {
         ConfigurationReloadToken _changed = new();

@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Hosting.Stopping;
 
-/// <summary>Gives load balancers time to leave, before the web server, the node and Akka stop in this order.</summary>
+/// <summary>
+/// Delays shutdown while load balancers move away. Then the web server, the node and Akka stop in turn.
+/// </summary>
 internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider services, ILogger<HostDrain> log,
     TimeProvider? time = null) : IHostedLifecycleService, IDisposable
 {
@@ -13,7 +15,10 @@ internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider ser
 
     volatile bool _isDraining;
 
-    /// <summary>Whether the host was told to stop.</summary>
+    /// <summary>In an HTTP request, returns the token that ends a change feed with the drain; otherwise null.</summary>
+    public static AsyncLocal<Func<CancellationToken>?> BeginFeed { get; } = new();
+
+    /// <summary>Whether the host has been asked to stop.</summary>
     public bool IsDraining => _isDraining;
 
     /// <summary>Cancelled when the drain time is over, and the web server is about to stop.</summary>
@@ -30,7 +35,7 @@ internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider ser
         return Task.CompletedTask;
     }
 
-    /// <summary>All still works here.</summary>
+    /// <summary>Runs before any service stops.</summary>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         _isDraining = true;
@@ -38,7 +43,7 @@ internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider ser
             log.LogInformation("The host is not ready any more. It answers for another {DrainTime}.",
                 options.DrainTime);
         await Task.Delay(options.DrainTime, time ?? TimeProvider.System, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the host's own patience may be over before
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the shutdown timeout may expire first
         await _over.CancelAsync().NoContext();
     }
 

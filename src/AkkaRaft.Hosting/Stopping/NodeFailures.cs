@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Hosting.Stopping;
 
-/// <summary>Ends the host when a node has failed for good, unless the options say otherwise.</summary>
+/// <summary>Stops the host when a node has failed permanently, unless the options disable that.</summary>
 internal sealed class NodeFailures(
     RaftHostingOptions options, IHostApplicationLifetime host, ILogger<NodeFailures> log)
 {

@@ -1,12 +1,12 @@
 namespace AkkaRaft.Dispatch;
 
 /// <summary>
-/// Marks where one of the few threads runs an application's handlers, which may stand. Another thread always has the
-/// sockets meanwhile. For work that is queued already one is woken only if the handlers were slow of late.
+/// Brackets an application's handlers, which may block a <see cref="WorkerPool"/> thread. Another thread always polls
+/// the sockets meanwhile, but one is woken for queued work only if the handlers were recently slow.
 /// </summary>
 internal sealed class HandlerWait
 {
-    /// <summary>After so many quick calls in a row the next one is expected to be quick.</summary>
+    /// <summary>After this many consecutive quick calls, the next one is expected to be quick.</summary>
     const int QuickInARow = 8;
 
     static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(1);
@@ -14,14 +14,13 @@ internal sealed class HandlerWait
     long _begun;
     int _quick;
 
-    /// <summary>Right before the handlers.</summary>
     public void Begin()
     {
         WorkerPool.BeginWait(isShort: _quick == QuickInARow);
         _begun = TimeProvider.System.GetTimestamp();
     }
 
-    /// <summary>Right after them, whatever came of it.</summary>
+    /// <summary>Must follow every <see cref="Begin"/>, also if a handler throws.</summary>
     public void End()
     {
         _quick = TimeProvider.System.GetElapsedTime(_begun) < Quick ? Math.Min(_quick + 1, QuickInARow) : 0;

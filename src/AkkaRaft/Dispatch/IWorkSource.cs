@@ -1,25 +1,27 @@
 namespace AkkaRaft.Dispatch;
 
-/// <summary>Where work comes from outside, such as sockets. One of the few threads waits there instead of sleeping, and
-/// does itself what it brings.</summary>
+/// <summary>
+/// An external source of work, such as sockets. An idle <see cref="WorkerPool"/> thread polls it instead of sleeping,
+/// and runs the resulting work itself.
+/// </summary>
 internal interface IWorkSource
 {
-    /// <summary>Hands on what has come, and never waits for anything else. One thread at a time calls it.</summary>
-    /// <param name="waits">Whether to wait until something comes or <see cref="Wake"/> is called.</param>
-    void Bring(bool waits);
+    /// <summary>Dispatches pending events, and blocks on nothing else. One thread at a time calls it.</summary>
+    /// <param name="waits">Whether to block until an event arrives or <see cref="Wake"/> is called.</param>
+    void Poll(bool waits);
 
-    /// <summary>Ends the wait; if nobody waits, the next one.</summary>
+    /// <summary>Interrupts the current blocking poll, or the next one if there is none.</summary>
     void Wake();
 
     /// <summary>
-    /// The deputy, a second thread, sleeps here until it has the source and something comes, or until
-    /// <see cref="WakeDeputy"/>. It takes nothing.
+    /// Blocks a second thread, the standby, until an event arrives while it is active, or until <see
+    /// cref="WakeStandby"/>. It consumes no event.
     /// </summary>
-    void Deputize();
+    void WaitAsStandby();
 
-    /// <summary>Gives the source to the deputy, or takes it back, without waking it.</summary>
-    void GiveToDeputy(bool has);
+    /// <summary>Sets whether events wake the standby thread, without waking it now.</summary>
+    void SetStandbyActive(bool isActive);
 
-    /// <summary>Ends the deputy's sleep; if it does not sleep, the next one.</summary>
-    void WakeDeputy();
+    /// <summary>Interrupts the standby thread's current wait, or its next one.</summary>
+    void WakeStandby();
 }

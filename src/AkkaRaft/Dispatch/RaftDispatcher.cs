@@ -5,8 +5,9 @@ using Akka.Dispatch;
 namespace AkkaRaft.Dispatch;
 
 /// <summary>
-/// A dispatcher with few own threads. Akka's others wake a thread for each message to an empty mailbox, and idle
-/// threads spin: on few cores that cost more than the work itself (docs/performance.md).
+/// An Akka dispatcher that runs on a <see cref="WorkerPool"/>. Akka's own dispatchers wake a thread for each message to
+/// an empty mailbox, and their idle threads spin; on few cores that costs more than the work itself
+/// (docs/performance.md).
 /// </summary>
 /// <remarks>In HOCON: <c>type</c>, <c>throughput</c>, <c>threads</c> (16), <c>patience</c> (1ms).</remarks>
 internal sealed class RaftDispatcher : MessageDispatcherConfigurator
@@ -30,12 +31,11 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
 
     public override MessageDispatcher Dispatcher() => _dispatcher;
 
-    /// <summary>The props' own dispatcher wins.</summary>
+    /// <summary>Assigns this dispatcher, unless the props already name one.</summary>
     public static Props Run(Props props) =>
         props.Deploy.Dispatcher == Deploy.NoDispatcherGiven ? props.WithDispatcher(Id) : props;
 
-    /// <summary>The threads on which actors of this dispatcher run now; null if it is of another kind, or has had no
-    /// actor yet.</summary>
+    /// <summary>The dispatcher's current pool; null if it is of another kind, or has had no actor yet.</summary>
     public static WorkerPool? ThreadsOf(MessageDispatcher dispatcher) =>
         (dispatcher as WorkerPoolDispatcher)?.Factory.Latest;
 
@@ -46,7 +46,7 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
         public WorkerPoolFactory Factory => factory;
     }
 
-    // Akka asks for new threads after a time without actors.
+    // Akka shuts the pool down after a time without actors, and later asks for a new one.
     sealed class WorkerPoolFactory(int threads, TimeSpan patience, IAdvancedScheduler scheduler)
         : ExecutorServiceFactory
     {
@@ -55,7 +55,7 @@ internal sealed class RaftDispatcher : MessageDispatcherConfigurator
         public override ExecutorService Produce(string id)
         {
             Latest = new WorkerPool(id, threads, patience);
-            Latest.LookWith(scheduler);
+            Latest.StartWatchdog(scheduler);
             return Latest;
         }
     }

@@ -4,36 +4,37 @@ using Akka.Dispatch;
 namespace AkkaRaft.Dispatch;
 
 /// <summary>
-/// An awake thread also takes the next work. Another one is woken only for work that waits longer than the patience, up
-/// to the number of processors, or when all awake threads are held up. When every thread is blocked, more are started
-/// for as long as that lasts: Akka.Remote may run here, and a starved one gets the process downed by its cluster.
+/// A thread pool that minimizes wakeups. A running thread also takes the next work item. Another thread is woken only
+/// if work has been queued for longer than the <c>patience</c> setting, up to the number of processors, or if all
+/// running threads are stuck. While every thread is blocked, more are started: Akka.Remote may run here, and if it
+/// starves, the cluster downs the process.
 /// </summary>
-/// <remarks>A lock and a queue: SemaphoreSlim and BlockingCollection spin before they sleep.</remarks>
+/// <remarks>It uses a lock and a queue because SemaphoreSlim and BlockingCollection spin before they sleep.</remarks>
 internal sealed class WorkerPool : ExecutorService
 {
-    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(10);
+    static readonly TimeSpan WatchdogInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>While there is work, a thread looks at the source so often.</summary>
-    static readonly TimeSpan SourceEvery = TimeSpan.FromMicroseconds(200);
+    /// <summary>How often the source is polled while there is work.</summary>
+    static readonly TimeSpan PollInterval = TimeSpan.FromMicroseconds(200);
 
     /// <summary>How long work or the source must have waited before threads are added.</summary>
     static readonly TimeSpan StarvedAfter = TimeSpan.FromMilliseconds(50);
 
-    // In BusySince, for a thread that is not awake.
-    const long Sleeps = 0;
-    const long Stands = -1;
+    // Values of BusySince for a thread that is not running work; otherwise it is a timestamp.
+    const long Idle = 0;
+    const long Blocked = -1;
 
     [ThreadStatic]
     static Worker? t_me;
 
     readonly Lock _gate = new();
     readonly Queue<(IRunnable Run, long Since)> _work = new();
-    readonly Queue<(IRunnable Run, long Since)> _last = new();
+    readonly Queue<(IRunnable Run, long Since)> _deferred = new();
     readonly TimeSpan _patience;
 
-    // After so long in one piece of work a thread is held up.
-    readonly TimeSpan _heldUp;
-    readonly int _leastThreads;
+    // A thread that has spent this long on one work item counts as stuck.
+    readonly TimeSpan _stuckAfter;
+    readonly int _minThreads;
     readonly List<Worker> _workers = [];
 
     // The thread that worked last is woken first: its caches are warm.
@@ -44,15 +45,15 @@ internal sealed class WorkerPool : ExecutorService
     int _waking;
     bool _ended;
 
-    Cancelable? _looking;
+    Cancelable? _watchdog;
 
     IWorkSource? _source;
-    Worker? _atSource;
-    long _leftSource;
+    Worker? _poller;
+    long _lastPoll;
 
-    // It sleeps behind the source, and has the source while all others stand.
-    Worker? _deputy;
-    bool _deputyHasSource;
+    // The standby thread sleeps on the source. It is active, so that events wake it, while all others are blocked.
+    Worker? _standby;
+    bool _isStandbyActive;
 
     /// <summary>
     /// <paramref name="patience"/>: how long work waits before another thread is woken; zero wakes one at once.
@@ -61,142 +62,143 @@ internal sealed class WorkerPool : ExecutorService
         : base(id)
     {
         _patience = patience;
-        _heldUp = patience > LookEvery ? patience : LookEvery;
-        _leastThreads = threads;
+        _stuckAfter = patience > WatchdogInterval ? patience : WatchdogInterval;
+        _minThreads = threads;
         lock (_gate) StartThreads(threads);
     }
 
     enum Duty
     {
         Run,
-        LookAtSource,
-        WaitAtSource,
-        Deputize,
+        Poll,
+        PollBlocking,
+        WaitAsStandby,
         Sleep,
         End,
     }
 
-    /// <summary>How many pieces of work wait behind the caller's; 0 on a thread of anybody else.</summary>
-    public static int Backlog => t_me?.Threads._work.Count ?? 0;
+    /// <summary>The number of work items queued in the calling thread's pool; 0 outside a pool.</summary>
+    public static int Backlog => t_me?.Pool._work.Count ?? 0;
 
-    /// <summary>Whether so much work waits behind the caller's that CPU time matters more than latency.</summary>
+    /// <summary>Whether the backlog is so long that CPU time matters more than latency.</summary>
     public static bool IsBusy => Backlog >= 4;
 
     static long Now => TimeProvider.System.GetTimestamp();
 
-    bool HasWork => _work.Count + _last.Count > 0;
+    bool HasWork => _work.Count + _deferred.Count > 0;
 
-    // Threads that are awake look at the source, too.
-    bool IsSourceAlone => _source is not null && _atSource is null;
-
-    /// <summary>This thread may stand now: another one has the source, and nobody counts on this one.</summary>
-    /// <param name="isShort">
-    /// The wait is probably shorter than waking a thread: work that is queued already stays until the next look.
-    /// </param>
-    public static void BeginWait(bool isShort = false) => t_me?.Threads.Stand(t_me, isShort);
-
-    /// <summary>It goes on.</summary>
-    public static void EndWait() => t_me?.Threads.GoOn(t_me);
+    // No thread is polling right now. Running threads still poll between work items.
+    bool IsSourceUnpolled => _source is not null && _poller is null;
 
     /// <summary>
-    /// For what is cheaper the more has gathered: it runs when no other work is left, or after the patience. On a
-    /// thread of anybody else it runs at once.
+    /// Declares that the calling thread may block, so that others take over the source and the queue.
+    /// </summary>
+    /// <param name="isShort">Whether the wait is probably shorter than a wakeup. Work that is already queued is then
+    /// left to the watchdog.</param>
+    public static void BeginWait(bool isShort = false) => t_me?.Pool.Block(t_me, isShort);
+
+    /// <summary>Declares that the calling thread is running again.</summary>
+    public static void EndWait() => t_me?.Pool.Unblock(t_me);
+
+    /// <summary>
+    /// Defers work that benefits from batching until the queue is empty, but for no longer than the patience. Outside a
+    /// pool it runs at once.
     /// </summary>
     public static void RunLast(IRunnable run)
     {
-        if (t_me is not { BusySince: > 0, Threads: var threads } || threads._patience == TimeSpan.Zero)
+        if (t_me is not { BusySince: > 0, Pool: var pool } || pool._patience == TimeSpan.Zero)
         {
             run.Run();
             return;
         }
 
-        lock (threads._gate) threads._last.Enqueue((run, Now));
+        lock (pool._gate) pool._deferred.Enqueue((run, Now));
     }
 
     public override void Execute(IRunnable run)
     {
         Worker? woken = null;
-        var (now, caller) = (Now, t_me is { } me && me.Threads == this ? me : null);
+        var (now, caller) = (Now, t_me is { } me && me.Pool == this ? me : null);
         lock (_gate)
         {
             if (_ended) throw new RejectedExecutionException($"The threads of {Id} have ended.");
             _work.Enqueue((run, now));
-            // It comes from the source with work.
-            if (caller is { BusySince: Sleeps }) Set(caller, now);
+            // The caller was idle in a poll, and will run this work when it returns.
+            if (caller is { BusySince: Idle }) SetBusySince(caller, now);
             // An awake thread checks the queue before it sleeps.
-            if (IsAnotherNeeded(now, isOneAwake: caller is not null)) woken = Call();
+            if (IsAnotherNeeded(now, isOneAwake: caller is not null)) woken = NextToWake();
         }
 
         woken?.Wake();
     }
 
-    /// <summary>From now on one thread waits there whenever there is no work.</summary>
-    /// <returns>False if they have another source already, or have ended.</returns>
+    /// <summary>Makes one thread poll the source whenever there is no work.</summary>
+    /// <returns>False if the pool already has a source, or has shut down.</returns>
     public bool Attach(IWorkSource source)
     {
         lock (_gate)
         {
             if (_source is not null || _ended) return false;
             _source = source;
-            Call()?.Wake();
+            NextToWake()?.Wake();
             return true;
         }
     }
 
-    /// <summary>A thread may still be there when this returns.</summary>
+    /// <summary>Stops polling the source. A thread may still be inside it when this returns.</summary>
     public void Detach(IWorkSource source)
     {
         lock (_gate)
         {
-            if (_source == source) (_source, _deputy, _deputyHasSource) = (null, null, false);
+            if (_source == source) (_source, _standby, _isStandbyActive) = (null, null, false);
         }
 
         source.Wake();
-        source.WakeDeputy();
+        source.WakeStandby();
     }
 
-    /// <summary>Finds out with this scheduler when all threads that are awake are held up.</summary>
-    public void LookWith(IAdvancedScheduler scheduler)
+    /// <summary>Checks periodically whether all running threads are stuck, and if so wakes or starts another.</summary>
+    public void StartWatchdog(IAdvancedScheduler scheduler)
     {
         try
         {
-            _looking = new Cancelable(scheduler);
-            scheduler.ScheduleRepeatedly(LookEvery, LookEvery, Look, _looking);
+            _watchdog = new Cancelable(scheduler);
+            scheduler.ScheduleRepeatedly(WatchdogInterval, WatchdogInterval, CheckProgress, _watchdog);
         }
         catch (SchedulerException)
         {
-            // The ActorSystem ends.
+            // The ActorSystem is terminating.
         }
     }
 
     public override void Shutdown()
     {
-        _looking?.Cancel();
+        _watchdog?.Cancel();
         lock (_gate)
         {
             _ended = true;
-            while (_asleep.Count > 0) Call()!.Wake();
+            while (_asleep.Count > 0) NextToWake()!.Wake();
         }
     }
 
-    static TimeSpan Between(long since, long now) => TimeProvider.System.GetElapsedTime(since, now);
+    static TimeSpan Elapsed(long since, long now) => TimeProvider.System.GetElapsedTime(since, now);
 
-    void Look()
+    void CheckProgress()
     {
         lock (_gate)
         {
             var now = Now;
-            if (!(HasWork || (IsSourceAlone && !_deputyHasSource)) || !AreAllHeldUp(now)) return;
-            if (_asleep.Count > 0 || _deputy is not null || _atSource is { BusySince: Sleeps }) Call()?.Wake();
+            if (!(HasWork || (IsSourceUnpolled && !_isStandbyActive)) || !AreAllStuck(now)) return;
+            if (_asleep.Count > 0 || _standby is not null || _poller is { BusySince: Idle }) NextToWake()?.Wake();
             else if (!_ended && IsStarved(now)) Grow();
         }
     }
 
-    bool IsStarved(long now) => Between(_work.TryPeek(out var next) || _last.TryPeek(out next) ? next.Since
-        : _leftSource, now) >= StarvedAfter;
+    bool IsStarved(long now) => Elapsed(_work.TryPeek(out var next) || _deferred.TryPeek(out next) ? next.Since
+        : _lastPoll, now) >= StarvedAfter;
 
-    // Doubles at most: what is queued may block too, and remoting's work may be behind all of it. An actor occupies
-    // one thread at a time, so the number of actors is the bound.
+    // Starts a thread per queued item, at most doubling the pool: queued work may block too, and remoting's work may be
+    // behind all of it. An actor occupies one thread at a time, so the number of actors bounds the pool.
     void Grow()
     {
         try
@@ -205,7 +207,7 @@ internal sealed class WorkerPool : ExecutorService
         }
         catch (OutOfMemoryException)
         {
-            // The system's limit on threads; the next look tries again.
+            // The operating system's limit on threads was reached; the watchdog retries.
         }
     }
 
@@ -214,7 +216,7 @@ internal sealed class WorkerPool : ExecutorService
         for (var i = 0; i < count; i++)
         {
             var worker = new Worker(this);
-            // Unsafe: keeps no execution context of its first caller.
+            // UnsafeStart does not capture the caller's execution context.
             new Thread(() => Work(worker))
             {
                 IsBackground = true,
@@ -225,42 +227,45 @@ internal sealed class WorkerPool : ExecutorService
         }
     }
 
-    void Stand(Worker me, bool isShort)
+    void Block(Worker me, bool isShort)
     {
         Worker? woken = null;
         lock (_gate)
         {
-            Set(me, Stands);
+            SetBusySince(me, Blocked);
             if (_busy + _waking > 0) return;
-            if ((HasWork && !isShort) || (IsSourceAlone && _deputy is null)) woken = Call();
-            else if (IsSourceAlone) GiveToDeputy(true);
+            if ((HasWork && !isShort) || (IsSourceUnpolled && _standby is null)) woken = NextToWake();
+            else if (IsSourceUnpolled) SetStandbyActive(true);
         }
 
         woken?.Wake();
     }
 
-    void GoOn(Worker me)
+    void Unblock(Worker me)
     {
         lock (_gate)
         {
-            if (me.BusySince == Stands) Set(me, Now);
-            GiveToDeputy(false);
+            if (me.BusySince == Blocked) SetBusySince(me, Now);
+            SetStandbyActive(false);
         }
     }
 
-    void GiveToDeputy(bool has)
+    void SetStandbyActive(bool isActive)
     {
-        if (_deputyHasSource != has) _source!.GiveToDeputy(_deputyHasSource = has);
+        if (_isStandbyActive != isActive) _source!.SetStandbyActive(_isStandbyActive = isActive);
     }
 
-    void Set(Worker worker, long since)
+    void SetBusySince(Worker worker, long since)
     {
         _busy += (since > 0 ? 1 : 0) - (worker.BusySince > 0 ? 1 : 0);
         worker.BusySince = since;
     }
 
-    /// <summary>The caller wakes the result, best outside the lock: the woken thread needs that at once.</summary>
-    Worker? Call()
+    /// <summary>
+    /// Picks a sleeping thread for the caller to wake, preferably outside the lock, which that thread needs at once. If
+    /// none sleeps, it interrupts the poller and the standby, and returns null.
+    /// </summary>
+    Worker? NextToWake()
     {
         if (_asleep.TryPop(out var worker))
         {
@@ -268,25 +273,25 @@ internal sealed class WorkerPool : ExecutorService
             return worker;
         }
 
-        if (_atSource is { BusySince: Sleeps }) _source?.Wake();
-        if (_deputy is not null) _source!.WakeDeputy();
+        if (_poller is { BusySince: Idle }) _source?.Wake();
+        if (_standby is not null) _source!.WakeStandby();
         return null;
     }
 
     bool IsAnotherNeeded(long now, bool isOneAwake)
     {
         if (_patience == TimeSpan.Zero || (_busy + _waking == 0 && !isOneAwake)) return true;
-        return _busy + _waking < Environment.ProcessorCount && Between(_work.Peek().Since, now) >= _patience;
+        return _busy + _waking < Environment.ProcessorCount && Elapsed(_work.Peek().Since, now) >= _patience;
     }
 
     // Also true if no thread is awake.
-    bool AreAllHeldUp(long now)
+    bool AreAllStuck(long now)
     {
         if (_waking > 0) return false;
         if (_busy == 0) return true;
         foreach (var worker in _workers)
         {
-            if (worker.BusySince > 0 && Between(worker.BusySince, now) < _heldUp) return false;
+            if (worker.BusySince > 0 && Elapsed(worker.BusySince, now) < _stuckAfter) return false;
         }
 
         return true;
@@ -295,18 +300,18 @@ internal sealed class WorkerPool : ExecutorService
     void Work(Worker me)
     {
         t_me = me;
-        using var bell = me.Bell;
-        var duty = Duty.Sleep;   // it counts as waking until here
+        using var signal = me.Signal;
+        var duty = Duty.Sleep;   // a new thread counts in _waking, like one that was woken
         while ((duty = Next(me, duty, out var run, out var source)) != Duty.End)
         {
             if (duty == Duty.Run) run!.Run();
-            else if (duty == Duty.Sleep) bell.WaitOne();
-            else if (duty == Duty.Deputize) source!.Deputize();
-            else source!.Bring(waits: duty == Duty.WaitAtSource);
+            else if (duty == Duty.Sleep) signal.WaitOne();
+            else if (duty == Duty.WaitAsStandby) source!.WaitAsStandby();
+            else source!.Poll(waits: duty == Duty.PollBlocking);
         }
     }
 
-    // Queued work is still done after the end, and a source is served until it is detached.
+    // After shutdown, queued work still runs, and a source is polled until it is detached.
     Duty Next(Worker me, Duty done, out IRunnable? run, out IWorkSource? source)
     {
         var now = Now;
@@ -314,31 +319,32 @@ internal sealed class WorkerPool : ExecutorService
         {
             (run, source) = (null, _source);
             if (done == Duty.Sleep) _waking--;
-            if (_atSource == me) (_atSource, _leftSource) = (null, now);
-            if (_deputy == me) _deputy = null;
-            GiveToDeputy(false);
-            Set(me, HasWork ? now : Sleeps);
-            if (IsSourceAlone && (HasWork ? Between(_leftSource, now) >= SourceEvery : AreAllHeldUp(now)))
+            if (_poller == me) (_poller, _lastPoll) = (null, now);
+            if (_standby == me) _standby = null;
+            SetStandbyActive(false);
+            SetBusySince(me, HasWork ? now : Idle);
+            if (IsSourceUnpolled && (HasWork ? Elapsed(_lastPoll, now) >= PollInterval : AreAllStuck(now)))
             {
-                _atSource = me;
-                return HasWork ? Duty.LookAtSource : Duty.WaitAtSource;
+                _poller = me;
+                return HasWork ? Duty.Poll : Duty.PollBlocking;
             }
 
             if (HasWork)
             {
-                var isDue = _last.TryPeek(out var last) && (_work.Count == 0 || Between(last.Since, now) >= _patience);
-                run = (isDue ? _last : _work).Dequeue().Run;
+                var isDue = _deferred.TryPeek(out var last)
+                    && (_work.Count == 0 || Elapsed(last.Since, now) >= _patience);
+                run = (isDue ? _deferred : _work).Dequeue().Run;
                 return Duty.Run;
             }
 
             if (_ended) return Duty.End;
-            if (_source is not null && _deputy is null)
+            if (_source is not null && _standby is null)
             {
-                _deputy = me;
-                return Duty.Deputize;
+                _standby = me;
+                return Duty.WaitAsStandby;
             }
 
-            if (_workers.Count > _leastThreads && _asleep.Count > 0)
+            if (_workers.Count > _minThreads && _asleep.Count > 0)
             {
                 _workers.Remove(me);
                 return Duty.End;
@@ -349,14 +355,14 @@ internal sealed class WorkerPool : ExecutorService
         }
     }
 
-    sealed class Worker(WorkerPool threads)
+    sealed class Worker(WorkerPool pool)
     {
-        public WorkerPool Threads => threads;
+        public WorkerPool Pool => pool;
 
-        public AutoResetEvent Bell { get; } = new(initialState: false);
+        public AutoResetEvent Signal { get; } = new(initialState: false);
 
         public long BusySince { get; set; }
 
-        public void Wake() => Bell.Set();
+        public void Wake() => Signal.Set();
     }
 }

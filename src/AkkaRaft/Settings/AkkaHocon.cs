@@ -4,7 +4,7 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings;
 
-/// <summary>Finds the values that Akka's parser makes of <c>${...}</c>.</summary>
+/// <summary>Detects the values that Akka's parser misreads when they contain <c>${...}</c>.</summary>
 /// <remarks>It reads <c>${?NAME}</c> as the whole configuration and closes the block after it. Reading the text of such
 /// a value never ends, or overflows the stack.</remarks>
 internal static class AkkaHocon
@@ -13,10 +13,10 @@ internal static class AkkaHocon
         "the parser of Akka.NET cannot read this, and may have lost what follows it. HoconFile.Read(path) and "
         + "HoconFile.Parse(text) can, in place of ConfigurationFactory.ParseString.";
 
-    // Each group of a process asks for those of its one configuration, which may be large.
+    // Cached, because every group of a process scans the same configuration, which may be large.
     static readonly ConditionalWeakTable<Config, IReadOnlyList<(string Path, string Written)>> Known = [];
 
-    /// <summary>Keys whose value contains itself, with its text.</summary>
+    /// <summary>The keys whose value contains itself, each with its source text.</summary>
     public static IReadOnlyList<(string Path, string Written)> Loops(Config config) => Known.GetValue(config, Find);
 
     /// <summary>Errors for the keys that Akka's parser misreads silently; they may explain a missing setting.</summary>

@@ -9,8 +9,8 @@ namespace AkkaRaft;
 /// <remarks>
 /// <para><c>${NODE_ID}</c> must be set; a key with <c>${?PORT}</c> has no effect if the variable is absent. Akka.NET's
 /// own parser skips variables silently.</para>
-/// <para>Probable mistakes are warnings. They get into the system's log when a group or client starts there, or go to
-/// the caller.</para>
+/// <para>Probable mistakes are warnings. They are logged when a group or client starts in the system, or passed to the
+/// caller's callback.</para>
 /// </remarks>
 public static class HoconFile
 {
@@ -68,7 +68,7 @@ public static class HoconFile
         {
             if (++includes > MaxIncludes)
                 throw new HoconFileException(path, $"it includes more than {MaxIncludes} files, or itself");
-            var other = new[] { near, folder }.Select(place => Path.Combine(place, name)).FirstOrDefault(File.Exists)
+            var other = new[] { near, folder }.Select(parent => Path.Combine(parent, name)).FirstOrDefault(File.Exists)
                 ?? throw new HoconFileException(
                     path, $"it includes \"{name}\", and there is no file {Path.Combine(near, name)}");
             ReadInto(into, other, HoconText.Read(other), Path.GetDirectoryName(other)!, at);

@@ -5,9 +5,9 @@ namespace AkkaRaft;
 /// <summary>A configuration file cannot be used.</summary>
 public sealed class HoconFileException : ConfigurationException
 {
-    /// <summary>Makes the exception.</summary>
+    /// <summary>Creates the exception.</summary>
     /// <param name="path">The file, as the caller named it.</param>
-    /// <param name="why">The error and its place, without a full stop.</param>
+    /// <param name="why">The error and its line, without a final period.</param>
     public HoconFileException(string path, string why)
         : base($"{path} cannot be used: {string.Concat(why.Where(c => !char.IsControl(c)))}.")
     {

@@ -2,15 +2,15 @@ using System.Net;
 
 namespace AkkaRaft.Settings;
 
-/// <summary>A node's id and address, where one configuration serves all nodes.</summary>
+/// <summary>Derives a node's id and address when all nodes share one configuration.</summary>
 internal static class LocalMember
 {
     /// <summary>The first label of the host name, in lower case as DNS has it.</summary>
     public static readonly NodeId NodeIdOfHost = new(Dns.GetHostName().Split('.')[0].ToLowerInvariant());
 
     /// <summary>
-    /// The node's entry in the members. A further node follows their pattern, if each has its id as the first label of
-    /// the same domain and port: <c>orders-0=orders-0.orders:4051</c>. Null if there is none.
+    /// The node's address in <c>members</c>. With auto-join, an unlisted node follows the members' pattern if each has
+    /// its id as the first label of the same domain and port: <c>orders-0=orders-0.orders:4051</c>. Otherwise null.
     /// </summary>
     public static string? AddressOf(RaftSettings settings)
     {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Settings;
 
-/// <summary>Finds the key that a mistyped one was meant to be.</summary>
+/// <summary>Suggests the key that a mistyped one probably means.</summary>
 internal static class NearestKey
 {
     /// <summary>A question with the key; empty if none is similar.</summary>

@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// What follows when a command handler of a machine with fields throws. Tables are always rolled back.
+/// What happens when a command handler of a machine with fields throws. Tables are always rolled back.
 /// </summary>
 public enum RaftHandlerError
 {

@@ -34,7 +34,7 @@ public sealed class RaftSetup : Setup
     /// <summary>Whether no other process can open the journals of the application's plug-in.</summary>
     internal bool OwnsJournals { get; private init; }
 
-    /// <summary>The newest format that the nodes say they read: of an older release they have no pulses.</summary>
+    /// <summary>The highest format that the nodes advertise; a lower one imitates an older release.</summary>
     internal int HighestFormat { get; private init; } = Formats.Newest;
 
     /// <summary>In place of <c>akka.raft.data-dir</c> and of the journal's plug-in; may be null.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Settings;
 
-/// <summary>Writes values as HOCON does, so that the user finds them.</summary>
+/// <summary>Formats values as HOCON does, so that users recognize them in errors.</summary>
 internal static class SettingText
 {
     const long KiB = 1024;

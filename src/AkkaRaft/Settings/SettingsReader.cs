@@ -3,8 +3,10 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings;
 
-/// <summary>Reads a block of HOCON over the defaults of reference.conf.</summary>
-/// <remarks>An unreadable value is an error and takes its default: the user gets all errors at once.</remarks>
+/// <summary>Reads typed values from a block of HOCON, with fallback to the defaults.</summary>
+/// <remarks>
+/// An unreadable value is recorded and replaced by its default, so that all errors are reported together.
+/// </remarks>
 internal sealed class SettingsReader
 {
     readonly Config _own;
@@ -42,7 +44,7 @@ internal sealed class SettingsReader
     {
         var path = Text(key);
         if (path.Any(char.IsControl))
-            _warnings[key] = $"{_pathOf(key)} = {Squeezed(path)}: there is a line break or another control character "
+            _warnings[key] = $"{_pathOf(key)} = {OneLine(path)}: there is a line break or another control character "
                 + "in this path. Within quotes a backslash is written twice, or as /.";
         return path;
     }
@@ -91,7 +93,7 @@ internal sealed class SettingsReader
 
     public bool Switch(string key) => Read(key, "on or off", (config, k) => config.GetBoolean(k, false));
 
-    // Akka's parser makes an empty value of an empty list. A variable of the environment holds a list as text.
+    // Akka's parser turns an empty list into an empty value. An environment variable holds a list as text.
     public ImmutableArray<string> Texts(string key) =>
         Read<ImmutableArray<string>>(key, "a list of texts, such as [\"a\", \"b\"]", (config, k) =>
         config.GetValue(k).IsArray() ? [.. config.GetStringList(k).OfType<string>()]
@@ -99,7 +101,7 @@ internal sealed class SettingsReader
         : text is ['[', .., ']'] ? [.. HoconFile.Parse($"list = {text}").GetStringList("list")]
         : throw new FormatException());
 
-    /// <summary>The parser throws <see cref="FormatException"/>; its message says what is right.</summary>
+    /// <summary>The parser throws a <see cref="FormatException"/> whose message says what is allowed.</summary>
     public T Parsed<T>(string key, Func<string, T> parse, T otherwise)
     {
         var text = Text(key);
@@ -140,16 +142,17 @@ internal sealed class SettingsReader
     }
 
     /// <summary>Refuses unknown keys, except those of other readers.</summary>
-    /// <remarks>A typing error would silently leave the default.</remarks>
-    public void RefuseUnknownKeys(Config? block, string path, params string[] apart)
+    /// <remarks>A typo would otherwise silently leave the default in effect.</remarks>
+    public void RefuseUnknownKeys(Config? block, string path, params string[] ofOthers)
     {
         if (block is null || block.IsEmpty) return;
         foreach (var (key, value) in block.AsEnumerable().OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
-            if (!apart.Contains(key) && !_loops.Any(loop => loop.Path == key)) RefuseUnknown(key, value, path);
+            if (ofOthers.Contains(key) || _loops.Any(loop => loop.Path == key)) continue;
+            foreach (var (unknown, error) in Unknown(key, value, path)) _errors[unknown] = error;
         }
 
-        foreach (var loop in _loops.Where(loop => !apart.Contains(loop.Path.Split('.')[0])))
+        foreach (var loop in _loops.Where(loop => !ofOthers.Contains(loop.Path.Split('.')[0])))
             RefuseLoop(loop.Path, loop.Written);
     }
 
@@ -158,22 +161,17 @@ internal sealed class SettingsReader
     {
         foreach (var (key, value) in block.GetObject().Items)
         {
-            foreach (var (unknown, told) in Unknown(key, value, path)) _warnings[unknown] = told;
+            foreach (var (unknown, error) in Unknown(key, value, path)) _warnings[unknown] = error;
         }
     }
 
-    void RefuseUnknown(string key, HoconValue value, string path)
-    {
-        foreach (var (unknown, told) in Unknown(key, value, path)) _errors[unknown] = told;
-    }
-
-    IEnumerable<(string Key, string Told)> Unknown(string key, HoconValue value, string path)
+    IEnumerable<(string Key, string Error)> Unknown(string key, HoconValue value, string path)
     {
         if (_keys.Contains(key)) return [];
         if (value.IsObject() && _keys.Any(known => known.StartsWith(key + ".", StringComparison.Ordinal)))
             return value.GetObject().Items.OrderBy(pair => pair.Key, StringComparer.Ordinal)
                 .SelectMany(inner => Unknown($"{key}.{inner.Key}", inner.Value, path));
-        return [($"{path}.{key}", $"{path}.{key} = {Squeezed(AkkaHocon.TextOf(value))}: there is no such setting. "
+        return [($"{path}.{key}", $"{path}.{key} = {OneLine(AkkaHocon.TextOf(value))}: there is no such setting. "
             + $"{_listedIn} lists all of them.{NearestKey.Hint(key, _keys)}")];
     }
 
@@ -197,7 +195,7 @@ internal sealed class SettingsReader
             catch (Exception wrong) when (wrong is FormatException or OverflowException or NotSupportedException
                 or ArgumentException or InvalidCastException or HoconFileException)
             {
-                // Add reports it below: HOCON's own messages name neither key nor form.
+                // Reported below, because HOCON's own messages name neither the key nor the expected form.
             }
 
             Add(key, $"it must be {expected}.");
@@ -208,9 +206,9 @@ internal sealed class SettingsReader
 
     void RefuseLoop(string key, string written) => _errors[key] = $"{_pathOf(key)} = {written}: {AkkaHocon.Misread}";
 
-    string Shown(string key) => Squeezed(AkkaHocon.TextOf((_own.HasPath(key) ? _own : _defaults).GetValue(key)));
+    string Shown(string key) => OneLine(AkkaHocon.TextOf((_own.HasPath(key) ? _own : _defaults).GetValue(key)));
 
-    static string Squeezed(string? hocon)
+    static string OneLine(string? hocon)
     {
         var text = string.Join(' ', (hocon ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         return text.Length == 0 ? "\"\"" : text;

@@ -73,7 +73,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
         {
             CheckName(SettingKeys.Members, member.Id.Value, text => NodeId.Parse(text));
             if (!RaftMember.IsAddress(member.Address))
-                Error(SettingKeys.Members, shown, $"\"{member.Address}\" is not a host:port with a port from 1 to 65535.");
+                Error(SettingKeys.Members, shown,
+                    $"\"{member.Address}\" is not a host:port with a port from 1 to 65535.");
         }
 
         foreach (var id in Repeated(settings.Members.Select(member => member.Id.Value)))

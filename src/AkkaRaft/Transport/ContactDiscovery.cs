@@ -6,14 +6,14 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>What a lookup has found, as <c>host:port</c>.</summary>
+/// <summary>The addresses that a lookup has found, as <c>host:port</c>.</summary>
 internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializationVerificationNeeded,
     IDeadLetterSuppression;
 
 /// <summary>Finds the addresses of nodes through Akka.Discovery, for one actor.</summary>
 internal sealed class ContactDiscovery
 {
-    /// <summary>For methods that know several ports of a service.</summary>
+    /// <summary>Selects the port, for discovery methods that know several ports of a service.</summary>
     const string PortName = "raft";
 
     /// <summary>Without it, DNS is asked for addresses, not for the SRV records that have the ports.</summary>
@@ -35,7 +35,9 @@ internal sealed class ContactDiscovery
     ContactDiscovery(ActorSystem system, ServiceDiscovery method, string service) =>
         (_system, _method, _service) = (system, method, service);
 
-    /// <summary>Null for an empty <paramref name="service"/>, which the setting <paramref name="key"/> gives.</summary>
+    /// <summary>
+    /// Null if <paramref name="service"/> is empty. Errors name the setting by <paramref name="key"/>.
+    /// </summary>
     /// <exception cref="RaftSettingsException">The system has no usable discovery method.</exception>
     public static ContactDiscovery? Of(ActorSystem system, string service, string key)
     {
@@ -73,7 +75,7 @@ internal sealed class ContactDiscovery
         {
             var found = await _method.Lookup(new Lookup(_service, PortName, ProtocolName), Timeout)
                 .ConfigureAwait(false);
-            // A node is reached only by the name that it gives itself, which may be either.
+            // A node is reachable only under its canonical address, which may be the host name or the IP address.
             List<string> addresses = [.. found.Addresses
                 .SelectMany(target => new[] { $"{target.Host}:{target.Port}", $"{target.Address}:{target.Port}" })
                 .Where(RaftMember.IsAddress).Distinct().Take(MaxAddresses)];

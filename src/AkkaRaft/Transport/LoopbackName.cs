@@ -14,8 +14,7 @@ internal sealed class LoopbackName(Config config, Func<string, AddressFamily, IP
 {
     const string Tcp = SocketSettings.Section;
 
-    /// <summary>Null unless the system listens at a name other than localhost that has only loopback
-    /// addresses.</summary>
+    /// <summary>Null unless the bind host is a name other than localhost that resolves only to loopback.</summary>
     public string? Warning { get; } = WarningOf(config, lookUp);
 
     public static LoopbackName Of(ActorSystem system) => system.WithExtension<LoopbackName, LoopbackNameProvider>();
@@ -36,7 +35,7 @@ internal sealed class LoopbackName(Config config, Func<string, AddressFamily, IP
         }
         catch (SocketException)
         {
-            // The transport has resolved it, and listens.
+            // The transport has already resolved the name and is listening, so there is nothing to report.
             return null;
         }
     }

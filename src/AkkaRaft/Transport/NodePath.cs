@@ -3,10 +3,12 @@ using Akka.Remote;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>A node's path is the same everywhere, so an address is enough to reach it.</summary>
+/// <summary>Builds the actor paths of nodes. They are the same in every process, so an address suffices.</summary>
 internal static class NodePath
 {
     public const string NodeName = "node";
+
+    /// <summary>The actor that exchanges coalesced heartbeats. No <see cref="GroupName"/> can equal it.</summary>
     public const string HeartbeatsName = "akkaraft-pulses";
 
     public static string GroupName(GroupId group) => $"raft-{group}";

@@ -5,10 +5,13 @@ using AkkaRaft.Tls;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Akka.Remote delivers any message to any actor, and a node takes one of its cluster for a peer's.</summary>
+/// <summary>
+/// Warns of a port that other machines can reach without mutual TLS. Akka.Remote delivers any message to any actor, and
+/// a node trusts every message that carries its cluster id.
+/// </summary>
 internal static class OpenPortWarning
 {
-    const string Tcp = "akka.remote.dot-netty.tcp";
+    const string Tcp = SocketSettings.Section;
     const string HostKey = Tcp + ".hostname";
     const string SslKey = Tcp + ".enable-ssl";
     const string AdaptersKey = Tcp + ".applied-adapters";
@@ -16,11 +19,11 @@ internal static class OpenPortWarning
         + "commands, and payloads for its serializers.";
     const string Remedy = "Include hocon/tls.conf on all nodes and clients alike";
 
-    /// <param name="config">Of the ActorSystem.</param>
+    /// <param name="config">The ActorSystem's configuration.</param>
     /// <param name="isLoopbackName">Whether the host is a name that resolves to loopback addresses only.</param>
     public static string? Warning(Config config, bool isLoopbackName = false)
     {
-        // Other transports than DotNetty have other keys.
+        // Transports other than DotNetty have different keys.
         if (!config.HasPath(HostKey) || IsMutual(config)) return null;
         var host = config.GetString(HostKey, "");
         var isLocal = isLoopbackName || IsLoopback(host);

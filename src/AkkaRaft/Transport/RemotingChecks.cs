@@ -6,8 +6,8 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Refuses remoting that would fail silently: Akka.Remote drops too large frames, and messages to another spelling of
-/// its address.
+/// Rejects remoting settings that would fail silently, such as a frame size at which Akka.Remote drops a node's
+/// messages, and warns of risky ones.
 /// </summary>
 internal static class RemotingChecks
 {
@@ -17,7 +17,7 @@ internal static class RemotingChecks
     public const string ReuseKey = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
     const string ProviderKey = "akka.actor.provider";
 
-    /// <summary>For paths, manifests and headers.</summary>
+    /// <summary>The allowance for paths, manifests and headers in each frame.</summary>
     public const int FrameOverhead = 8 * 1024;
 
     static readonly TimeSpan LongestGate = TimeSpan.FromSeconds(1);
@@ -65,7 +65,7 @@ internal static class RemotingChecks
 
     public static IEnumerable<string> FrameErrors(Config config, params IReadOnlyList<(string Key, int Bytes)> limits)
     {
-        // Other transports than DotNetty have other keys.
+        // Transports other than DotNetty have different keys.
         if (config.GetByteSize(FrameSizeKey) is not { } frame) yield break;
         foreach (var (key, bytes) in limits)
         {
@@ -101,16 +101,16 @@ internal static class RemotingChecks
         if (ofLoopbackName is not null) warnings.Add(ofLoopbackName);
         if (OpenPortWarning.Warning(config, ofLoopbackName is not null) is { } open) warnings.Add(open);
         if (UnusedTlsWarning.Warning(config) is { } unused) warnings.Add(unused);
-        // After a freeze a node may find connections of a peer's old and new process, and quarantine the living one.
-        // Akka.Cluster needs the marker for downed nodes.
+        // After a pause, a node may see connections from a peer's old and new process, and quarantine the live one.
+        // Akka.Cluster needs the long-lived marker to keep downed nodes out.
         var quarantine = config.GetTimeSpan(QuarantineKey, TimeSpan.Zero);
         if (quarantine > LongestQuarantine
             && !config.GetString(ProviderKey, "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
         {
             warnings.Add(
                 $"{QuarantineKey} = {SettingText.Of(quarantine)}: a node that was paused while a peer restarted may "
-                + "confuse the peer's old process with its new one, and then hears nothing from it for this time. Set "
-                + "it to 5s.");
+                + "confuse the peer's old process with its new one, and then receives nothing from it for this time. "
+                + "Set it to 5s.");
         }
 
         return warnings;

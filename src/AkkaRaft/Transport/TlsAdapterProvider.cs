@@ -8,7 +8,7 @@ namespace AkkaRaft.Tls;
 /// <summary>
 /// Adds mutual TLS to Akka.Remote: <c>akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]</c>;
 /// <c>hocon/tls.conf</c> has all keys. Unlike <c>enable-ssl</c> it trusts only the configured certificate authority
-/// (CA), checks both hosts, tells both sides of a refusal, and never ends the ActorSystem.
+/// (CA), checks both hosts, reports a rejection to both sides, and never ends the ActorSystem.
 /// </summary>
 public sealed class TlsAdapterProvider : ITransportAdapterProvider
 {

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Certificates alone do not turn TLS on, and whoever names them believes that it is.</summary>
+/// <summary>Warns if certificates are configured but TLS is off, which the operator probably did not intend.</summary>
 internal static class UnusedTlsWarning
 {
     static readonly string[] Keys =
@@ -10,7 +10,7 @@ internal static class UnusedTlsWarning
 
     public static string? Warning(Config config) => Warning(config, Environment.GetEnvironmentVariable);
 
-    /// <summary>Has names only: one of the values is a password.</summary>
+    /// <summary>The warning names keys but no values, because one of them is a password.</summary>
     public static string? Warning(Config config, Func<string, string?> variable)
     {
         string[] given =

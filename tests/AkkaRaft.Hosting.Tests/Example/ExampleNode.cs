@@ -58,7 +58,7 @@ internal sealed class ExampleNode(int id, string[] members, string folder) : IDi
         await WhenReady();
     }
 
-    /// <summary>The answer, or null if there is none or it tells of an error.</summary>
+    /// <summary>The response, or null if there is none or it is an error.</summary>
     public async Task<string?> Get(string path = "/")
     {
         try

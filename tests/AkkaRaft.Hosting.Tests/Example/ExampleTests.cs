@@ -11,7 +11,7 @@ public sealed class ExampleTests : IDisposable
     int _sent;
 
     [FactWith(Needs.Shell)]
-    public async Task Three_nodes_fail_no_request_in_a_rolling_restart_and_go_on_without_one()
+    public async Task Three_nodes_fail_no_request_in_a_rolling_restart_and_tolerate_the_loss_of_one()
     {
         string[] members = [.. Enumerable.Range(1, 3).Select(id => $"{id}=127.0.0.1:{FreePort.Next()}")];
         _nodes.AddRange(Enumerable.Range(1, 3).Select(id => new ExampleNode(id, members, _folder.FullName)));
@@ -42,7 +42,7 @@ public sealed class ExampleTests : IDisposable
             () => Volatile.Read(ref _sent) >= enough || clients.Any(client => client.IsFaulted), Patience);
     }
 
-    /// <summary>Looks which nodes are ready, as a load balancer does.</summary>
+    /// <summary>Checks which nodes are ready, as a load balancer does.</summary>
     Task Balance(CancellationToken end) => Task.WhenAll(_nodes.Select(async node =>
     {
         using var interval = new PeriodicTimer(TimeSpan.FromMilliseconds(250));

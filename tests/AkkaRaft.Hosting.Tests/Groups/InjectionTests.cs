@@ -88,7 +88,8 @@ public sealed class InjectionTests : HostedTest
         var error = await host.Services.GetRequiredService<IRaft<string>>().GetClient(Timeout.InfiniteTimeSpan)
             .ShouldThrowAsync<GroupNotRunningException>();
 
-        error.Message.ShouldBe("IRaft<String> has no group: call WithRaft<String> or WithRaftClient<String> in AddAkka. "
+        error.Message.ShouldBe(
+            "IRaft<String> has no group: call WithRaft<String> or WithRaftClient<String> in AddAkka. "
             + "Nothing was sent.");
     }
 

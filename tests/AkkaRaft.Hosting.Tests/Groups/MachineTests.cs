@@ -8,7 +8,7 @@ public sealed class MachineTests : HostedTest
 {
     /// <summary>A machine that was used again would add all commands to its old state.</summary>
     [Fact]
-    public async Task Dependency_injection_makes_the_state_machine_anew_after_each_restart()
+    public async Task Dependency_injection_creates_a_new_state_machine_after_each_restart()
     {
         using var disk = new FaultyDisk();
         var alone = App.Alone();

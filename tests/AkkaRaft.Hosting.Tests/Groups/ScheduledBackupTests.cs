@@ -20,7 +20,7 @@ public sealed class ScheduledBackupTests : HostedTest
         .Order(StringComparer.Ordinal);
 
     [Fact]
-    public async Task The_first_is_taken_at_once_a_missed_one_is_made_up_for_and_only_its_own_old_files_go()
+    public async Task The_first_backup_is_immediate_a_missed_one_is_taken_late_and_only_own_files_are_pruned()
     {
         Directory.CreateDirectory(Folder);
         string[] others = ["C+default+20990101T000000Z+1.backup", "C+other+20200101T000000Z+1.backup", "notes.txt"];
@@ -57,7 +57,7 @@ public sealed class ScheduledBackupTests : HostedTest
     }
 
     [Fact]
-    public void A_cluster_that_began_anew_never_deletes_the_backups_of_the_one_before()
+    public void A_cluster_that_was_bootstrapped_again_never_deletes_its_predecessors_backups()
     {
         var folder = new BackupFolder(Folder, new ClusterId(_cluster), new GroupId("g"));
         foreach (var index in (int[])[100, 200, 300, 3, 150, 450, 600, 700])

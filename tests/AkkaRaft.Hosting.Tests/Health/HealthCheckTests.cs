@@ -81,7 +81,7 @@ public sealed class HealthCheckTests : HostedTest
     }
 
     [Fact]
-    public async Task A_node_with_a_full_disk_is_alive_and_becomes_ready_when_there_is_room()
+    public async Task A_node_with_a_full_disk_is_alive_and_becomes_ready_when_space_is_freed()
     {
         using var disk = new FaultyDisk();
         var host = await Start(disk);
@@ -103,7 +103,7 @@ public sealed class HealthCheckTests : HostedTest
     }
 
     [Fact]
-    public async Task A_node_that_cannot_go_on_is_neither_alive_nor_ready()
+    public async Task A_node_that_has_failed_permanently_is_neither_alive_nor_ready()
     {
         using var disk = new FaultyDisk();
         var host = await Start(disk, options => options.JournalMaxRestarts = 0);

@@ -34,7 +34,7 @@ public sealed class ReadinessTests
         IsReady(StatusOf(role, role == RaftRole.Leader ? "1" : null), null, null).ShouldBe(isReady);
 
     [Fact]
-    public void A_node_that_is_no_member_is_not_ready()
+    public void A_node_that_is_not_a_member_is_not_ready()
     {
         var status = StatusOf(RaftRole.Follower, null);
 
@@ -59,7 +59,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public void A_node_whose_storage_fails_is_not_ready_between_two_tries() => IsReady(
+    public void A_node_whose_storage_fails_is_not_ready_between_retries() => IsReady(
         StatusOf(RaftRole.Leader, "1") with { Journal = RaftJournalStatus.None with { Trouble = "full" } }, null, null)
         .ShouldBeFalse();
 
@@ -73,7 +73,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public void A_node_that_hears_another_cluster_of_its_name_is_not_ready()
+    public void A_node_that_detects_another_cluster_of_its_name_is_not_ready()
     {
         var other = RaftMember.Parse("4=d:1");
 

@@ -12,7 +12,7 @@ public sealed class DevelopmentTests : HostedTest
     readonly int _port = FreePort.Next();
 
     [Fact]
-    public async Task Without_settings_it_is_a_durable_single_node_on_loopback_and_says_so()
+    public async Task Without_settings_it_is_a_durable_single_node_on_loopback_and_logs_a_warning()
     {
         for (var start = 1; start <= 2; start++)
         {

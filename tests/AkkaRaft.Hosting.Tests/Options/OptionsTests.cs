@@ -107,7 +107,8 @@ public sealed class OptionsTests : HostedTest
         var refused = await host.StartAsync().ShouldThrowAsync<RaftSettingsException>();
 
         refused.Errors.Select(error => string.Join(':', error.Split(':').Take(2))).ShouldBe(
-            ["Stock:GroupId = \"a b\"", "Stock:ClusterId = ", "Stock:ContactPoints = []", "Stock:RequestTimeout = 0ms"]);
+            ["Stock:GroupId = \"a b\"", "Stock:ClusterId = ", "Stock:ContactPoints = []",
+                "Stock:RequestTimeout = 0ms"]);
     }
 
     [Fact]

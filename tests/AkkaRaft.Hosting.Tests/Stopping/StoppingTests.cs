@@ -13,7 +13,7 @@ public sealed class StoppingTests : HostedTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_node_that_has_failed_for_good_ends_the_host_unless_it_may_not(bool stopsHost)
+    public async Task A_permanent_node_failure_stops_the_host_unless_that_is_disabled(bool stopsHost)
     {
         using var disk = new FaultyDisk();
         var alone = App.Alone();

@@ -26,7 +26,7 @@ public sealed class FailureAnswerTests
     };
 
     [Theory, MemberData(nameof(Answers))]
-    public void An_answer_says_whether_another_try_is_safe(Exception error, int status, double? retryAfter)
+    public void A_response_says_whether_a_retry_is_safe(Exception error, int status, double? retryAfter)
     {
         var answer = FailureAnswer.Of(error);
 

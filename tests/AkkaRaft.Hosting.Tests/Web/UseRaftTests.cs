@@ -33,7 +33,7 @@ public sealed class UseRaftTests
     }
 
     [Fact]
-    public void Services_that_stop_at_once_bring_a_warning()
+    public void Services_that_stop_concurrently_cause_a_warning()
     {
         var log = new Warnings();
         _builder.Logging.AddProvider(log);

@@ -20,7 +20,7 @@ public sealed class WebTests : HostedTest
     string Url => $"http://{_address}";
 
     [Fact]
-    public async Task Without_a_leader_a_request_may_be_sent_again()
+    public async Task Without_a_leader_a_request_may_be_retried()
     {
         var alone = App.Alone();
         await using var app = await WebNode.Start(Url, options =>
@@ -41,7 +41,7 @@ public sealed class WebTests : HostedTest
     }
 
     [Fact]
-    public async Task A_host_that_drains_answers_and_sends_its_clients_away()
+    public async Task A_draining_host_responds_and_closes_its_connections()
     {
         var time = new FakeTimeProvider();
         await using var app = await WebNode.Start(Url, App.Alone(), time);

@@ -50,10 +50,11 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
 
     sealed record Disk(ManualResetEventSlim Answers);
 
-    IActorRef NewWorker(string dispatcher = "eager-dispatcher") => Sys.ActorOf(Props.Create(() => new Worker()).WithDispatcher(dispatcher));
+    IActorRef NewWorker(string dispatcher = "eager-dispatcher") =>
+        Sys.ActorOf(Props.Create(() => new Worker()).WithDispatcher(dispatcher));
 
     [Fact]
-    public void One_that_waits_does_not_hold_up_another_and_each_runs_on_a_thread_of_its_own()
+    public void A_blocked_actor_does_not_delay_another_and_each_runs_on_its_own_thread()
     {
         using var gate = new ManualResetEventSlim();
         NewWorker().Tell(gate, TestActor);
@@ -68,7 +69,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public async Task Its_threads_end_when_nobody_needs_them_and_others_serve_who_comes_later()
+    public async Task Threads_exit_without_actors_and_new_ones_serve_later_actors()
     {
         var first = NewWorker();
         first.Tell("go", TestActor);
@@ -84,7 +85,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void Who_is_awake_takes_what_comes_next_and_wakes_nobody()
+    public void A_running_thread_takes_the_next_work_and_wakes_no_other()
     {
         using var gate = new ManualResetEventSlim();
         NewWorker("patient-dispatcher").Tell(gate, TestActor);
@@ -97,7 +98,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void Who_waits_for_a_disk_holds_up_nobody_however_patient_they_are()
+    public void A_disk_wait_delays_no_other_work_whatever_the_patience()
     {
         using var answers = new ManualResetEventSlim();
         NewWorker("patient-dispatcher").Tell(new Disk(answers), TestActor);
@@ -124,7 +125,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void A_handler_that_blocks_does_not_hold_up_what_waits_for_it_alone()
+    public void A_blocking_handler_does_not_delay_the_only_queued_work()
     {
         using var gate = new ManualResetEventSlim();
         NewWorker("default-dispatcher").Tell(gate, TestActor);
@@ -155,7 +156,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void Without_threads_it_says_so_instead_of_doing_nothing()
+    public void A_dispatcher_without_threads_is_refused()
     {
         var refused = Should.Throw<ConfigurationException>(() => NewWorker("threadless-dispatcher"));
 
@@ -163,7 +164,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void Nodes_run_on_it_unless_their_maker_has_chosen_another_one()
+    public void Nodes_run_on_it_unless_their_props_name_another_dispatcher()
     {
         var props = Props.Create(() => new Worker());
 

@@ -19,19 +19,19 @@ public sealed class WorkSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_brings_work_does_it()
+    public async Task The_polling_thread_runs_the_work_that_it_finds()
     {
-        var (brought, done) = await _source.Add(() => { });
+        var (polled, done) = await _source.Add(() => { });
 
-        done.ShouldBe(brought);
+        done.ShouldBe(polled);
     }
 
     [Fact]
-    public async Task While_one_waits_for_a_disk_another_one_waits_at_the_source()
+    public async Task While_one_thread_waits_for_a_disk_another_polls_the_source()
     {
         using var disk = new ManualResetEventSlim();
         var begun = new TaskCompletionSource();
-        var standing = _source.Add(() =>
+        var blocked = _source.Add(() =>
         {
             DiskWait.Begin();
             begun.SetResult();
@@ -40,34 +40,34 @@ public sealed class WorkSourceTests : IDisposable
         });
         await begun.Task.WaitAsync(Patience);
 
-        var (brought, _) = await _source.Add(() => { });
+        var (polled, _) = await _source.Add(() => { });
 
         disk.Set();
-        (await standing).Done.ShouldNotBe(brought);
+        (await blocked).Done.ShouldNotBe(polled);
     }
 
     [Fact]
-    public async Task The_deputy_has_the_source_during_a_wait_and_sleeps_on_if_nothing_comes()
+    public async Task The_standby_is_active_during_a_wait_and_is_not_woken_without_an_event()
     {
-        // A thread becomes the deputy when it has nothing to do.
-        await Eventually.Holds("a wait that wakes nobody", async () =>
+        // A thread becomes the standby when it has nothing to do.
+        await Eventually.Holds("a wait that wakes no thread", async () =>
         {
             var (during, after) = (false, true);
             await _source.Add(() =>
             {
                 DiskWait.Begin();
-                during = _source is { IsWithDeputy: true, HasDeputy: true };
+                during = _source is { IsStandbyActive: true, HasStandby: true };
                 DiskWait.End();
-                after = _source.IsWithDeputy;
+                after = _source.IsStandbyActive;
             });
             return during && !after;
         }, Patience);
     }
 
     [Fact]
-    public async Task Work_behind_a_wait_that_was_to_be_short_is_done_meanwhile()
+    public async Task Work_behind_an_unexpectedly_long_wait_runs_on_another_thread()
     {
-        _threads.LookWith(_system.Scheduler.Advanced);
+        _threads.StartWatchdog(_system.Scheduler.Advanced);
         using var both = new CountdownEvent(2);
         var isDone = false;
 
@@ -84,7 +84,7 @@ public sealed class WorkSourceTests : IDisposable
     }
 
     [Theory, InlineData(3_600_000, 100), InlineData(1, int.MaxValue)]
-    public async Task What_is_to_run_last_waits_for_other_work_but_no_longer_than_the_patience(int patience, int others)
+    public async Task Deferred_work_waits_for_other_work_but_no_longer_than_the_patience(int patience, int others)
     {
         var one = new WorkerPool("one", threads: 1, TimeSpan.FromMilliseconds(patience));
         var left = others;
@@ -107,9 +107,9 @@ public sealed class WorkSourceTests : IDisposable
 
     /// <summary>As an application's own actor may on these threads.</summary>
     [Fact]
-    public async Task One_that_blocks_without_a_word_is_replaced_too()
+    public async Task A_thread_that_blocks_without_declaring_it_is_replaced_too()
     {
-        _threads.LookWith(_system.Scheduler.Advanced);
+        _threads.StartWatchdog(_system.Scheduler.Advanced);
         using var gate = new ManualResetEventSlim();
         var begun = new TaskCompletionSource();
         var blocked = _source.Add(() =>
@@ -119,10 +119,10 @@ public sealed class WorkSourceTests : IDisposable
         });
         await begun.Task.WaitAsync(Patience);
 
-        var (brought, _) = await _source.Add(() => { });
+        var (polled, _) = await _source.Add(() => { });
 
         gate.Set();
-        (await blocked).Done.ShouldNotBe(brought);
+        (await blocked).Done.ShouldNotBe(polled);
     }
 
     [Fact]
@@ -158,26 +158,26 @@ public sealed class WorkSourceTests : IDisposable
 
     sealed class Source(WorkerPool threads) : IWorkSource
     {
-        readonly ConcurrentQueue<(Action Work, TaskCompletionSource<(Thread Brought, Thread Done)> End)> _come = new();
+        readonly ConcurrentQueue<(Action Work, TaskCompletionSource<(Thread Polled, Thread Done)> End)> _come = new();
         readonly SemaphoreSlim _some = new(0);
-        readonly SemaphoreSlim _deputy = new(0);
+        readonly SemaphoreSlim _standby = new(0);
         volatile bool _deputyHas;
         volatile bool _hasDeputy;
 
-        public bool HasDeputy => _hasDeputy;
+        public bool HasStandby => _hasDeputy;
 
-        public bool IsWithDeputy => _deputyHas;
+        public bool IsStandbyActive => _deputyHas;
 
-        public Task<(Thread Brought, Thread Done)> Add(Action work)
+        public Task<(Thread Polled, Thread Done)> Add(Action work)
         {
             var end = new TaskCompletionSource<(Thread, Thread)>(TaskCreationOptions.RunContinuationsAsynchronously);
             _come.Enqueue((work, end));
             Wake();
-            if (_deputyHas) WakeDeputy();
+            if (_deputyHas) WakeStandby();
             return end.Task.WaitAsync(Patience);
         }
 
-        public void Bring(bool waits)
+        public void Poll(bool waits)
         {
             if (waits) _some.Wait();
             var here = Thread.CurrentThread;
@@ -193,19 +193,19 @@ public sealed class WorkSourceTests : IDisposable
 
         public void Wake() => _some.Release();
 
-        public void Deputize()
+        public void WaitAsStandby()
         {
             _hasDeputy = true;
-            _deputy.Wait();
+            _standby.Wait();
             _hasDeputy = false;
         }
 
-        public void GiveToDeputy(bool has)
+        public void SetStandbyActive(bool isActive)
         {
-            _deputyHas = has;
-            if (has && !_come.IsEmpty) WakeDeputy();
+            _deputyHas = isActive;
+            if (isActive && !_come.IsEmpty) WakeStandby();
         }
 
-        public void WakeDeputy() => _deputy.Release();
+        public void WakeStandby() => _standby.Release();
     }
 }

@@ -11,11 +11,13 @@ public sealed class ReferenceConfTests
     {
         var lines = RepositoryRoot.Read("hocon", "raft.conf").Split('\n').Select(line => line.Trim()).ToArray();
         var akkaActor = Array.FindIndex(lines, line => line.StartsWith("akka.actor", StringComparison.Ordinal));
-        var keys = Enumerable.Range(0, akkaActor).Where(i => lines[i].Contains('=') && !lines[i].StartsWith('#')).ToList();
+        var keys = Enumerable.Range(0, akkaActor).Where(i => lines[i].Contains('=') && !lines[i].StartsWith('#'))
+            .ToList();
 
         keys.Count.ShouldBe(LeafKeys().Count(), "Each key stands on a line of its own.");
         keys.Where(i => !lines[i - 1].StartsWith("# ", StringComparison.Ordinal)).Select(i => lines[i]).ShouldBeEmpty();
-        keys.Where(i => Paragraph(lines, i) < 60).Select(i => lines[i]).ShouldBeEmpty("A paragraph says what, unit, and what goes wrong.");
+        keys.Where(i => Paragraph(lines, i) < 60).Select(i => lines[i])
+            .ShouldBeEmpty("A paragraph says what, unit, and what goes wrong.");
     }
 
     [Fact]
@@ -40,9 +42,11 @@ public sealed class ReferenceConfTests
     [Fact]
     public void Every_key_of_the_client_is_named_in_the_source_of_the_client()
     {
-        var source = string.Concat(RepositoryRoot.Files("src/AkkaRaft", "RaftClientSettings*.cs").Select(file => RepositoryRoot.Read(file)));
+        var source = string.Concat(RepositoryRoot.Files("src/AkkaRaft", "RaftClientSettings*.cs")
+            .Select(file => RepositoryRoot.Read(file)));
 
-        var keys = LeafKeys().Where(key => key.StartsWith("client.", StringComparison.Ordinal)).Select(key => key["client.".Length..]).ToList();
+        var keys = LeafKeys().Where(key => key.StartsWith("client.", StringComparison.Ordinal))
+            .Select(key => key["client.".Length..]).ToList();
         keys.Count.ShouldBeGreaterThan(10);
         source = source.Replace("SettingKeys.MaxPayloadSize", "\"max-payload-size\"", StringComparison.Ordinal);
         keys.Where(key => !source.Contains($"\"{key}\"", StringComparison.Ordinal)).ShouldBeEmpty();
@@ -100,7 +104,8 @@ public sealed class ReferenceConfTests
     }
 
     static IEnumerable<string> LeafKeys() =>
-        RaftSettings.ReferenceConfig.GetConfig("akka.raft").AsEnumerable().SelectMany(pair => Leaves(pair.Key, pair.Value));
+        RaftSettings.ReferenceConfig.GetConfig("akka.raft").AsEnumerable()
+            .SelectMany(pair => Leaves(pair.Key, pair.Value));
 
     static IEnumerable<string> Leaves(string path, HoconValue value) =>
         !value.IsObject() ? [path]

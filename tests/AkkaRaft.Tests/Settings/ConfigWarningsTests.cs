@@ -10,10 +10,16 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     static RaftSettings From(string hocon) => RaftSettings.Create(ConfigurationFactory.ParseString(hocon));
 
     [Theory]
-    [InlineData("stop-timeout = 5", "akka.raft.stop-timeout = 5: without a unit this is 5ms. Write 5ms, or 5s if seconds are meant.")]
-    [InlineData("groups.default.sessions.timeout = 10000", "akka.raft.groups.default.sessions.timeout = 10000: without a unit this is 10000ms. Write 10000ms, or 10000s if seconds are meant.")]
-    [InlineData("trace-file = \"C:\\new\"", "akka.raft.trace-file = C: ew: there is a line break or another control character in this path. Within quotes a backslash is written twice, or as /.")]
-    [InlineData("groups.ordres { hartbeat-interval = 1s }", "akka.raft.groups.ordres.hartbeat-interval = 1s: there is no such setting. hocon/raft.conf lists all of them. Is heartbeat-interval meant?")]
+    [InlineData("stop-timeout = 5",
+        "akka.raft.stop-timeout = 5: without a unit this is 5ms. Write 5ms, or 5s if seconds are meant.")]
+    [InlineData("groups.default.sessions.timeout = 10000",
+        "akka.raft.groups.default.sessions.timeout = 10000: without a unit this is 10000ms. Write 10000ms, or 10000s "
+        + "if seconds are meant.")]
+    [InlineData("trace-file = \"C:\\new\"", "akka.raft.trace-file = C: ew: there is a line break or another control "
+        + "character in this path. Within quotes a backslash is written twice, or as /.")]
+    [InlineData("groups.ordres { hartbeat-interval = 1s }",
+        "akka.raft.groups.ordres.hartbeat-interval = 1s: there is no such setting. hocon/raft.conf lists all of them. "
+        + "Is heartbeat-interval meant?")]
     public void A_value_that_is_probably_not_meant_is_warned_of(string hocon, string warning) =>
         From($"{Complete}\n{hocon}").Warnings.ShouldHaveSingleItem().ShouldBe(warning);
 
@@ -33,8 +39,11 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     }
 
     [Theory]
-    [InlineData("election-timout-min = 1s", "akka.raft.election-timout-min = 1s: there is no such setting. hocon/raft.conf lists all of them. Is election-timeout-min meant?")]
-    [InlineData("groups.default { max-comand-size = 1 }", "akka.raft.groups.default.max-comand-size = 1: there is no such setting. hocon/raft.conf lists all of them. Is max-command-size meant?")]
+    [InlineData("election-timout-min = 1s", "akka.raft.election-timout-min = 1s: there is no such setting. "
+        + "hocon/raft.conf lists all of them. Is election-timeout-min meant?")]
+    [InlineData("groups.default { max-comand-size = 1 }",
+        "akka.raft.groups.default.max-comand-size = 1: there is no such setting. hocon/raft.conf lists all of them. Is "
+        + "max-command-size meant?")]
     [InlineData("colour = red", "akka.raft.colour = red: there is no such setting. hocon/raft.conf lists all of them.")]
     public void A_mistyped_key_is_refused_with_the_one_that_is_meant(string hocon, string error) =>
         From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem().ShouldBe(error);
@@ -50,18 +59,22 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     [InlineData("colour")]
     public void A_variable_that_Akka_cannot_read_is_refused(string key)
     {
-        var config = ConfigurationFactory.ParseString($$"""akka.raft.{{key}} = ${?NODE_ID}""").WithFallback(ConfigurationFactory.ParseString($"akka.raft {{ {Complete} }}"));
+        var config = ConfigurationFactory.ParseString($$"""akka.raft.{{key}} = ${?NODE_ID}""")
+            .WithFallback(ConfigurationFactory.ParseString($"akka.raft {{ {Complete} }}"));
 
         var errors = RaftSettings.Create(config.GetConfig("akka.raft")).Errors();
 
-        errors.ShouldContain(error => error.StartsWith($"akka.raft.{key} = ${{?NODE_ID}}: ", StringComparison.Ordinal) && error.Contains("HoconFile"));
+        errors.ShouldContain(error => error.StartsWith($"akka.raft.{key} = ${{?NODE_ID}}: ", StringComparison.Ordinal)
+            && error.Contains("HoconFile"));
     }
 
     [Fact]
     public void A_section_that_vanished_is_explained()
     {
-        using var marked = ActorSystem.Create("marked", ConfigurationFactory.ParseString("\ufeffakka.raft { cluster-id = shop }"));
-        using var variable = ActorSystem.Create("variable", ConfigurationFactory.ParseString("shop { port = ${?PORT} }"));
+        using var marked =
+            ActorSystem.Create("marked", ConfigurationFactory.ParseString("\ufeffakka.raft { cluster-id = shop }"));
+        using var variable =
+            ActorSystem.Create("variable", ConfigurationFactory.ParseString("shop { port = ${?PORT} }"));
 
         RaftSettings.Create(marked).Errors()
             .ShouldContain(error => error.StartsWith("akka: a byte order mark precedes it", StringComparison.Ordinal));
@@ -80,15 +93,17 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     }
 
     [Fact]
-    public void What_a_file_is_warned_of_comes_to_the_log_once()
+    public void Warnings_about_a_file_are_logged_once()
     {
         var file = Path.Combine(Directory.CreateTempSubdirectory("akkaraft-warned-").FullName, "my.conf");
-        File.WriteAllText(file, "akka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]\nakka.remote.retry-gate-closed-for = 5\na = 1\na = 2");
+        File.WriteAllText(file, "akka.loggers = [\"Akka.TestKit.TestEventListener, "
+            + "Akka.TestKit\"]\nakka.remote.retry-gate-closed-for = 5\na = 1\na = 2");
         var more = HoconFile.Parse("b = 1, b = 2");
         using var system = ActorSystem.Create("warned", more.WithFallback(HoconFile.Read(file)));
         using var kit = new TestKit(system);
 
-        kit.EventFilter.Warning(start: $"{file}, line 4: a is set there again, and line 3 has no effect.").ExpectOne(() =>
+        kit.EventFilter.Warning(start: $"{file}, line 4: a is set there again, and line 3 has no effect.")
+            .ExpectOne(() =>
             kit.EventFilter.Warning(start: "The configuration text, line 1: b is set there again").ExpectOne(() =>
                 kit.EventFilter.Warning(start: "akka.remote.retry-gate-closed-for = 5: without a unit").ExpectOne(() =>
                 {

@@ -40,7 +40,8 @@ public sealed class HoconFileTests : IDisposable
     [Fact]
     public void Another_encoding_is_named()
     {
-        Should.Throw<HoconFileException>(() => Read([.. "a = 1\nb = "u8, 0xE9, 0x0A, 0x0A])).Message.ShouldContain("line 2: it is no text in UTF-8");
+        Should.Throw<HoconFileException>(() => Read([.. "a = 1\nb = "u8, 0xE9, 0x0A, 0x0A]))
+            .Message.ShouldContain("line 2: it is no text in UTF-8");
         Should.Throw<HoconFileException>(() => Read(Encoding.Unicode.GetBytes("a = 1"))).Message
             .ShouldContain("UTF-16 without a byte order mark");
         Should.Throw<HoconFileException>(() => Read([0xFF, 0xFE, 0, 0, .. Encoding.UTF32.GetBytes("a = 1")])).Message
@@ -66,7 +67,8 @@ public sealed class HoconFileTests : IDisposable
         ];
         var theirs = akkas.SelectMany(type => Resources(type.Assembly)).ToList();
         theirs.Count.ShouldBeGreaterThanOrEqualTo(5);
-        foreach (var text in RepositoryRoot.Files("", "*.conf").Select(file => RepositoryRoot.Read(file)).Where(text => !HasVariables(text)).Concat(theirs))
+        foreach (var text in RepositoryRoot.Files("", "*.conf").Select(file => RepositoryRoot.Read(file))
+            .Where(text => !HasVariables(text)).Concat(theirs))
         {
             var warnings = new List<string>();
             File.WriteAllText(PathOf("my.conf"), text);
@@ -90,7 +92,8 @@ public sealed class HoconFileTests : IDisposable
 
     static IEnumerable<string> Resources(Assembly assembly)
     {
-        foreach (var name in assembly.GetManifestResourceNames().Where(name => name.EndsWith(".conf", StringComparison.Ordinal)))
+        foreach (var name in assembly.GetManifestResourceNames()
+            .Where(name => name.EndsWith(".conf", StringComparison.Ordinal)))
         {
             using var reader = new StreamReader(assembly.GetManifestResourceStream(name)!);
             yield return reader.ReadToEnd();

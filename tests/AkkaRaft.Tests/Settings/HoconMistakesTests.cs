@@ -12,9 +12,11 @@ public sealed class HoconMistakesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akka {\n  a = 1\n  }\n  b = 2\n}\nc = 3", "line 5: } closes nothing. The one in line 3 is probably too many: it closes akka { of line 1")]
+    [InlineData("akka {\n  a = 1\n  }\n  b = 2\n}\nc = 3",
+        "line 5: } closes nothing. The one in line 3 is probably too many: it closes akka { of line 1")]
     [InlineData("a = 1 }\nc = 3", "line 1: } closes nothing")]
-    [InlineData("akka {\n  raft {\n    a = 1\n  b {\n    x = 1\n  }\n}\nc = 3", "line 1: akka { is never closed. Probably a } is missing for raft { of line 2")]
+    [InlineData("akka {\n  raft {\n    a = 1\n  b {\n    x = 1\n  }\n}\nc = 3",
+        "line 1: akka { is never closed. Probably a } is missing for raft { of line 2")]
     [InlineData("akka { raft { a = 1 }", "line 1: akka { is never closed")]
     [InlineData("a.b = 1\na { b = 2 }", "line 2: a.b is set there again, and line 1 has no effect")]
     [InlineData("a = ${?AKKARAFT_TEST_UNSET}\na = 2", "line 2: a is set there again, and line 1 has no effect")]
@@ -34,7 +36,7 @@ public sealed class HoconMistakesTests : IDisposable
     }
 
     [Fact]
-    public void What_stands_behind_a_brace_too_many_still_counts()
+    public void Settings_after_an_extra_brace_still_apply()
     {
         var config = Read("a {\n b = 1 }\n}\nc = 3");
 
@@ -49,7 +51,7 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("{\n  \"a\" : 1,\n  \"b\" : [\n    \"x\",\n  ]\n}\n")]
     [InlineData("a = \"C:\\\\new\"\nb = \"one\\ntwo\"\nc = \"\"\"C:\\new\"\"\"")]
     [InlineData("a { b { c = 1 } }\n  d {\n  e = 1\n}\nf {\n    g = 1 }")]
-    public void What_is_right_is_not_warned_of(string text)
+    public void Valid_text_causes_no_warning(string text)
     {
         Read(text);
 
@@ -65,7 +67,8 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("a =\nb = 2", "line 2: '=' appears where the value of a, line 1, would end")]
     [InlineData("a = http://x", "needs quotes")]
     [InlineData("a = “x”", "“ is a typographic quote")]
-    [InlineData("a = \"C:\\data\"", "line 1: \\d means nothing within quotes; write \"C:/data\" or double each backslash")]
+    [InlineData("a = \"C:\\data\"",
+        "line 1: \\d means nothing within quotes; write \"C:/data\" or double each backslash")]
     [InlineData("\nhello world\n", "line 2: \"hello world\" has no value there; settings are key = value")]
     [InlineData("a += 1", "+= is not known to Akka.NET")]
     [InlineData("a = x@y", "a text with '@' needs quotes")]
@@ -76,13 +79,15 @@ public sealed class HoconMistakesTests : IDisposable
 
     /// <summary>Each would end the process by a stack overflow.</summary>
     [Fact]
-    public void What_has_no_end_in_sight_is_refused()
+    public void Unbounded_nesting_is_refused()
     {
         string Repeated(string text) => string.Concat(Enumerable.Repeat(text, 100_000));
 
-        foreach (var text in new[] { "a = " + Repeated("["), Repeated("a {"), Repeated("a."), "a = " + Repeated("[{ a = ") })
+        foreach (var text in new[] { "a = " + Repeated("["), Repeated("a {"), Repeated("a."), "a = "
+            + Repeated("[{ a = ") })
             Should.Throw<HoconFileException>(() => Read(text)).Message.ShouldContain("are nested there");
-        Should.Throw<HoconFileException>(() => Read(string.Join('\n', Enumerable.Range(0, 50_000).Select(i => $"a{i} = ${{a{i + 1}}}"))))
+        Should.Throw<HoconFileException>(() =>
+            Read(string.Join('\n', Enumerable.Range(0, 50_000).Select(i => $"a{i} = ${{a{i + 1}}}"))))
             .Message.ShouldContain("too many others");
     }
 

@@ -48,7 +48,8 @@ public sealed class HoconVariablesTests : IDisposable
     public void Lists(string hocon, int expected) => HoconFile.Parse(hocon).GetStringList("v").Count.ShouldBe(expected);
 
     [Theory]
-    [InlineData($$"""a = ${{{Unset}}}""", "line 1: ${" + Unset + "} is neither a setting of the file nor a variable of the environment")]
+    [InlineData($$"""a = ${{{Unset}}}""", "line 1: ${" + Unset
+        + "} is neither a setting of the file nor a variable of the environment")]
     [InlineData("a = ${b}, b = ${a}", "leads back to itself")]
     [InlineData("a { b = ${a} }", "leads back to itself")]
     [InlineData("a { b = ${c} }, c { d = ${a} }", "leads back to itself")]

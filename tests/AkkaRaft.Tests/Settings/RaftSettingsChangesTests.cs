@@ -29,16 +29,19 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         var other = RaftSettings.Create(system, "other");
 
         orders.Errors().ShouldBeEmpty();
-        (orders.GroupId.Value, orders.MaxCommandSize, orders.JournalMaxRestarts, orders.MaxPendingReads).ShouldBe(("orders", 16 * 1024, 9, 5));
+        (orders.GroupId.Value, orders.MaxCommandSize, orders.JournalMaxRestarts, orders.MaxPendingReads)
+            .ShouldBe(("orders", 16 * 1024, 9, 5));
         orders.JournalMaxEventBytes.ShouldBe(1024 * 1024);
-        (other.GroupId.Value, other.MaxCommandSize, other.JournalMaxRestarts, other.MaxPendingReads).ShouldBe(("other", 64 * 1024, int.MaxValue, 5));
+        (other.GroupId.Value, other.MaxCommandSize, other.JournalMaxRestarts, other.MaxPendingReads)
+            .ShouldBe(("other", 64 * 1024, int.MaxValue, 5));
         other.Errors().ShouldBeEmpty();
     }
 
     [Fact]
     public void The_group_that_the_shared_block_names_takes_its_own_values_too()
     {
-        var system = SystemWith("akka.raft { group = orders, max-pending-reads = 5, groups.orders.max-pending-reads = 6 }");
+        var system =
+            SystemWith("akka.raft { group = orders, max-pending-reads = 5, groups.orders.max-pending-reads = 6 }");
 
         RaftSettings.Create(system).MaxPendingReads.ShouldBe(6);
     }
@@ -56,7 +59,8 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         var errors = RaftSettings.Create(system, "orders").Errors();
 
         errors.ShouldContain(error =>
-            error.StartsWith("akka.raft.groups.orders.election-timeout-max = 1s") && error.Contains("akka.raft.election-timeout-min = 900ms"));
+            error.StartsWith("akka.raft.groups.orders.election-timeout-max = 1s")
+                && error.Contains("akka.raft.election-timeout-min = 900ms"));
         errors.ShouldContain(error => error.StartsWith("akka.raft.groups.orders.tick-interval = never"));
         errors.ShouldContain(error => error.StartsWith("akka.raft.groups.orders.group = stock"));
         errors.Count.ShouldBe(3);
@@ -66,14 +70,15 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
     public void A_system_without_a_block_has_the_defaults_and_With_sets_the_rest()
     {
         var settings = RaftSettings.Create(SystemWith("akka.loglevel = WARNING"))
-            .WithClusterId(ClusterId.Parse("shop")).WithNodeId(NodeId.Parse("1")).WithMembers(RaftMember.Parse("1=h:1")).WithDataDir("/data");
+            .WithClusterId(ClusterId.Parse("shop")).WithNodeId(NodeId.Parse("1")).WithMembers(RaftMember.Parse("1=h:1"))
+            .WithDataDir("/data");
 
         settings.Errors().ShouldBeEmpty();
         Should.NotThrow(settings.Validate);
     }
 
     [Fact]
-    public void A_group_name_that_cannot_be_is_refused()
+    public void An_invalid_group_name_is_refused()
     {
         var errors = RaftSettings.Create(SystemWith("akka.loglevel = WARNING"), "a b").Errors();
 
@@ -83,7 +88,8 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
     public static TheoryData<string> Settings => new(Properties.Select(property => property.Name));
 
     static IEnumerable<PropertyInfo> Properties =>
-        typeof(RaftSettings).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property => property.Name != nameof(RaftSettings.Self));
+        typeof(RaftSettings).GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(property => property.Name != nameof(RaftSettings.Self));
 
     [Theory, MemberData(nameof(Settings))]
     public void Each_value_has_a_With_that_changes_it_alone_in_a_copy(string name)
@@ -104,7 +110,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void What_could_not_be_read_is_no_error_once_it_is_set()
+    public void With_clears_the_error_of_an_unreadable_value()
     {
         var settings = RaftSettings.Create(ConfigurationFactory.ParseString("""
             cluster-id = c, node-id = 1, members = ["1=h:1"], data-dir = "/data", max-pending-reads = many
@@ -112,14 +118,16 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
 
         settings.Errors().ShouldHaveSingleItem().ShouldContain("many");
         settings.WithMaxPendingReads(7).Errors().ShouldBeEmpty();
-        settings.WithMaxPendingReads(0).Errors().ShouldHaveSingleItem().ShouldStartWith("akka.raft.max-pending-reads = 0:");
+        settings.WithMaxPendingReads(0).Errors().ShouldHaveSingleItem()
+            .ShouldStartWith("akka.raft.max-pending-reads = 0:");
     }
 
     [Fact]
-    public void A_clocks_drift_is_a_share_between_its_bounds()
+    public void The_clock_drift_bound_is_a_fraction_within_its_range()
     {
         const string Complete = "cluster-id = c, node-id = 1, members = [\"1=h:1\"], data-dir = \"/data\"";
-        RaftSettings.Create(ConfigurationFactory.ParseString($"{Complete}, lease-reads = on, clock-drift-bound = 0.25")).ToCoreOptions().LeaseDuration
+        RaftSettings.Create(ConfigurationFactory.ParseString($"{Complete}, lease-reads = on, clock-drift-bound = 0.25"))
+            .ToCoreOptions().LeaseDuration
             .ShouldBe(TimeSpan.FromMilliseconds(480));
         foreach (var wrong in new[] { "0", "-0.1", "1.5", "0.0001" })
         {
@@ -135,11 +143,13 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
     public void Ids_that_were_never_checked_are_checked_by_Validate()
     {
         var settings = RaftSettings.Create(ConfigurationFactory.ParseString("data-dir = \"/data\""))
-            .WithClusterId(new ClusterId("a/b")).WithGroupId(new GroupId("")).WithNodeId(new NodeId("1")).WithMembers(new RaftMember(new NodeId("1"), "h"));
+            .WithClusterId(new ClusterId("a/b")).WithGroupId(new GroupId("")).WithNodeId(new NodeId("1"))
+            .WithMembers(new RaftMember(new NodeId("1"), "h"));
 
         var errors = settings.Errors();
 
-        errors.Select(error => error[..error.IndexOf(' ')]).ShouldBe(["akka.raft.cluster-id", "akka.raft.group", "akka.raft.members"]);
+        errors.Select(error => error[..error.IndexOf(' ')])
+            .ShouldBe(["akka.raft.cluster-id", "akka.raft.group", "akka.raft.members"]);
     }
 
     [Fact]

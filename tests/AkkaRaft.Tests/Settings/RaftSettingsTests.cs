@@ -12,10 +12,13 @@ public sealed class RaftSettingsTests
     [Fact]
     public void A_value_where_the_block_should_be_is_refused_with_a_sentence()
     {
-        using var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString("akka.stdout-loglevel = OFF\nakka.raft = 5"));
+        using var system =
+            ActorSystem.Create("orders", ConfigurationFactory.ParseString("akka.stdout-loglevel = OFF\nakka.raft = 5"));
 
-        Should.Throw<RaftSettingsException>(() => RaftSettings.Create(system)).Errors.ShouldHaveSingleItem().ShouldStartWith("akka.raft = 5: it must be a block");
-        Should.Throw<RaftSettingsException>(() => RaftClientSettings.Create(system)).Errors.ShouldHaveSingleItem().ShouldStartWith("akka.raft = 5: ");
+        Should.Throw<RaftSettingsException>(() => RaftSettings.Create(system)).Errors.ShouldHaveSingleItem()
+            .ShouldStartWith("akka.raft = 5: it must be a block");
+        Should.Throw<RaftSettingsException>(() => RaftClientSettings.Create(system)).Errors.ShouldHaveSingleItem()
+            .ShouldStartWith("akka.raft = 5: ");
     }
 
     [Fact]
@@ -82,14 +85,16 @@ public sealed class RaftSettingsTests
             payload-types = ["System.String", "AkkaRaft.NodeId, AkkaRaft"]
             random-seed = 18446744073709551615
             trace-file = "/var/log/b.trace"
-            journal.plugin-id = "akka.persistence.journal.sql", journal.max-restarts = 0, journal.max-event-bytes = 2097152
+            journal.plugin-id = "akka.persistence.journal.sql"
+            journal.max-restarts = 0, journal.max-event-bytes = 2097152
             """);
 
         settings.Errors().ShouldBeEmpty();
         settings.ClusterId.ShouldBe(ClusterId.Parse("orders"));
         settings.GroupId.ShouldBe(GroupId.Parse("eu"));
         settings.NodeId.ShouldBe(NodeId.Parse("b"));
-        settings.Members.ShouldBe([new RaftMember(NodeId.Parse("a"), "hostA:4051"), new RaftMember(NodeId.Parse("b"), "hostB:4052")]);
+        settings.Members.ShouldBe([new RaftMember(NodeId.Parse("a"), "hostA:4051"),
+            new RaftMember(NodeId.Parse("b"), "hostB:4052")]);
         settings.Self.ShouldBe(settings.Members[1]);
         settings.HeartbeatInterval.ShouldBe(TimeSpan.FromSeconds(1));
         settings.ElectionTimeoutMax.ShouldBe(TimeSpan.FromMinutes(1));
@@ -108,22 +113,25 @@ public sealed class RaftSettingsTests
     [Fact]
     public void A_missing_block_is_refused_as_Akka_refuses_it()
     {
-        Should.Throw<ConfigurationException>(() => RaftSettings.Create((Config)null!)).Message.ShouldContain("akka.raft");
-        Should.Throw<ConfigurationException>(() => RaftSettings.Create(Config.Empty)).Message.ShouldContain("akka.raft");
+        Should.Throw<ConfigurationException>(() => RaftSettings.Create((Config)null!))
+            .Message.ShouldContain("akka.raft");
+        Should.Throw<ConfigurationException>(() => RaftSettings.Create(Config.Empty))
+            .Message.ShouldContain("akka.raft");
     }
 
     [Fact]
-    public void What_is_required_and_missing_is_told_at_once()
+    public void All_missing_required_settings_are_reported_together()
     {
         var refusal = Should.Throw<RaftSettingsException>(From("heartbeat-interval = 100ms").Validate);
 
-        Keys(refusal.Errors).ShouldBe(["akka.raft.cluster-id", "akka.raft.node-id", "akka.raft.members", "akka.raft.data-dir"]);
+        Keys(refusal.Errors)
+            .ShouldBe(["akka.raft.cluster-id", "akka.raft.node-id", "akka.raft.members", "akka.raft.data-dir"]);
         refusal.Errors.ShouldAllBe(error => error.Contains("required"));
         foreach (var error in refusal.Errors) refusal.Message.ShouldContain(error);
     }
 
     [Fact]
-    public void All_errors_are_told_at_once_each_with_key_and_value()
+    public void All_errors_are_reported_together_each_with_key_and_value()
     {
         var settings = From(Complete + """
 
@@ -142,37 +150,46 @@ public sealed class RaftSettingsTests
 
         var errors = settings.Errors();
 
-        ShouldTell(errors, "akka.raft.heartbeat-interval", "soon");
-        ShouldTell(errors, "akka.raft.tick-interval", "5ms", "10ms");
-        ShouldTell(errors, "akka.raft.election-timeout-max", "800ms", "akka.raft.election-timeout-min", "700ms");
-        ShouldTell(errors, "akka.raft.max-command-size", "64kiloBytes");
-        ShouldTell(errors, "akka.raft.append-max-bytes", "-3B");
-        ShouldTell(errors, "akka.raft.append-max-entries", "1.5");
-        ShouldTell(errors, "akka.raft.max-pending-reads", "0");
-        ShouldTell(errors, "akka.raft.payload-types", "No.Such, Type");
-        ShouldTell(errors, "akka.raft.random-seed", "-1");
-        ShouldTell(errors, "akka.raft.journal.allow-in-memory", "perhaps");
-        ShouldTell(errors, "akka.raft.journal.max-restarts", "-1");
-        ShouldTell(errors, "akka.raft.journal.restart-backoff-max", "5s", "akka.raft.journal.restart-backoff-min", "9s");
+        ShouldReport(errors, "akka.raft.heartbeat-interval", "soon");
+        ShouldReport(errors, "akka.raft.tick-interval", "5ms", "10ms");
+        ShouldReport(errors, "akka.raft.election-timeout-max", "800ms", "akka.raft.election-timeout-min", "700ms");
+        ShouldReport(errors, "akka.raft.max-command-size", "64kiloBytes");
+        ShouldReport(errors, "akka.raft.append-max-bytes", "-3B");
+        ShouldReport(errors, "akka.raft.append-max-entries", "1.5");
+        ShouldReport(errors, "akka.raft.max-pending-reads", "0");
+        ShouldReport(errors, "akka.raft.payload-types", "No.Such, Type");
+        ShouldReport(errors, "akka.raft.random-seed", "-1");
+        ShouldReport(errors, "akka.raft.journal.allow-in-memory", "perhaps");
+        ShouldReport(errors, "akka.raft.journal.max-restarts", "-1");
+        ShouldReport(errors, "akka.raft.journal.restart-backoff-max", "5s", "akka.raft.journal.restart-backoff-min",
+            "9s");
         errors.Count.ShouldBe(12);
     }
 
     [Theory]
-    [InlineData("election-timeout-min = 399ms", "akka.raft.election-timeout-min = 399ms", "akka.raft.heartbeat-interval = 100ms")]
-    [InlineData("election-timeout-max = 899ms", "akka.raft.election-timeout-max = 899ms", "akka.raft.election-timeout-min = 600ms")]
+    [InlineData("election-timeout-min = 399ms", "akka.raft.election-timeout-min = 399ms",
+        "akka.raft.heartbeat-interval = 100ms")]
+    [InlineData("election-timeout-max = 899ms", "akka.raft.election-timeout-max = 899ms",
+        "akka.raft.election-timeout-min = 600ms")]
     [InlineData("tick-interval = 51ms", "akka.raft.tick-interval = 51ms", "akka.raft.heartbeat-interval = 100ms")]
-    [InlineData("append-max-bytes = 69631", "akka.raft.append-max-bytes = 69631B", "akka.raft.max-command-size = 64KiB")]
-    [InlineData("max-inflight-append-bytes = 64KiB", "akka.raft.max-inflight-append-bytes = 64KiB", "akka.raft.append-max-bytes = 72KiB")]
-    [InlineData("max-pending-proposal-bytes = 32KiB", "akka.raft.max-pending-proposal-bytes = 32KiB", "akka.raft.max-command-size = 64KiB")]
-    [InlineData("max-pending-proposal-bytes = 64KiB", "akka.raft.max-pending-proposal-bytes = 64KiB", "akka.raft.max-command-size = 64KiB")]
+    [InlineData("append-max-bytes = 69631", "akka.raft.append-max-bytes = 69631B",
+        "akka.raft.max-command-size = 64KiB")]
+    [InlineData("max-inflight-append-bytes = 64KiB", "akka.raft.max-inflight-append-bytes = 64KiB",
+        "akka.raft.append-max-bytes = 72KiB")]
+    [InlineData("max-pending-proposal-bytes = 32KiB", "akka.raft.max-pending-proposal-bytes = 32KiB",
+        "akka.raft.max-command-size = 64KiB")]
+    [InlineData("max-pending-proposal-bytes = 64KiB", "akka.raft.max-pending-proposal-bytes = 64KiB",
+        "akka.raft.max-command-size = 64KiB")]
     [InlineData("sessions.timeout = 999ms", "akka.raft.sessions.timeout = 999ms", "1s")]
     [InlineData("sessions.max-sessions = 0", "akka.raft.sessions.max-sessions = 0", "at least 1")]
     [InlineData("sessions.max-results = 0", "akka.raft.sessions.max-results = 0", "at least 1")]
     [InlineData("sessions.max-result-bytes = 0", "akka.raft.sessions.max-result-bytes", "at least 1")]
-    [InlineData("journal.max-event-bytes = 71KiB", "akka.raft.journal.max-event-bytes = 71KiB", "akka.raft.append-max-bytes = 72KiB")]
+    [InlineData("journal.max-event-bytes = 71KiB", "akka.raft.journal.max-event-bytes = 71KiB",
+        "akka.raft.append-max-bytes = 72KiB")]
     [InlineData("data-dir = \"\"", "akka.raft.data-dir = \"\"", "akka.raft.journal.plugin-id = \"\"")]
     [InlineData("node-id = 4", "akka.raft.members = [", "akka.raft.node-id = \"4\"")]
-    [InlineData("journal.plugin-id = akka.persistence.journal.inmem", "akka.raft.journal.plugin-id", "akka.raft.journal.allow-in-memory = off")]
+    [InlineData("journal.plugin-id = akka.persistence.journal.inmem", "akka.raft.journal.plugin-id",
+        "akka.raft.journal.allow-in-memory = off")]
     public void A_rule_between_two_settings_names_both_keys_and_both_values(string hocon, string one, string other)
     {
         var error = From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem();
@@ -216,7 +233,7 @@ public sealed class RaftSettingsTests
     [InlineData("""["2=a:1", "x y=b:1"]""", "\"x y\" is no node id")]
     [InlineData("[\"2\u200b=a:1\"]", "This one has U+200B.")]
     [InlineData("\"2=a:1\"", "it must be a list")]
-    public void A_first_configuration_that_cannot_be_is_refused(string members, string expected)
+    public void An_invalid_first_configuration_is_refused(string members, string expected)
     {
         var error = From($"{Complete}\nmembers = {members}").Errors().ShouldHaveSingleItem();
 
@@ -248,7 +265,7 @@ public sealed class RaftSettingsTests
 
     /// <summary>Thesis 4.4.</summary>
     [Fact]
-    public void A_node_that_joins_names_no_members_and_one_that_founds_names_some()
+    public void A_joining_node_lists_no_members_and_an_initial_member_lists_some()
     {
         From($"{Complete}\nmembers = [], join = on").Errors().ShouldBeEmpty();
         From($"{Complete}\nmembers = [], join = on").Join.ShouldBeTrue();
@@ -262,13 +279,14 @@ public sealed class RaftSettingsTests
     [InlineData("group = \"a/b\"", "akka.raft.group", "a/b")]
     [InlineData("node-id = \"ä\"", "akka.raft.node-id", "ä")]
     public void A_name_with_other_characters_is_refused(string hocon, string key, string value) =>
-        ShouldTell(From($"{Complete}\n{hocon}").Errors(), key, value);
+        ShouldReport(From($"{Complete}\n{hocon}").Errors(), key, value);
 
     [Theory]
     [InlineData("/var/log/traces/")]
     [InlineData("/var/log/a\\tb")]
-    public void A_trace_file_that_can_be_no_file_is_refused(string path) =>
-        ShouldTell(From($"{Complete}\ntrace-file = \"{path}\"").Errors(), "akka.raft.trace-file", "the path of a file");
+    public void A_trace_file_with_an_invalid_path_is_refused(string path) =>
+        ShouldReport(From($"{Complete}\ntrace-file = \"{path}\"").Errors(), "akka.raft.trace-file",
+            "the path of a file");
 
     [Fact]
     public void Each_group_has_a_trace_file_of_its_own()
@@ -305,16 +323,17 @@ public sealed class RaftSettingsTests
     [Fact]
     public void The_whole_reference_with_what_is_required_is_valid()
     {
-        var whole = ConfigurationFactory.ParseString(Complete).WithFallback(RaftSettings.ReferenceConfig.GetConfig("akka.raft"));
+        var complete = ConfigurationFactory.ParseString(Complete)
+            .WithFallback(RaftSettings.ReferenceConfig.GetConfig("akka.raft"));
 
-        RaftSettings.Create(whole).Errors().ShouldBeEmpty();
+        RaftSettings.Create(complete).Errors().ShouldBeEmpty();
     }
 
     static RaftSettings From(string hocon) => RaftSettings.Create(ConfigurationFactory.ParseString(hocon));
 
     static IEnumerable<string> Keys(IEnumerable<string> errors) => errors.Select(error => error[..error.IndexOf(' ')]);
 
-    static void ShouldTell(IReadOnlyList<string> errors, string key, params string[] parts)
+    static void ShouldReport(IReadOnlyList<string> errors, string key, params string[] parts)
     {
         var error = errors.Where(e => e.StartsWith(key + " = ", StringComparison.Ordinal)).ShouldHaveSingleItem();
         foreach (var part in parts) error.ShouldContain(part);

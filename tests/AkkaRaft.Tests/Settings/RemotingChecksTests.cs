@@ -17,14 +17,15 @@ public sealed class RemotingChecksTests : IAsyncLifetime
     {
         var system = Start($"akka.actor.provider = {provider}");
 
-        var refusal = Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(system, SettingsAt("127.0.0.1:4051")));
+        var refusal =
+            Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(system, SettingsAt("127.0.0.1:4051")));
 
         refusal.Errors.ShouldHaveSingleItem().ShouldStartWith("akka.actor.provider = ");
         refusal.Message.ShouldContain("Node \"1\" of group \"default\" refuses to start");
     }
 
     [Fact]
-    public void The_default_remoting_carries_the_default_settings_and_warns_of_the_gate_of_quarantines_and_of_shared_ports()
+    public void Default_remoting_fits_the_default_settings_and_warns_of_gate_quarantine_and_port_reuse()
     {
         var system = Start(Remote("127.0.0.1"));
 
@@ -32,13 +33,16 @@ public sealed class RemotingChecksTests : IAsyncLifetime
 
         warnings[0].ShouldStartWith("akka.remote.retry-gate-closed-for = 5s: ");
         warnings[^1].ShouldStartWith("akka.remote.prune-quarantine-marker-after = ");
-        if (!OperatingSystem.IsWindows()) warnings[1].ShouldStartWith("akka.remote.dot-netty.tcp.tcp-reuse-addr = off-for-windows: ");
+        if (!OperatingSystem.IsWindows())
+            warnings[1].ShouldStartWith("akka.remote.dot-netty.tcp.tcp-reuse-addr = off-for-windows: ");
     }
 
     [Fact]
     public void A_gate_of_at_most_a_second_and_a_port_of_its_own_need_no_warning()
     {
-        var system = Start(Remote("127.0.0.1") + "\nakka.remote.retry-gate-closed-for = 1s\nakka.remote.prune-quarantine-marker-after = 1m\nakka.remote.dot-netty.tcp.tcp-reuse-addr = off");
+        var system = Start(Remote("127.0.0.1")
+            + "\nakka.remote.retry-gate-closed-for = 1s\nakka.remote.prune-quarantine-marker-after = "
+            + "1m\nakka.remote.dot-netty.tcp.tcp-reuse-addr = off");
 
         RemotingChecks.Check(system, SettingsAt("h:1")).ShouldBeEmpty();
     }
@@ -46,11 +50,13 @@ public sealed class RemotingChecksTests : IAsyncLifetime
     [Theory]
     [InlineData("120KiB", "100KiB", "akka.raft.max-command-size = 120KiB")]
     [InlineData("64KiB", "118KiB", "akka.raft.append-max-bytes = 118KiB")]
-    public void What_does_not_fit_into_a_frame_is_refused_with_both_keys_and_values(string command, string append, string expected)
+    public void What_does_not_fit_into_a_frame_is_refused_with_both_keys_and_values(string command, string append,
+        string expected)
     {
         var settings = SettingsAt("h:1", $"max-command-size = {command}, append-max-bytes = {append}");
 
-        var refusal = Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
+        var refusal =
+            Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
 
         var error = refusal.Errors.ShouldHaveSingleItem();
         error.ShouldStartWith(expected);
@@ -67,11 +73,12 @@ public sealed class RemotingChecksTests : IAsyncLifetime
     }
 
     [Fact]
-    public void All_that_does_not_fit_is_told_at_once()
+    public void All_sizes_that_exceed_the_frame_are_reported_together()
     {
         var settings = SettingsAt("h:1", "max-command-size = 1MiB, append-max-bytes = 2MiB");
 
-        var refusal = Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
+        var refusal =
+            Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
 
         refusal.Errors.Count.ShouldBe(2);
     }
@@ -85,7 +92,8 @@ public sealed class RemotingChecksTests : IAsyncLifetime
         akka.remote.dot-netty.tcp { hostname = "{{host}}", port = 0 }
         """;
 
-    static RaftSettings SettingsAt(string address, string hocon = "") => RaftSettings.Create(ConfigurationFactory.ParseString($"""
+    static RaftSettings SettingsAt(string address, string hocon = "") =>
+        RaftSettings.Create(ConfigurationFactory.ParseString($"""
         cluster-id = orders, node-id = 1, data-dir = "/data"
         members = ["1={address}", "2=elsewhere:4051"]
         {hocon}

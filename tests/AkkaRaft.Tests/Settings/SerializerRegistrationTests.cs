@@ -53,7 +53,7 @@ public sealed class SerializerRegistrationTests : IAsyncLifetime
 
     /// <summary>A journal plug-in keeps its first Serialization.</summary>
     [Fact]
-    public void Who_kept_the_earlier_Serialization_knows_them_too()
+    public void An_earlier_Serialization_instance_knows_them_too()
     {
         var system = Start(Strict);
         var kept = system.Serialization;
@@ -109,7 +109,8 @@ public sealed class SerializerRegistrationTests : IAsyncLifetime
 
         var refusal = Should.Throw<RaftSettingsException>(() => SerializerRegistration.Register(system, Reference));
 
-        refusal.Errors.ShouldHaveSingleItem().ShouldStartWith("akka.actor.serializers.fake = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
+        refusal.Errors.ShouldHaveSingleItem()
+            .ShouldStartWith("akka.actor.serializers.fake = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\"");
     }
 
     [Fact]
@@ -140,7 +141,8 @@ public sealed class SerializerRegistrationTests : IAsyncLifetime
         system.Settings.Config.GetTimeSpan("akka.raft.heartbeat-interval").ShouldBe(TimeSpan.FromMilliseconds(100));
     }
 
-    const string Remote = "\nakka.actor.provider = remote\nakka.remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 0 }";
+    const string Remote =
+        "\nakka.actor.provider = remote\nakka.remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 0 }";
 
     static void RoundTrip(Akka.Serialization.Serialization serialization)
     {
@@ -154,7 +156,8 @@ public sealed class SerializerRegistrationTests : IAsyncLifetime
 
     ExtendedActorSystem Start(string hocon)
     {
-        var system = ActorSystem.Create("serializers", hocon + "\nakka.loglevel = WARNING\nakka.stdout-loglevel = WARNING");
+        var system =
+            ActorSystem.Create("serializers", hocon + "\nakka.loglevel = WARNING\nakka.stdout-loglevel = WARNING");
         _systems.Add(system);
         return (ExtendedActorSystem)system;
     }

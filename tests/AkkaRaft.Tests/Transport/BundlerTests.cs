@@ -120,7 +120,7 @@ public sealed class BundlerTests : TestKit
     }
 
     [Fact]
-    public void A_message_for_a_stopped_actor_costs_no_other_one()
+    public void A_message_for_a_stopped_actor_does_not_affect_the_rest_of_its_bundle()
     {
         Bundler.Of(Sys);
         var gone = Sys.ActorOf(Props.Empty);
@@ -134,7 +134,7 @@ public sealed class BundlerTests : TestKit
     }
 
     [Fact]
-    public void An_unreadable_message_costs_no_other_one()
+    public void An_unreadable_message_does_not_affect_the_rest_of_its_bundle()
     {
         var written = (AkkaRaft.Serialization.Proto.MessageBundle)BundleFormat.Write(
             new MessageBundle([new("/a", "b", Append(1)), new("/a", "b", Append(2))]));

@@ -3,10 +3,10 @@ using Akka.Remote;
 
 namespace AkkaRaft.Tests.Remoting;
 
-/// <summary>A client that ends, as each run of the tool does, is no error of the node.</summary>
+/// <summary>A client that exits, as each run of the tool does, is not an error at the node.</summary>
 public sealed class DisconnectTests : IAsyncLifetime
 {
-    // Akka.Remote loses its own goodbye in a race, about four times in five.
+    // Akka.Remote loses its own shutdown notice in a race, about four times in five.
     const int Clients = 5;
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -20,7 +20,8 @@ internal static class FramedTls
         var frames = new FrameStream(wire, NoLogger.Instance);
         var reading = wire.Read(frames);
         await using var tls = new SslStream(frames);
-        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "127.0.0.1", RemoteCertificateValidationCallback = (_, _, _, _) => true }).WaitAsync(patience);
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "127.0.0.1",
+            RemoteCertificateValidationCallback = (_, _, _, _) => true }).WaitAsync(patience);
         var verdict = await HandshakeResult.Exchange(tls, null).WaitAsync(patience);
         tcp.Close();
         await reading;

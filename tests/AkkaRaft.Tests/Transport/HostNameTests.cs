@@ -15,7 +15,7 @@ public sealed class HostNameTests : IAsyncLifetime
     public async Task DisposeAsync() => await _systems.DisposeAsync();
 
     [Fact]
-    public void A_node_that_listens_at_a_loopback_name_says_so_and_not_that_others_reach_it()
+    public void A_loopback_name_causes_its_own_warning_and_none_about_an_open_port()
     {
         var warning = WarningsAt("own").ShouldHaveSingleItem();
 
@@ -35,7 +35,7 @@ public sealed class HostNameTests : IAsyncLifetime
     [Theory]
     [InlineData("six", AddressFamily.InterNetwork, "\"six\" resolves only to IPv6 (::1)", "dns-use-ipv6 = on")]
     [InlineData("own", AddressFamily.InterNetworkV6, "\"own\" resolves only to IPv4 (127.0.1.1)", "dns-use-ipv6 = off")]
-    public async Task A_name_of_the_other_family_is_told_with_its_address_and_the_setting(
+    public async Task A_name_of_the_other_family_is_reported_with_its_address_and_the_setting(
         string name, AddressFamily family, string what, string setting)
     {
         var failed = await Should.ThrowAsync<SocketException>(() => Resolve(name, family));

@@ -14,7 +14,7 @@ public sealed class ReconnectTests : IAsyncLifetime
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         """).WithFallback(Raft.RemotingConfig()).WithFallback(Raft.DefaultConfig()));
 
-    /// <summary>Both processes go on, and nobody is quarantined.</summary>
+    /// <summary>Both processes keep running, and neither is quarantined.</summary>
     [Fact]
     public async Task Messages_arrive_through_the_next_connection()
     {

@@ -17,7 +17,8 @@ public sealed class TlsTransportTests : IAsyncLifetime
     public async Task Systems_of_one_authority_speak_to_each_other()
     {
         var (one, _) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("one")));
-        var (two, _) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("two", password: "secret"), more: "private-key-password = secret"));
+        var (two, _) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("two", password: "secret"),
+            more: "private-key-password = secret"));
         var (atOne, atTwo) = (TlsSystems.Echo(one), TlsSystems.Echo(two));
 
         atTwo.ShouldStartWith("akka.tls.tcp://tls@127.0.0.1:");
@@ -47,57 +48,64 @@ public sealed class TlsTransportTests : IAsyncLifetime
     [InlineData("expired", "\"CN=bad\" has expired on")]
     [InlineData("foreign", "\"CN=bad\" was issued by \"CN=foreign\", which is not a certificate authority (CA) in")]
     [InlineData("other-host", "\"CN=bad\" names other.invalid, and not 127.0.0.1")]
-    public async Task Who_has_a_wrong_certificate_gets_no_word_in_and_both_sides_say_why(string what, string reason)
+    public async Task Peer_with_a_wrong_certificate_delivers_nothing_and_both_sides_log_why(string what, string reason)
     {
         var both = Path.Combine(_systems.Folder, "both.crt");
         await File.WriteAllTextAsync(both, _systems.Authority.Pem + Environment.NewLine + _systems.Foreign.Pem);
-        var (good, said) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
-        var (bad, badSaid) = what switch
+        var (good, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
+        var (bad, badLog) = what switch
         {
-            "expired" => _systems.Start(_systems.Hocon(_systems.Authority.Issue("bad", end: DateTimeOffset.UtcNow.AddDays(-10))), new SlowClock(TimeSpan.FromDays(20))),
+            "expired" => _systems.Start(_systems.Hocon(_systems.Authority.Issue("bad",
+                end: DateTimeOffset.UtcNow.AddDays(-10))), new SlowClock(TimeSpan.FromDays(20))),
             "foreign" => _systems.Start(_systems.Hocon(_systems.Foreign.Issue("bad"), both)),
-            _ => _systems.Start(_systems.Hocon(_systems.Authority.Issue("bad", host: "other.invalid"), more: "check-client-host = off")),
+            _ => _systems.Start(_systems.Hocon(_systems.Authority.Issue("bad", host: "other.invalid"),
+                more: "check-client-host = off")),
         };
         var (atGood, atBad) = (TlsSystems.Echo(good), TlsSystems.Echo(bad));
 
         bad.ActorSelection(atGood).Tell("let me in");
-        await said.Has("A connection from 127.0.0.1 was refused: the certificate " + reason);
-        await badSaid.Has($"The system at 127.0.0.1:{good.Provider.DefaultAddress.Port} refuses this one: it says that the certificate " + reason);
+        await log.Has("A connection from 127.0.0.1 was refused: the certificate " + reason);
+        await badLog.Has($"The system at 127.0.0.1:{good.Provider.DefaultAddress.Port} refuses this one: it says that "
+            + "the certificate " + reason);
 
         good.ActorSelection(atBad).Tell("hello");
-        await said.Has($"The system at 127.0.0.1:{bad.Provider.DefaultAddress.Port} was refused: the certificate " + reason);
-        await badSaid.Has("A connection from 127.0.0.1 refuses this one: it says that the certificate " + reason);
-        await Should.ThrowAsync<AskTimeoutException>(() => bad.ActorSelection(atGood).Ask<string>("let me in", TimeSpan.FromMilliseconds(300)));
+        await log.Has($"The system at 127.0.0.1:{bad.Provider.DefaultAddress.Port} was refused: the certificate "
+            + reason);
+        await badLog.Has("A connection from 127.0.0.1 refuses this one: it says that the certificate " + reason);
+        await Should.ThrowAsync<AskTimeoutException>(() =>
+            bad.ActorSelection(atGood).Ask<string>("let me in", TimeSpan.FromMilliseconds(300)));
         good.WhenTerminated.IsCompleted.ShouldBeFalse();
     }
 
     [Fact]
-    public async Task Who_has_no_certificate_is_told_so()
+    public async Task Peer_without_a_certificate_receives_the_reason()
     {
-        var (good, said) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
+        var (good, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
         using var tcp = new TcpClient();
         await tcp.ConnectAsync(IPAddress.Loopback, good.Provider.DefaultAddress.Port!.Value);
 
         var verdict = await FramedTls.VerdictWithoutCertificate(tcp, TimeSpan.FromSeconds(60));
 
         verdict.ShouldStartWith("it presented no certificate");
-        await said.Has("A connection from 127.0.0.1 was refused: it presented no certificate");
+        await log.Has("A connection from 127.0.0.1 was refused: it presented no certificate");
     }
 
     [Fact]
-    public async Task Who_speaks_no_TLS_gets_no_word_in_either_way()
+    public async Task Peer_without_TLS_exchanges_nothing_in_either_direction()
     {
-        var (good, said) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
+        var (good, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good")));
         var (plain, _) = _systems.Start(TlsSystems.Remoting(0));
         var (atGood, atPlain) = (TlsSystems.Echo(good), TlsSystems.Echo(plain));
 
         plain.ActorSelection(atGood.Replace("akka.tls.tcp", "akka.tcp")).Tell("let me in");
-        await said.Has("A connection from 127.0.0.1 did not complete the TLS handshake", "does not speak TLS");
+        await log.Has("A connection from 127.0.0.1 did not complete the TLS handshake", "does not speak TLS");
 
         good.ActorSelection(atPlain.Replace("akka.tcp", "akka.tls.tcp")).Tell("hello");
-        await said.Has($"The system at 127.0.0.1:{plain.Provider.DefaultAddress.Port} did not complete the TLS handshake");
+        await log.Has(
+            $"The system at 127.0.0.1:{plain.Provider.DefaultAddress.Port} did not complete the TLS handshake");
         await Should.ThrowAsync<AskTimeoutException>(
-            () => plain.ActorSelection(atGood.Replace("akka.tls.tcp", "akka.tcp")).Ask<string>("let me in", TimeSpan.FromMilliseconds(300)));
+            () => plain.ActorSelection(atGood.Replace("akka.tls.tcp", "akka.tcp"))
+                .Ask<string>("let me in", TimeSpan.FromMilliseconds(300)));
     }
 
     /// <summary>With Akka.Remote's own TLS such a peer ends the ActorSystem.</summary>
@@ -107,7 +115,8 @@ public sealed class TlsTransportTests : IAsyncLifetime
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        var (good, said) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good"), more: "handshake-timeout = 500ms"));
+        var (good, log) =
+            _systems.Start(_systems.Hocon(_systems.Authority.Issue("good"), more: "handshake-timeout = 500ms"));
 
         good.ActorSelection($"akka.tls.tcp://tls@127.0.0.1:{port}/user/x").Tell("hello");
         using var accepted = await listener.AcceptTcpClientAsync();
@@ -117,7 +126,8 @@ public sealed class TlsTransportTests : IAsyncLifetime
             accepted.Close();
         }
 
-        await said.Has($"The system at 127.0.0.1:{port} did not complete the TLS handshake", breaksOff ? "it closed the connection" : "did not answer within akka.raft.tls.handshake-timeout = 500ms");
+        await log.Has($"The system at 127.0.0.1:{port} did not complete the TLS handshake", breaksOff
+            ? "it closed the connection" : "did not answer within akka.raft.tls.handshake-timeout = 500ms");
         var (other, _) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("other")));
         (await good.ActorSelection(TlsSystems.Echo(other)).Ask<string>("hello", s_patience)).ShouldBe("hello");
         good.WhenTerminated.IsCompleted.ShouldBeFalse();
@@ -126,16 +136,17 @@ public sealed class TlsTransportTests : IAsyncLifetime
     [Fact]
     public async Task Renewed_certificate_is_taken_without_a_restart_and_an_unusable_one_is_not()
     {
-        var (good, said) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good", end: DateTimeOffset.UtcNow.AddDays(3))));
-        await said.Has("expires in 3 days", "akka.raft.tls.certificate = ");
+        var (good, log) =
+            _systems.Start(_systems.Hocon(_systems.Authority.Issue("good", end: DateTimeOffset.UtcNow.AddDays(3))));
+        await log.Has("expires in 3 days", "akka.raft.tls.certificate = ");
 
         _systems.Foreign.Issue("good");
         await Shake(good);
-        await said.Has("The changed certificate is not used", "was issued by \"CN=foreign\"");
+        await log.Has("The changed certificate is not used", "was issued by \"CN=foreign\"");
 
         _systems.Authority.Issue("good", end: DateTimeOffset.UtcNow.AddDays(90));
         await Shake(good);
-        await said.Has("The certificates were read again: that of this system is now valid until");
+        await log.Has("The certificates were read again: that of this system is now valid until");
     }
 
     /// <summary>
@@ -149,10 +160,12 @@ public sealed class TlsTransportTests : IAsyncLifetime
         {
             var issued = _systems.Authority.Issue("mounted", end: end);
             var folder = Directory.CreateDirectory(Path.Combine(secret, version)).FullName;
-            foreach (var (file, name) in new[] { (issued.Certificate, "tls.crt"), (issued.Key, "tls.key"), (_systems.Authority.File, "ca.crt") })
+            foreach (var (file, name) in new[] { (issued.Certificate, "tls.crt"), (issued.Key, "tls.key"),
+                (_systems.Authority.File, "ca.crt") })
             {
                 File.Copy(file, Path.Combine(folder, name));
-                File.SetLastWriteTimeUtc(Path.Combine(folder, name), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc));
+                File.SetLastWriteTimeUtc(Path.Combine(folder, name),
+                    new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc));
             }
 
             File.Delete(Path.Combine(secret, "..data"));
@@ -160,15 +173,17 @@ public sealed class TlsTransportTests : IAsyncLifetime
         }
 
         Mount("..2026_01_01", DateTimeOffset.UtcNow.AddDays(3));
-        foreach (var name in (string[])["tls.crt", "tls.key", "ca.crt"]) File.CreateSymbolicLink(Path.Combine(secret, name), $"..data/{name}");
-        var (good, said) = _systems.Start(
-            _systems.Hocon(new TestCertificate(Path.Combine(secret, "tls.crt"), Path.Combine(secret, "tls.key")), Path.Combine(secret, "ca.crt")));
-        await said.Has("expires in 3 days");
+        foreach (var name in (string[])["tls.crt", "tls.key", "ca.crt"])
+            File.CreateSymbolicLink(Path.Combine(secret, name), $"..data/{name}");
+        var (good, log) = _systems.Start(
+            _systems.Hocon(new TestCertificate(Path.Combine(secret, "tls.crt"), Path.Combine(secret, "tls.key")),
+                Path.Combine(secret, "ca.crt")));
+        await log.Has("expires in 3 days");
 
         Mount("..2026_03_01", DateTimeOffset.UtcNow.AddDays(90));
         await Shake(good);
 
-        await said.Has("The certificates were read again: that of this system is now valid until");
+        await log.Has("The certificates were read again: that of this system is now valid until");
     }
 
     // A new system each time, because open connections stay.

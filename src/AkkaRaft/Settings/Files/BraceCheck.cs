@@ -1,6 +1,6 @@
 namespace AkkaRaft.Settings.Files;
 
-/// <summary>Guesses from the indentation where a brace is missing or too many.</summary>
+/// <summary>Guesses from the indentation where a brace is missing or superfluous.</summary>
 internal sealed class BraceCheck(Action<string> warn)
 {
     readonly Stack<(int Line, int Indent, string Name)> _open = new();
@@ -18,7 +18,7 @@ internal sealed class BraceCheck(Action<string> warn)
             _suspect ??= (line, $"{opened.Name}{{ of line {opened.Line}", column > opened.Indent);
     }
 
-    /// <summary>A brace without a block.</summary>
+    /// <summary>Reports a closing brace that has no open block.</summary>
     public void Extra(int line)
     {
         var hint = _suspect is { IsEarly: true } early

@@ -9,7 +9,7 @@ namespace AkkaRaft.Settings.Files;
 /// </summary>
 internal sealed class ExpansionBudget
 {
-    // In characters, about. A visit to a value counts as several.
+    // Roughly in characters. Each visit to a value counts as several.
     const long Limit = 16 * 1024 * 1024;
     const int PerValue = 16;
 
@@ -25,9 +25,9 @@ internal sealed class ExpansionBudget
     public void Spend(long work, Reference? cause)
     {
         if (cause is null) return;
-        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack()) throw cause.Wrong("leads through too many others");
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack()) throw cause.Error("leads through too many others");
         if ((_spent += PerValue + work) > Limit)
-            throw cause.Wrong("makes the configuration too large: look for a value that repeats the one before");
+            throw cause.Error("makes the configuration too large: look for a value that repeats the one before");
     }
 
     static long SizeOf(IHoconElement element) => element is HoconLiteral { Value: { } text } ? 1 + text.Length : 1;

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Settings.Files;
 
+/// <summary>The lexer of <see cref="HoconReader"/>: a position in the text, and methods that consume tokens.</summary>
 internal sealed partial class HoconCursor(string path, string text, Action<string> warn)
 {
     // As in Akka's parser. In a key a dot needs quotes too.
@@ -86,7 +87,7 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
             name.Append(Take());
         var trimmed = name.ToString().Trim();
         RefuseTypographicQuotes(trimmed);
-        return trimmed.Length > 0 ? trimmed : throw Wrong($"a setting cannot begin with {Shown(Next)}");
+        return trimmed.Length > 0 ? trimmed : throw Error($"a setting cannot begin with {Shown(Next)}");
     }
 
     /// <summary>Takes text without quotes; may be empty.</summary>
@@ -110,16 +111,16 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
         {
             Take(3);
             var end = text.IndexOf("\"\"\"", _at, StringComparison.Ordinal);
-            if (end < 0) throw Wrong(begins, "\"\"\" begins a text there that never ends");
-            var whole = text[_at..end];
-            Take(whole.Length + 3);
-            return whole;
+            if (end < 0) throw Error(begins, "\"\"\" begins a text there that never ends");
+            var literal = text[_at..end];
+            Take(literal.Length + 3);
+            return literal;
         }
 
         Take();
         var (start, taken) = (_at, new StringBuilder());
         while (!AtEnd && Next != '"') taken.Append(Next == '\\' ? TakeEscaped(start) : Take());
-        if (AtEnd) throw Wrong(begins, "a quote begins a text there that never ends");
+        if (AtEnd) throw Error(begins, "a quote begins a text there that never ends");
         var raw = text[start.._at];
         Take();
         if (Line != begins)
@@ -156,7 +157,7 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
             default:
                 var end = text.AsSpan(start).IndexOfAny("\"\r\n");
                 var raw = end < 0 ? text[start..] : text.Substring(start, end);
-                throw Wrong($"\\{code} means nothing within quotes; write {InPath(raw)}");
+                throw Error($"\\{code} means nothing within quotes; write {InPath(raw)}");
         }
     }
 
@@ -168,7 +169,7 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
     {
         var reference = Reference().Match(text, _at);
         if (!reference.Success)
-            throw Wrong("$ begins ${NAME} or ${?NAME}, which is not complete there; a text with $ needs quotes");
+            throw Error("$ begins ${NAME} or ${?NAME}, which is not complete there; a text with $ needs quotes");
         Take(reference.Length);
         return (reference.Groups["path"].Value.Trim(), reference.Groups["optional"].Length > 0);
     }
@@ -176,12 +177,12 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
     void RefuseTypographicQuotes(string taken)
     {
         if (taken.AsSpan().IndexOfAny(TypographicQuotes) is >= 0 and var at)
-            throw Wrong($"{taken[at]} is a typographic quote, as word processors make them; HOCON knows \" only");
+            throw Error($"{taken[at]} is a typographic quote, as word processors make them; HOCON knows \" only");
     }
 
-    public HoconFileException Wrong(string why) => Wrong(Line, why);
+    public HoconFileException Error(string why) => Error(Line, why);
 
-    public HoconFileException Wrong(int line, string why) => new(path, $"line {line}: {why}{_hint}");
+    public HoconFileException Error(int line, string why) => new(path, $"line {line}: {why}{_hint}");
 
     public string Shown(char character) =>
         AtEnd ? "the end of the file" : character is '\r' or '\n' ? "the end of the line" : $"'{character}'";

@@ -2,7 +2,7 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings.Files;
 
-/// <summary>Stands in the tree for an unknown value until the file is resolved.</summary>
+/// <summary>A placeholder in the tree, until the file's substitutions are resolved.</summary>
 internal abstract class Unresolved : IHoconElement
 {
     public bool IsString() => false;
@@ -17,7 +17,7 @@ internal abstract class Unresolved : IHoconElement
 /// <summary><c>${path}</c> or <c>${?path}</c>: a setting or an environment variable.</summary>
 /// <remarks>The settings of an included file are in the block that includes it.</remarks>
 internal sealed class Reference(
-    string path, bool isOptional, IReadOnlyList<string> block, Func<string, HoconFileException> wrong) : Unresolved
+    string path, bool isOptional, IReadOnlyList<string> block, Func<string, HoconFileException> error) : Unresolved
 {
     public string Path => path;
 
@@ -25,11 +25,11 @@ internal sealed class Reference(
 
     public IReadOnlyList<string> Block => block;
 
-    public HoconFileException Wrong(string why) => wrong($"{(isOptional ? "${?" : "${")}{path}}} {why}");
+    public HoconFileException Error(string why) => error($"{(isOptional ? "${?" : "${")}{path}}} {why}");
 }
 
-/// <summary>A value with references; if they give nothing, the key keeps its earlier value.</summary>
-internal sealed class Late(
+/// <summary>A value with references. If they yield nothing, the key keeps its earlier value.</summary>
+internal sealed class Deferred(
     IReadOnlyList<IHoconElement> pieces, IReadOnlyList<IHoconElement> earlier, IReadOnlyList<string> key) : Unresolved
 {
     public IReadOnlyList<IHoconElement> Pieces => pieces;

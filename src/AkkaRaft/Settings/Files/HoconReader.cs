@@ -2,14 +2,14 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings.Files;
 
-/// <summary>Reads a configuration file into the tree that Akka's parser makes; errors name the line.</summary>
-/// <remarks>Akka's parser goes on silently, or for ever, after a missing brace, bracket or value.</remarks>
+/// <summary>Parses a configuration file into the same tree as Akka's parser, with line numbers in errors.</summary>
+/// <remarks>After a missing brace, bracket or value, Akka's parser continues silently or loops forever.</remarks>
 internal sealed class HoconReader
 {
     const int LongestShown = 200;
 
     // Deeper blocks could overflow our stack or Akka's.
-    public const int Deepest = 100;
+    public const int MaxDepth = 100;
 
     readonly HoconCursor _in;
     readonly Action<string> _warn;
@@ -22,7 +22,7 @@ internal sealed class HoconReader
     // The lines of this file's keys; another file may set them again.
     readonly Dictionary<HoconValue, int> _lines = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Warns of probable mistakes that it can read.</summary>
+    /// <summary>Probable mistakes that can still be parsed go to <paramref name="warn"/>.</summary>
     public HoconReader(
         string path,
         string text,
@@ -109,13 +109,13 @@ internal sealed class HoconReader
                 ReadBlock(BlockOf(target, line, names), names);
                 break;
             case '=' when name.EndsWith('+'):
-                throw _in.Wrong("+= is not known to Akka.NET; write the whole list");
+                throw _in.Error("+= is not known to Akka.NET; write the whole list");
             case '=' or ':':
                 _in.Take();
                 ReadValueOf(target, line, names);
                 break;
             default:
-                throw _in.Wrong(line, $"\"{Joined(names)}\" has no value there; settings are key = value");
+                throw _in.Error(line, $"\"{Joined(names)}\" has no value there; settings are key = value");
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class HoconReader
             ReadBlock(BlockOf(target, line, names), names);
             _in.SkipSpace();
             if (_in.Next is not ('{' or '$')) return;
-            target.Values.Add(new Late(ReadPieces(names, line), [], names));
+            target.Values.Add(new Deferred(ReadPieces(names, line), [], names));
             return;
         }
 
@@ -136,7 +136,7 @@ internal sealed class HoconReader
         var isOverride = references.Any(reference => reference.IsOptional || reference.Path == Joined(names));
         if (!isOverride) WarnOfSecond(target, line, names);
         _lines[target] = line;
-        if (references.Count > 0) pieces = [new Late(pieces, [.. target.Values], names)];
+        if (references.Count > 0) pieces = [new Deferred(pieces, [.. target.Values], names)];
         target.Clear();
         target.Values.AddRange(pieces);
     }
@@ -165,17 +165,17 @@ internal sealed class HoconReader
                 case '$':
                     var begins = _in.Line;
                     var (path, isOptional) = _in.TakeReference();
-                    pieces.Add(new Reference(path, isOptional, _includedAt, why => _in.Wrong(begins, why)));
+                    pieces.Add(new Reference(path, isOptional, _includedAt, why => _in.Error(begins, why)));
                     break;
                 case '=' or ':' or '{':
-                    throw _in.Wrong(_in.Line == line
+                    throw _in.Error(_in.Line == line
                         ? $"{_in.Shown(_in.Next)} appears inside the value of {Joined(names)}; a text with it needs "
                             + "quotes, and another setting a line of its own"
                         : $"{_in.Shown(_in.Next)} appears where the value of {Joined(names)}, line {line}, would end; "
                             + "that has no value, or a bracket is missing");
                 default:
                     var text = char.IsWhiteSpace(_in.Next) ? _in.SkipSpace() : _in.TakeUnquoted();
-                    if (text.Length == 0) throw _in.Wrong($"a text with {_in.Shown(_in.Next)} needs quotes");
+                    if (text.Length == 0) throw _in.Error($"a text with {_in.Shown(_in.Next)} needs quotes");
                     // Trailing space is no part of the value: a substitution would carry it into the middle of another.
                     if (AtValueEnd && char.IsWhiteSpace(text[0])) break;
                     pieces.Add(new HoconLiteral { Value = text });
@@ -196,11 +196,12 @@ internal sealed class HoconReader
         {
             _in.SkipBlank();
             if (_in.AtEnd || _in.Next == '}')
-                throw _in.Wrong(begins, $"the list {Joined(names)} = [ is not closed by ]");
+                throw _in.Error(begins, $"the list {Joined(names)} = [ is not closed by ]");
             if (_in.Next == ']') break;
             var pieces = ReadPieces(names, begins);
-            if (pieces.Count == 0) throw _in.Wrong("there is a comma too many");
-            list.Add(new HoconValue(pieces.Any(piece => piece is Reference) ? [new Late(pieces, [], names)] : pieces));
+            if (pieces.Count == 0) throw _in.Error("there is a comma too many");
+            var isDeferred = pieces.Any(piece => piece is Reference);
+            list.Add(new HoconValue(isDeferred ? [new Deferred(pieces, [], names)] : pieces));
             _in.SkipBlank();
             if (_in.Next == ',') _in.Take();
         }
@@ -212,7 +213,7 @@ internal sealed class HoconReader
 
     void RefuseTooDeep(int depth)
     {
-        if (depth > Deepest) throw _in.Wrong($"more than {Deepest} blocks or lists are nested there");
+        if (depth > MaxDepth) throw _in.Error($"more than {MaxDepth} blocks or lists are nested there");
     }
 
     HoconObject BlockOf(HoconValue target, int line, IReadOnlyList<string> names)
@@ -220,7 +221,7 @@ internal sealed class HoconReader
         if (target.Values.LastOrDefault() is HoconObject known) return known;
         var block = new HoconObject();
         // A reference may give a block, which this one is merged with.
-        if (!target.Values.Any(value => value is Late))
+        if (!target.Values.Any(value => value is Deferred))
         {
             if (target.Values.Count > 0) WarnOfSecond(target, line, names);
             target.Clear();

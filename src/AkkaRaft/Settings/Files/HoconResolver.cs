@@ -6,27 +6,27 @@ namespace AkkaRaft.Settings.Files;
 internal sealed class HoconResolver(HoconValue root, Func<string, string?> environment)
 {
     // The reader allows this much without substitutions: blocks, and lists within them.
-    const int Deepest = 2 * HoconReader.Deepest;
+    const int MaxDepth = 2 * HoconReader.MaxDepth;
 
-    readonly HashSet<HoconValue> _underWay = new(ReferenceEqualityComparer.Instance);
+    readonly HashSet<HoconValue> _resolving = new(ReferenceEqualityComparer.Instance);
     readonly HashSet<HoconValue> _above = new(ReferenceEqualityComparer.Instance);
 
-    // The values that are settled, each with a substitution in it, for the line of an error.
+    // The resolved values, each with one of its substitutions, which gives errors a line number.
     readonly Dictionary<HoconValue, Reference?> _origins = new(ReferenceEqualityComparer.Instance);
-    readonly Dictionary<Late, IReadOnlyList<IHoconElement>> _earlier = [];
+    readonly Dictionary<Deferred, IReadOnlyList<IHoconElement>> _earlier = [];
     readonly ExpansionBudget _budget = new();
 
     Reference? _last;
 
     public void Resolve() => ResolveBelow(root, null);
 
-    // Visits a shared value once for each place that has it, as Akka will. So the budget also bounds the result.
+    // Visits a shared value once for each use, as Akka will, so the budget also bounds the size of the result.
     void ResolveBelow(HoconValue value, Reference? via)
     {
-        Settle(value);
+        ResolveOwn(value);
         via = _origins.GetValueOrDefault(value) ?? via;
-        if (via is not null && _above.Count > Deepest) throw via.Wrong($"nests more than {Deepest} blocks or lists");
-        if (!_above.Add(value)) throw via!.Wrong("leads back to itself");
+        if (via is not null && _above.Count > MaxDepth) throw via.Error($"nests more than {MaxDepth} blocks or lists");
+        if (!_above.Add(value)) throw via!.Error("leads back to itself");
         _budget.Spend(value.Values, via);
         foreach (var element in value.Values)
         {
@@ -50,60 +50,61 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
     }
 
     // Resolves the value itself; the values in its block are resolved when they are needed.
-    void Settle(HoconValue value)
+    void ResolveOwn(HoconValue value)
     {
-        if (_origins.ContainsKey(value) || value.Values.OfType<Late>().LastOrDefault() is not { } late) return;
-        if (!_underWay.Add(value)) throw _last!.Wrong("leads back to itself");
-        var settled = Settled(value.Values);
+        if (_origins.ContainsKey(value) || value.Values.OfType<Deferred>().LastOrDefault() is not { } deferred) return;
+        if (!_resolving.Add(value)) throw _last!.Error("leads back to itself");
+        var expanded = Expanded(value.Values);
         value.Clear();
-        value.Values.AddRange(settled);
-        _underWay.Remove(value);
-        _origins[value] = late.Pieces.OfType<Reference>().FirstOrDefault();
+        value.Values.AddRange(expanded);
+        _resolving.Remove(value);
+        _origins[value] = deferred.Pieces.OfType<Reference>().FirstOrDefault();
     }
 
-    List<IHoconElement> Settled(IEnumerable<IHoconElement> elements)
+    List<IHoconElement> Expanded(IEnumerable<IHoconElement> elements)
     {
-        var settled = new List<IHoconElement>();
-        foreach (var element in elements) settled.AddRange(element is Late late ? Settled(late) : [element]);
-        return Joined(settled);
+        var expanded = new List<IHoconElement>();
+        foreach (var element in elements)
+            expanded.AddRange(element is Deferred deferred ? Expanded(deferred) : [element]);
+        return Joined(expanded);
     }
 
-    IReadOnlyList<IHoconElement> Settled(Late late)
+    IReadOnlyList<IHoconElement> Expanded(Deferred deferred)
     {
-        _budget.Spend(late.Pieces, _last);
+        _budget.Spend(deferred.Pieces, _last);
         var (pieces, isGiven, hasEarlier) = (new List<IHoconElement>(), false, false);
-        foreach (var piece in late.Pieces)
+        foreach (var piece in deferred.Pieces)
         {
-            var given = piece is Reference reference ? ValueOf(reference, late) : [piece];
+            var given = piece is Reference reference ? ValueOf(reference, deferred) : [piece];
             _budget.Spend(given, piece as Reference);
             isGiven |= given.Any(element => !IsSpace(element));
-            hasEarlier |= ReferenceEquals(given, _earlier.GetValueOrDefault(late));
+            hasEarlier |= ReferenceEquals(given, _earlier.GetValueOrDefault(deferred));
             pieces.AddRange(given);
         }
 
         pieces = Joined(pieces);
         // To merge the earlier value in a second time would double the work with each self-reference.
         if (isGiven && (hasEarlier || pieces is not [HoconObject])) return pieces;
-        var earlier = EarlierOf(late);
+        var earlier = EarlierOf(deferred);
         return !isGiven ? earlier : earlier is [HoconObject] ? Joined([.. earlier, .. pieces]) : pieces;
     }
 
-    IReadOnlyList<IHoconElement> EarlierOf(Late late) =>
-        _earlier.TryGetValue(late, out var known) ? known : _earlier[late] = Settled(late.Earlier);
+    IReadOnlyList<IHoconElement> EarlierOf(Deferred deferred) =>
+        _earlier.TryGetValue(deferred, out var known) ? known : _earlier[deferred] = Expanded(deferred.Earlier);
 
-    IReadOnlyList<IHoconElement> ValueOf(Reference reference, Late late)
+    IReadOnlyList<IHoconElement> ValueOf(Reference reference, Deferred deferred)
     {
         _last = reference;
         var path = Names(reference.Path);
         string[] nearer = [.. reference.Block, .. path];
         // A value may contain the key's earlier one: path = ${path}":/opt".
-        var found = nearer.SequenceEqual(late.Key) || path.SequenceEqual(late.Key) ? EarlierOf(late)
+        var found = nearer.SequenceEqual(deferred.Key) || path.SequenceEqual(deferred.Key) ? EarlierOf(deferred)
             : Find(nearer) ?? (reference.Block.Count > 0 ? Find(path) : null) ?? [];
         if (found.Count > 0) return found;
         if (environment(reference.Path) is { } variable) return [new HoconLiteral { Value = variable }];
         return reference.IsOptional
             ? []
-            : throw reference.Wrong(
+            : throw reference.Error(
                 "is neither a setting of the file nor a variable of the environment; ${?...} may be absent");
     }
 
@@ -112,12 +113,12 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
         var value = root;
         foreach (var name in path)
         {
-            Settle(value);
+            ResolveOwn(value);
             if (value.GetObject()?.GetKey(name) is not { } inner) return null;
             value = inner;
         }
 
-        Settle(value);
+        ResolveOwn(value);
         return value.Values;
     }
 
@@ -152,7 +153,7 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
         return joined;
     }
 
-    // An empty text in quotes is a value; space between two pieces is none.
+    // An empty quoted text is a value; whitespace between two pieces is not.
     static bool IsSpace(IHoconElement element) =>
         element is HoconLiteral { Value.Length: > 0 } text && string.IsNullOrWhiteSpace(text.Value);
 
@@ -170,8 +171,8 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
     HoconValue Over(HoconValue under, HoconValue over)
     {
         if (ReferenceEquals(under, over)) return over;
-        if (over.Values is [Late { Earlier.Count: 0 } late])
-            return new HoconValue([new Late(late.Pieces, under.Values, late.Key)]);
+        if (over.Values is [Deferred { Earlier.Count: 0 } deferred])
+            return new HoconValue([new Deferred(deferred.Pieces, under.Values, deferred.Key)]);
         if (!over.IsObject()) return over;
         List<IHoconElement> both = [.. under.Values, .. over.Values];
         _budget.Spend(both, _last);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Settings.Files;
 
+/// <summary>Reads the text of a configuration file, and rejects wrong encodings and binary files.</summary>
 internal static class HoconText
 {
     const int MaxBytes = 1024 * 1024;
@@ -64,11 +65,8 @@ internal static class HoconText
         var why = text[at] == '\0'
             ? "it has NUL characters, as UTF-16 without a byte order mark has; save it as UTF-8"
             : "it is no text: it has control characters";
-        throw new HoconFileException(path, $"line {LineAt(text, at)}: {why}");
+        throw new HoconFileException(path, $"line {text.AsSpan(0, at).Count('\n') + 1}: {why}");
     }
-
-    /// <summary>From 1.</summary>
-    public static int LineAt(string text, int at) => text.AsSpan(0, at).Count('\n') + 1;
 
     static int IndexOfAnyInRange(this ReadOnlySpan<char> text, char first, char last, string except)
     {

@@ -9,8 +9,8 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Sends what the nodes and clients of a busy process have for another process as one message: Akka.Remote costs more
-/// per message than a small append does. While the dispatcher has little work, each message leaves at once.
+/// Combines the messages from a busy process to another process into one, because Akka.Remote's overhead per message
+/// exceeds the cost of a small append. While the dispatcher has little work, each message is sent at once.
 /// </summary>
 /// <remarks>Messages to one process keep their order, bundled or not.</remarks>
 internal sealed class Bundler : IExtension, IRunnable
@@ -26,8 +26,8 @@ internal sealed class Bundler : IExtension, IRunnable
     readonly List<Outgoing> _queued = [];
     readonly Dictionary<string, OpenBundle> _open = [];
 
-    // Formatting a path costs more than the rest of a message's way through here.
-    readonly ConditionalWeakTable<ActorPath, Place> _places = [];
+    // Cached, because formatting a path costs more than all the rest of bundling a message.
+    readonly ConditionalWeakTable<ActorPath, PathTexts> _texts = [];
 
     Bundler(ExtendedActorSystem system)
     {
@@ -39,8 +39,8 @@ internal sealed class Bundler : IExtension, IRunnable
     /// <summary>From the first call on, the system also receives bundles.</summary>
     public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
 
-    /// <summary><paramref name="reads"/> is the newest format that the receiver is known to read.</summary>
-    public void Tell(ICanTell to, object message, IActorRef? sender, int reads)
+    /// <summary><paramref name="highestFormat"/> is the newest format that the receiver is known to read.</summary>
+    public void Tell(ICanTell to, object message, IActorRef? sender, int highestFormat)
     {
         if (to is not RemoteActorRef remote)
         {
@@ -57,7 +57,7 @@ internal sealed class Bundler : IExtension, IRunnable
                 return;
             }
 
-            _queued.Add(new Outgoing(remote, message, sender, reads >= Formats.Bundles));
+            _queued.Add(new Outgoing(remote, message, sender, highestFormat >= Formats.Bundles));
             if (_queued.Count > 1) return;
         }
 
@@ -80,9 +80,9 @@ internal sealed class Bundler : IExtension, IRunnable
 
     void Add(Outgoing next)
     {
-        var to = PlaceOf(next.To.Path);
+        var to = TextsOf(next.To.Path);
         if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
-        // What cannot be bundled counts as a whole bundle, so it leaves alone, and in its place.
+        // A message that cannot be bundled counts as a full bundle, so it is sent alone and in order.
         var known = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
         var bytes = known ?? MaxBytes;
         if (bundle.Bytes + bytes > MaxBytes) Send(bundle);
@@ -95,9 +95,9 @@ internal sealed class Bundler : IExtension, IRunnable
         if (bundle.Messages is [var only]) only.To.Tell(only.Message, only.Sender);
         else if (bundle.Messages is [var first, ..])
         {
-            var messages = bundle.Messages.ConvertAll(one => new BundledMessage(PlaceOf(one.To.Path).Local,
-                PlaceOf(one.Sender!.Path).Full, (IRaftWireMessage)one.Message));
-            _provider.ResolveActorRef(PlaceOf(first.To.Path).Receiver)
+            var messages = bundle.Messages.ConvertAll(one => new BundledMessage(TextsOf(one.To.Path).Local,
+                TextsOf(one.Sender!.Path).Full, (IRaftWireMessage)one.Message));
+            _provider.ResolveActorRef(TextsOf(first.To.Path).Receiver)
                 .Tell(new MessageBundle(messages), ActorRefs.NoSender);
         }
 
@@ -105,16 +105,16 @@ internal sealed class Bundler : IExtension, IRunnable
         bundle.Bytes = 0;
     }
 
-    Place PlaceOf(ActorPath path) => _places.GetOrAdd(path, static (path, own) =>
+    PathTexts TextsOf(ActorPath path) => _texts.GetOrAdd(path, static (path, own) =>
     {
         var process = (path.Address.HasGlobalScope ? path.Address : own).ToString();
         var full = path.ToSerializationFormatWithAddress(own);
-        return new Place(process, full, full[process.Length..], process + BundleReceiver.LocalPath);
+        return new PathTexts(process, full, full[process.Length..], process + BundleReceiver.LocalPath);
     }, _provider.DefaultAddress);
 
     readonly record struct Outgoing(IActorRef To, object Message, IActorRef? Sender, bool MayBundle);
 
-    sealed record Place(string Process, string Full, string Local, string Receiver);
+    sealed record PathTexts(string Process, string Full, string Local, string Receiver);
 
     sealed class OpenBundle
     {

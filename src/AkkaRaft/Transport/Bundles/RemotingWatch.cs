@@ -4,8 +4,8 @@ using Akka.Remote;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Knows whether Akka.Remote has shut down, after which it logs an error for each message. Nodes outlive it while they
-/// write their last snapshots. It has no mailbox, so it knows before the first of those errors.
+/// Tracks whether Akka.Remote has shut down, after which it logs an error for each message. Nodes outlive it while they
+/// write their last snapshots. This has no mailbox, so the flag is set before the first such error.
 /// </summary>
 internal sealed class RemotingWatch(IActorRefProvider provider) : MinimalActorRef
 {

@@ -18,7 +18,7 @@ internal readonly record struct DescriptorReserve(long Limit)
 
     public long Size => Math.Min(Limit / 4, Largest);
 
-    /// <summary>By <c>ulimit -n</c>. Windows has no such limit.</summary>
+    /// <summary>Uses the limit of <c>ulimit -n</c>. Windows has none.</summary>
     public static DescriptorReserve OfProcess()
     {
         var openFiles = OperatingSystem.IsLinux() ? 7 : 8;   // RLIMIT_NOFILE

@@ -4,23 +4,23 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>A socket can do something since the last time. <see cref="Ended"/>: nothing more will come.</summary>
+/// <summary>A socket has become readable or writable. <see cref="Ended"/>: it failed, or the peer closed it.</summary>
 internal readonly record struct SocketChange(long Id, bool Ended);
 
-/// <summary>Linux's epoll. It is edge-triggered: each change is told once.</summary>
+/// <summary>Wraps Linux's epoll. It is edge-triggered: each change is reported once.</summary>
 internal sealed class Epoll : IDisposable
 {
     const int Add = 1;
     const int Remove = 2;
-    const int Change = 3;
+    const int Modify = 3;
 
     const uint CanRead = 0x1;
     const uint CanWrite = 0x4;
     const uint Failed = 0x8;
     const uint HungUp = 0x10;
-    const uint SendsNoMore = 0x2000;
+    const uint PeerClosed = 0x2000;
     const uint EdgeTriggered = 1u << 31;
-    const uint AnyChange = CanRead | CanWrite | SendsNoMore | EdgeTriggered;
+    const uint AnyChange = CanRead | CanWrite | PeerClosed | EdgeTriggered;
 
     const int CloseOnExec = 0x80000;
     const int NonBlocking = 0x800;
@@ -35,56 +35,57 @@ internal sealed class Epoll : IDisposable
     readonly Files _files = new();
     readonly byte[] _events = GC.AllocateArray<byte>(MaxChanges * EventBytes, pinned: true);
 
-    /// <summary>Tells from now on when this socket can be read or written. The id is positive.</summary>
+    /// <summary>Reports when the socket becomes readable or writable. The id must be positive.</summary>
     public void Watch(SafeHandle socket, long id) => Control(Add, socket, id);
 
-    /// <summary>Tells once more what it can do.</summary>
-    public void Again(SafeHandle socket, long id) => Control(Change, socket, id);
+    /// <summary>Reports the socket's current readiness again.</summary>
+    public void Rearm(SafeHandle socket, long id) => Control(Modify, socket, id);
 
-    /// <summary>A socket that is closed needs no such call.</summary>
-    public void Forget(SafeHandle socket) => Control(Remove, socket, id: WakeId);
+    /// <summary>Not needed for a socket that is being closed.</summary>
+    public void Unwatch(SafeHandle socket) => Control(Remove, socket, id: WakeId);
 
-    /// <summary>Prepares <see cref="Hear"/>.</summary>
-    public void StandBehind(Epoll other) => Control(Add, other._files, WakeId, events: 0);
+    /// <summary>Registers another epoll instance here, at first inactive.</summary>
+    public void Nest(Epoll other) => Control(Add, other._files, WakeId, events: 0);
 
-    /// <summary>Whether a wait here ends while the other has changes, which stay there.</summary>
-    public void Hear(Epoll other, bool hears) => Control(Change, other._files, WakeId, hears ? CanRead : 0);
+    /// <summary>Sets whether the other instance's pending changes end a wait here. They are not consumed.</summary>
+    public void SetNestedActive(Epoll other, bool isActive) =>
+        Control(Modify, other._files, WakeId, isActive ? CanRead : 0);
 
-    /// <summary>Ends a wait, or the next one. Not after <see cref="Dispose"/>.</summary>
+    /// <summary>Interrupts the current wait, or the next one. Must not follow <see cref="Dispose"/>.</summary>
     public void Wake() => _files.Wake();
 
-    /// <summary>One thread at a time calls it.</summary>
-    /// <param name="changes">Gets what has changed.</param>
+    /// <summary>Collects pending changes. One thread at a time calls it.</summary>
+    /// <param name="changes">Receives the changes.</param>
     /// <param name="waits">Whether to wait until something changes.</param>
     /// <exception cref="ObjectDisposedException">It is closed.</exception>
-    public void Take(List<SocketChange> changes, bool waits)
+    public void Wait(List<SocketChange> changes, bool waits)
     {
         var count = epoll_wait(_files, ref _events[0], MaxChanges, waits ? -1 : 0);
         if (count < 0 && Marshal.GetLastPInvokeError() != Interrupted) throw new Win32Exception();
-        for (var place = 0; place < count; place++)
+        for (var i = 0; i < count; i++)
         {
-            var change = _events.AsSpan(place * EventBytes, EventBytes);
+            var change = _events.AsSpan(i * EventBytes, EventBytes);
             var id = BitConverter.ToInt64(change[DataAt..]);
             if (id != WakeId)
                 changes.Add(new SocketChange(id,
-                    (BitConverter.ToUInt32(change) & (Failed | HungUp | SendsNoMore)) != 0));
+                    (BitConverter.ToUInt32(change) & (Failed | HungUp | PeerClosed)) != 0));
         }
     }
 
-    /// <summary>A thread that waits is to be woken before.</summary>
+    /// <summary>A waiting thread must be woken first.</summary>
     public void Dispose() => _files.Dispose();
 
-    static byte[] Wanted(long id, uint events = AnyChange)
+    static byte[] EventOf(long id, uint events = AnyChange)
     {
-        var wanted = new byte[EventBytes];
-        BitConverter.TryWriteBytes(wanted, events);
-        BitConverter.TryWriteBytes(wanted.AsSpan(DataAt), id);
-        return wanted;
+        var bytes = new byte[EventBytes];
+        BitConverter.TryWriteBytes(bytes, events);
+        BitConverter.TryWriteBytes(bytes.AsSpan(DataAt), id);
+        return bytes;
     }
 
     void Control(int what, SafeHandle socket, long id, uint events = AnyChange)
     {
-        if (epoll_ctl(_files, what, socket, Wanted(id, events)) < 0) throw new Win32Exception();
+        if (epoll_ctl(_files, what, socket, EventOf(id, events)) < 0) throw new Win32Exception();
     }
 
     [DllImport("libc", SetLastError = true)]
@@ -102,7 +103,8 @@ internal sealed class Epoll : IDisposable
     [DllImport("libc", SetLastError = true)]
     static extern nint write(SafeHandle file, ref long value, nint bytes);
 
-    // Closes both when the last thread has left: it could not be woken any more.
+    // Owns the epoll descriptor and its eventfd. Both close only after the last waiting thread has returned, which
+    // could otherwise no longer be woken.
     sealed class Files : SafeHandleMinusOneIsInvalid
     {
         readonly SafeFileHandle _wake = new(eventfd(0, CloseOnExec | NonBlocking), ownsHandle: true);
@@ -111,7 +113,7 @@ internal sealed class Epoll : IDisposable
             : base(ownsHandle: true)
         {
             SetHandle(epoll_create1(CloseOnExec));
-            if (IsInvalid || _wake.IsInvalid || epoll_ctl(this, Add, _wake, Wanted(WakeId)) < 0)
+            if (IsInvalid || _wake.IsInvalid || epoll_ctl(this, Add, _wake, EventOf(WakeId)) < 0)
                 throw new Win32Exception();
         }
 

@@ -7,18 +7,18 @@ using AkkaRaft.Dispatch;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// The sockets of a Linux process, read by the threads on which Akka.Remote's actors run: who has read does the work,
-/// too, and wakes nobody.
+/// Socket I/O on Linux, done by the threads that run Akka.Remote's actors. The thread that reads a message also
+/// processes it, which saves a wakeup.
 /// </summary>
 internal sealed class EpollIo : ISocketIo, IWorkSource
 {
     readonly Epoll _epoll = new();
-    readonly Epoll _deputy = new();
+    readonly Epoll _standby = new();
     readonly ConcurrentDictionary<long, Action<bool>> _changed = new();
     readonly WorkerPool _threads;
     readonly bool _ownsThreads;
 
-    // Of the thread that is here.
+    // Used only by the polling thread.
     readonly List<SocketChange> _changes = [];
     readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(256 * 1024, pinned: true);
 
@@ -26,7 +26,7 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
 
     public EpollIo(ActorSystem system)
     {
-        _deputy.StandBehind(_epoll);
+        _standby.Nest(_epoll);
         var remoting = system.Settings.Config.GetString("akka.remote.use-dispatcher", "");
         if (remoting.Length > 0 && RaftDispatcher.ThreadsOf(system.Dispatchers.Lookup(remoting)) is { } shared
             && shared.Attach(this))
@@ -35,13 +35,12 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
             return;
         }
 
-        // It only reads.
+        // Akka.Remote runs elsewhere, so one dedicated thread does the I/O.
         _threads = new WorkerPool("akka.raft-sockets", threads: 1, TimeSpan.Zero);
         _threads.Attach(this);
         _ownsThreads = true;
     }
 
-    /// <inheritdoc />
     public async Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout)
     {
         var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -56,23 +55,21 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
         finally
         {
             _changed.TryRemove(id, out _);
-            _epoll.Forget(socket.SafeHandle);
+            _epoll.Unwatch(socket.SafeHandle);
         }
     }
 
-    /// <inheritdoc />
     public void Open(SocketHandle handle) => handle.IoId = Add(handle.Socket, ended =>
     {
-        if (handle.Reads && handle.Receive(_buffer, ended)) Read(handle);
-        handle.SendWaiting();
+        if (handle.IsReading && handle.Receive(_buffer, ended)) Read(handle);
+        handle.SendUnsent();
     });
 
-    /// <inheritdoc />
     public void Read(SocketHandle handle)
     {
         try
         {
-            _epoll.Again(handle.Socket.SafeHandle, handle.IoId);
+            _epoll.Rearm(handle.Socket.SafeHandle, handle.IoId);
         }
         catch (ObjectDisposedException)
         {
@@ -80,19 +77,16 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
         }
     }
 
-    /// <inheritdoc />
     public void Send(SocketHandle handle)
     {
-        // That it takes more is told without a question.
+        // epoll reports writability without being asked.
     }
 
-    /// <inheritdoc />
     public void Close(SocketHandle handle) => _changed.TryRemove(handle.IoId, out _);
 
-    /// <inheritdoc />
-    public void Bring(bool waits)
+    public void Poll(bool waits)
     {
-        Take(_epoll, _changes, waits);
+        Wait(_epoll, _changes, waits);
         foreach (var (id, ended) in _changes)
         {
             if (_changed.TryGetValue(id, out var changed)) changed(ended);
@@ -101,40 +95,36 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
         _changes.Clear();
     }
 
-    /// <inheritdoc />
     public void Wake() => _epoll.Wake();
 
-    /// <inheritdoc />
-    public void Deputize() => Take(_deputy, [], waits: true);
+    public void WaitAsStandby() => Wait(_standby, [], waits: true);
 
-    /// <inheritdoc />
-    public void GiveToDeputy(bool has) => _deputy.Hear(_epoll, has);
+    public void SetStandbyActive(bool isActive) => _standby.SetNestedActive(_epoll, isActive);
 
-    /// <inheritdoc />
-    public void WakeDeputy() => _deputy.Wake();
+    public void WakeStandby() => _standby.Wake();
 
-    /// <inheritdoc />
     public void Dispose()
     {
         _threads.Detach(this);
         if (_ownsThreads) _threads.Shutdown();
-        _deputy.Dispose();
+        _standby.Dispose();
         _epoll.Dispose();
     }
 
-    static void Take(Epoll from, List<SocketChange> changes, bool waits)
+    static void Wait(Epoll from, List<SocketChange> changes, bool waits)
     {
         try
         {
-            from.Take(changes, waits);
+            from.Wait(changes, waits);
         }
         catch (ObjectDisposedException)
         {
-            // This thread came too late.
+            // The transport has shut down.
         }
     }
 
-    // An asynchronous connect would leave the socket to .NET's own threads: each message would wake one for nothing.
+    // An asynchronous connect would register the socket with .NET's own event loop, and each message would then wake
+    // one of its threads needlessly.
     static bool IsConnectedAtOnce(Socket socket, IPEndPoint to)
     {
         socket.Blocking = false;

@@ -5,8 +5,7 @@ using Google.Protobuf;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Akka.Remote's frames, as its own transport writes them: four bytes of length, then the payload. Makes payloads of
-/// the bytes of one connection, however they are cut.
+/// Splits the bytes of one connection into Akka.Remote's frames: four bytes of length, then the payload.
 /// </summary>
 internal sealed class FrameReader(int largest, bool bigEndian)
 {
@@ -15,7 +14,9 @@ internal sealed class FrameReader(int largest, bool bigEndian)
     /// <summary>Akka.Remote compares a message with the limit before it wraps it.</summary>
     const int WrapperBytes = 16;
 
-    /// <summary>What an unknown peer announces is not allocated before it comes.</summary>
+    /// <summary>
+    /// Limits the first allocation, because an untrusted peer may announce a length and never send it.
+    /// </summary>
     const int FirstPart = 16 * 1024;
 
     readonly byte[] _head = new byte[HeadBytes];
@@ -32,8 +33,8 @@ internal sealed class FrameReader(int largest, bool bigEndian)
         else BinaryPrimitives.WriteInt32LittleEndian(head, length);
     }
 
-    /// <summary>Gives all payloads that are complete now to the listener.</summary>
-    /// <exception cref="InvalidDataException">These are no frames, or one is too large.</exception>
+    /// <summary>Passes each completed payload to the listener.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not frames, or a frame is too large.</exception>
     public void Read(ReadOnlySpan<byte> bytes, IHandleEventListener listener)
     {
         while (true)
@@ -43,9 +44,9 @@ internal sealed class FrameReader(int largest, bool bigEndian)
                 if (!ReadHead(ref bytes)) return;
                 if (bytes.Length >= _announced)
                 {
-                    var whole = GC.AllocateUninitializedArray<byte>(_announced);
-                    bytes[.._announced].CopyTo(whole);
-                    Give(UnsafeByteOperations.UnsafeWrap(whole), listener);
+                    var complete = GC.AllocateUninitializedArray<byte>(_announced);
+                    bytes[.._announced].CopyTo(complete);
+                    Deliver(UnsafeByteOperations.UnsafeWrap(complete), listener);
                     bytes = bytes[_announced..];
                     continue;
                 }
@@ -62,7 +63,7 @@ internal sealed class FrameReader(int largest, bool bigEndian)
             _payloadLength += part.Length;
             if (_payloadLength < _announced) return;
             bytes = bytes[part.Length..];
-            Give(UnsafeByteOperations.UnsafeWrap(_payload), listener);
+            Deliver(UnsafeByteOperations.UnsafeWrap(_payload), listener);
             _payload = null;
         }
     }
@@ -82,7 +83,7 @@ internal sealed class FrameReader(int largest, bool bigEndian)
             : throw new InvalidDataException($"it announces a frame of {(uint)_announced} bytes");
     }
 
-    static void Give(ByteString payload, IHandleEventListener listener)
+    static void Deliver(ByteString payload, IHandleEventListener listener)
     {
         if (payload.Length > 0) listener.Notify(new InboundPayload(payload));
     }

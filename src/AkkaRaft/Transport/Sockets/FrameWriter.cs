@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Frames that are sent with one call. While there are none it holds no memory.</summary>
+/// <summary>A batch of frames for one send call. It holds no buffer while it is empty.</summary>
 internal sealed class FrameWriter(bool bigEndian)
 {
-    const int LeastBytes = 64 * 1024;
+    const int MinBufferBytes = 64 * 1024;
 
     byte[]? _buffer;
     int _length;
@@ -13,13 +13,13 @@ internal sealed class FrameWriter(bool bigEndian)
     public ReadOnlySpan<byte> Frames => _buffer.AsSpan(0, _length);
 
     /// <summary>Always true for the first frame.</summary>
-    public bool HasRoomFor(int payload) =>
+    public bool Fits(int payload) =>
         _buffer is null || FrameReader.HeadBytes + payload <= _buffer.Length - _length;
 
     public void Add(ReadOnlySpan<byte> payload)
     {
         var length = FrameReader.HeadBytes + payload.Length;
-        _buffer ??= ArrayPool<byte>.Shared.Rent(Math.Max(LeastBytes, length));
+        _buffer ??= ArrayPool<byte>.Shared.Rent(Math.Max(MinBufferBytes, length));
         var frame = _buffer.AsSpan(_length, length);
         FrameReader.WriteHead(frame, payload.Length, bigEndian);
         payload.CopyTo(frame[FrameReader.HeadBytes..]);

@@ -11,13 +11,13 @@ internal static class HostNames
     public static async Task<IPAddress[]> Resolve(
         string name, AddressFamily family, Func<string, AddressFamily, Task<IPAddress[]>> lookUp)
     {
-        if (await Known(family).ConfigureAwait(false) is [_, ..] wanted) return wanted;
+        if (await LookUp(family).ConfigureAwait(false) is [_, ..] wanted) return wanted;
         var other = family == AddressFamily.InterNetwork ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-        throw await Known(other).ConfigureAwait(false) is [var address, ..]
+        throw await LookUp(other).ConfigureAwait(false) is [var address, ..]
             ? new OtherFamilyException(name, address)
             : new SocketException((int)SocketError.HostNotFound);
 
-        async Task<IPAddress[]> Known(AddressFamily kind)
+        async Task<IPAddress[]> LookUp(AddressFamily kind)
         {
             try
             {
@@ -32,7 +32,9 @@ internal static class HostNames
     }
 }
 
-/// <summary>Like that of the operating system, its message has no period at the end.</summary>
+/// <summary>
+/// A name resolves only to the other address family. As usual for socket errors, the message has no period.
+/// </summary>
 internal sealed class OtherFamilyException(string name, IPAddress address) : SocketException((int)SocketError.NoData,
     address.AddressFamily == AddressFamily.InterNetworkV6
         ? $"\"{name}\" resolves only to IPv6 ({address}), and names are resolved to IPv4. Set {Key} = on, on all "

@@ -3,22 +3,22 @@ using System.Net.Sockets;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Tells connections when bytes have come, or can go.</summary>
+/// <summary>Notifies connections when their sockets are readable or writable.</summary>
 internal interface ISocketIo : IDisposable
 {
-    /// <exception cref="SocketException">Nobody answers there.</exception>
-    /// <exception cref="TimeoutException">Nobody has answered in time.</exception>
+    /// <exception cref="SocketException">The connection failed.</exception>
+    /// <exception cref="TimeoutException">The connection was not established in time.</exception>
     Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout);
 
-    /// <summary>The first call for a connection.</summary>
+    /// <summary>Registers a new connection.</summary>
     void Open(SocketHandle handle);
 
-    /// <summary>From now on it takes what comes.</summary>
+    /// <summary>Starts reading from the connection.</summary>
     void Read(SocketHandle handle);
 
-    /// <summary>Something waits, because the socket did not take it.</summary>
+    /// <summary>Starts sending the bytes that the socket did not accept at once.</summary>
     void Send(SocketHandle handle);
 
-    /// <summary>The last call, before its socket is closed.</summary>
+    /// <summary>Unregisters a connection, before its socket is closed.</summary>
     void Close(SocketHandle handle);
 }

@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// The open connections whose other end has another ActorSystem name than the one that was dialed. That end drops all
-/// messages, and Akka.Remote tells the sender nothing, so the name is taken from the handshake.
+/// Tracks outbound connections whose peer has a different ActorSystem name than the one dialed. Such a peer drops all
+/// messages without Akka.Remote notifying the sender, so the real name is read from the handshake.
 /// </summary>
 internal sealed class MisnamedSystems : IExtension
 {
@@ -57,7 +57,7 @@ internal sealed class MisnamedSystems : IExtension
             inner.Notify(ev);
         }
 
-        // The end of a connection may be reported by another thread than its payloads.
+        // A disconnect may be reported on a different thread than the payloads.
         void Note(IHandleEvent ev)
         {
             lock (_gate)

@@ -5,31 +5,25 @@ using Akka.Remote.Transport;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>The sockets of any system, read by the threads of .NET.</summary>
+/// <summary>Portable socket I/O, on .NET's thread pool.</summary>
 internal sealed class RuntimeIo : ISocketIo
 {
     const int BufferBytes = 64 * 1024;
 
-    /// <inheritdoc />
     public Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout) => socket.ConnectAsync(to).WaitAsync(timeout);
 
-    /// <inheritdoc />
     public void Open(SocketHandle handle)
     {
     }
 
-    /// <inheritdoc />
     public void Read(SocketHandle handle) => _ = Receive(handle);
 
-    /// <inheritdoc />
-    public void Send(SocketHandle handle) => _ = SendWaiting(handle);
+    public void Send(SocketHandle handle) => _ = SendUnsent(handle);
 
-    /// <inheritdoc />
     public void Close(SocketHandle handle)
     {
     }
 
-    /// <inheritdoc />
     public void Dispose()
     {
     }
@@ -40,7 +34,7 @@ internal sealed class RuntimeIo : ISocketIo
         {
             while (true)
             {
-                // Without bytes it says that some have come, and holds no buffer meanwhile.
+                // A zero-byte read waits for data without holding a buffer.
                 await handle.Socket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.None).ConfigureAwait(false);
                 var buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
                 handle.Receive(buffer, untilEmpty: true);
@@ -56,16 +50,16 @@ internal sealed class RuntimeIo : ISocketIo
         }
     }
 
-    static async Task SendWaiting(SocketHandle handle)
+    static async Task SendUnsent(SocketHandle handle)
     {
         try
         {
-            for (var next = handle.NextWaiting(); next.Length > 0;)
+            for (var next = handle.NextUnsent(); next.Length > 0;)
                 next = handle.Sent(await handle.Socket.SendAsync(next, SocketFlags.None).ConfigureAwait(false));
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // Who reads finds out.
+            // The reader detects the closed connection.
         }
     }
 }

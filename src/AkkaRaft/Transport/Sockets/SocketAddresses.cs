@@ -5,12 +5,12 @@ using Akka.Remote.Transport;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Addresses of Akka and of sockets, each made of the other as Akka.Remote's own transport does.</summary>
+/// <summary>Converts between Akka and socket addresses, as Akka.Remote's own transport does.</summary>
 internal static class SocketAddresses
 {
     public const string Scheme = "tcp";
 
-    /// <summary>At least one; the best first.</summary>
+    /// <summary>Returns at least one endpoint, with link-local ones last.</summary>
     /// <exception cref="SocketException">The name is not known, or has no address of the wanted kind.</exception>
     public static async Task<IReadOnlyList<IPEndPoint>> Resolve(
         string host, int port, Func<string, Task<IPAddress[]>> names)
@@ -18,16 +18,16 @@ internal static class SocketAddresses
         if (IPAddress.TryParse(host, out var address)) return [new IPEndPoint(address, port)];
         var known = await names(host).ConfigureAwait(false);
         if (known.Length == 0) throw new SocketException((int)SocketError.HostNotFound);
-        return [.. known.OrderBy(IsOfOneLinkOnly).Select(one => new IPEndPoint(one, port))];
+        return [.. known.OrderBy(IsLinkLocal).Select(one => new IPEndPoint(one, port))];
     }
 
-    /// <summary>Where a system answers that says to listen everywhere.</summary>
-    public static IPEndPoint ToCall(IPEndPoint address) =>
+    /// <summary>Replaces a wildcard address by loopback.</summary>
+    public static IPEndPoint ConnectTarget(IPEndPoint address) =>
         address.Address.Equals(IPAddress.Any) ? new IPEndPoint(IPAddress.Loopback, address.Port)
         : address.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.IPv6Loopback, address.Port)
         : address;
 
-    /// <summary>An IPv6 address stands in brackets; names stay as they are written.</summary>
+    /// <summary>Puts an IPv6 address in brackets, and leaves names unchanged.</summary>
     public static Address ToAkka(string system, string host, int port) => new(Scheme, system,
         IPAddress.TryParse(host, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6
             ? $"[{address}]"
@@ -40,7 +40,7 @@ internal static class SocketAddresses
         return ToAkka(system, address.ToString(), end.Port);
     }
 
-    static bool IsOfOneLinkOnly(IPAddress address) =>
+    static bool IsLinkLocal(IPAddress address) =>
         address.IsIPv6LinkLocal || (address.AddressFamily == AddressFamily.InterNetwork
             && address.GetAddressBytes() is [169, 254, ..]);
 }

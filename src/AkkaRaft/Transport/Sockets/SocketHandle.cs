@@ -11,28 +11,29 @@ using Google.Protobuf;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// A connection. Who writes sends at once, on his own thread, unless that has much other work: then small frames are
-/// sent together. What the socket does not take waits; a full buffer applies backpressure to the writer.
+/// One TCP connection. A write is sent at once on the caller's thread, unless that thread's pool has a backlog: then
+/// small frames are batched. Bytes that the socket does not accept are buffered, and a full buffer applies
+/// backpressure.
 /// </summary>
 internal sealed class SocketHandle : AssociationHandle
 {
-    /// <summary>Then other connections have their turn.</summary>
+    /// <summary>Reads per turn, so that other connections are not starved.</summary>
     const int MaxReads = 4;
 
-    /// <summary>With so much work behind the writer, more frames are likely to follow.</summary>
-    const int MuchWork = 8;
+    /// <summary>With this backlog in the writer's pool, more frames are likely to follow.</summary>
+    const int BatchingBacklog = 8;
 
     readonly SocketTransport _transport;
     readonly FrameReader _frames;
     readonly Lock _gate = new();
-    readonly WaitingBytes _waiting = new();
-    readonly FrameWriter _gathered;
-    readonly Goodbye _goodbye;
-    long _tookAt;
+    readonly SendBuffer _unsent = new();
+    readonly FrameWriter _batch;
+    readonly ShutdownNotice _shutdownNotice;
+    long _lastProgress;
     bool _isWatched;
     volatile bool _hasReceived;
 
-    // Closing: nothing is taken any more, and what waits still goes. Closed: the socket is gone.
+    // Closing: no new frames are accepted, but buffered bytes are still sent. Closed: the socket is disposed.
     volatile bool _closing;
     bool _closed;
     volatile IHandleEventListener? _listener;
@@ -43,8 +44,8 @@ internal sealed class SocketHandle : AssociationHandle
     {
         _transport = transport;
         _frames = new FrameReader(transport.Settings.MaxFrame, transport.Settings.IsBigEndian);
-        _gathered = new FrameWriter(transport.Settings.IsBigEndian);
-        _goodbye = new Goodbye(transport.System);
+        _batch = new FrameWriter(transport.Settings.IsBigEndian);
+        _shutdownNotice = new ShutdownNotice(transport.System);
         Socket = socket;
         ReadHandlerSource.Task.ContinueWith(Begin, CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion,
@@ -53,11 +54,11 @@ internal sealed class SocketHandle : AssociationHandle
 
     public Socket Socket { get; }
 
-    /// <summary>What <see cref="ISocketIo"/> calls it.</summary>
+    /// <summary>The connection's id in <see cref="ISocketIo"/>.</summary>
     public long IoId { get; set; }
 
     /// <summary>Whether <see cref="Receive"/> may be called.</summary>
-    public bool Reads => Volatile.Read(ref _reads) != 0;
+    public bool IsReading => Volatile.Read(ref _reads) != 0;
 
     /// <summary>Whether the peer has opened the connection.</summary>
     public bool IsInbound { get; init; }
@@ -76,12 +77,12 @@ internal sealed class SocketHandle : AssociationHandle
     {
         get
         {
-            lock (_gate) return _waiting.Length >= Settings.MaxWaiting;
+            lock (_gate) return _unsent.Length >= Settings.MaxWaiting;
         }
     }
 
     /// <summary>Completes when the socket is closed.</summary>
-    public TaskCompletionSource Gone { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     SocketSettings Settings => _transport.Settings;
 
@@ -92,7 +93,7 @@ internal sealed class SocketHandle : AssociationHandle
     /// retries.</summary>
     public override bool Write(ByteString payload)
     {
-        _goodbye.Note(payload);
+        _shutdownNotice.Observe(payload);
         return Write(payload.Span, evenIfFull: false);
     }
 
@@ -102,38 +103,37 @@ internal sealed class SocketHandle : AssociationHandle
     {
         lock (_gate)
         {
-            if (_closing || (_waiting.Length >= Settings.MaxWaiting && !evenIfFull)) return false;
-            if (!_gathered.HasRoomFor(payload.Length)) SendGathered();
-            var isFirst = _gathered.Frames.IsEmpty;
-            _gathered.Add(payload);
-            if (WorkerPool.Backlog < MuchWork) SendGathered();
-            else if (isFirst) WorkerPool.RunLast(new ActionRunnable(SendGathered));
+            if (_closing || (_unsent.Length >= Settings.MaxWaiting && !evenIfFull)) return false;
+            if (!_batch.Fits(payload.Length)) SendBatch();
+            var isFirst = _batch.Frames.IsEmpty;
+            _batch.Add(payload);
+            if (WorkerPool.Backlog < BatchingBacklog) SendBatch();
+            else if (isFirst) WorkerPool.RunLast(new ActionRunnable(SendBatch));
         }
 
         return !_closing;
     }
 
-    /// <inheritdoc />
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
     public override void Disassociate()
     {
-        // TLS listens otherwise, and says its own goodbye.
-        if (_listener is ActorHandleEventListener or MisnamedSystems.Listener) _goodbye.SayIfDue(this);
+        // Any other listener is TLS, which sends its own notice.
+        if (_listener is ActorHandleEventListener or MisnamedSystems.Listener) _shutdownNotice.SendIfDue(this);
         Close();
     }
 
-    /// <summary>What waits still goes, for so long as the transport allows.</summary>
+    /// <summary>Closes gracefully: buffered bytes are still sent, for up to the transport's flush timeout.</summary>
     public void Close()
     {
         lock (_gate)
         {
-            SendGathered();
+            SendBatch();
             if (_closing) return;
             _closing = true;
-            if (_waiting.Length == 0) SayEnd();
+            if (_unsent.Length == 0) ShutDownSending();
         }
 
-        // The other side ends it when it has read all. If this one did, it could lose the rest.
+        // The peer closes the connection once it has read everything. Closing it here could lose the last bytes.
         BeginReading();
         if (!_transport.After(_transport.FlushWait, () => End(DisassociateInfo.Unknown))) End(DisassociateInfo.Unknown);
     }
@@ -147,20 +147,20 @@ internal sealed class SocketHandle : AssociationHandle
             if (_closed) return;
             _closed = _closing = true;
             listener = _listener;
-            _waiting.Clear();
+            _unsent.Clear();
             _transport.Io.Close(this);
             Socket.Dispose();
         }
 
         _transport.Forget(this);
         listener?.Notify(new Disassociated(info));
-        Gone.TrySetResult();
+        Closed.TrySetResult();
     }
 
-    /// <summary>Hands on what has come. One thread at a time calls it.</summary>
-    /// <param name="buffer">For the time of this call.</param>
-    /// <param name="untilEmpty">Reads until nothing is left, instead of until less comes than would fit.</param>
-    /// <returns>Whether more may be there, though nobody will say so again.</returns>
+    /// <summary>Reads from the socket and delivers complete frames. One thread at a time calls it.</summary>
+    /// <param name="buffer">Scratch space for this call.</param>
+    /// <param name="untilEmpty">Whether to read until the socket would block, instead of until a short read.</param>
+    /// <returns>Whether more data may be pending, for which no further event will be raised.</returns>
     public bool Receive(byte[] buffer, bool untilEmpty)
     {
         for (var read = 0; read < MaxReads; read++)
@@ -179,7 +179,7 @@ internal sealed class SocketHandle : AssociationHandle
             if (error == SocketError.WouldBlock) return false;
             if (error == SocketError.TimedOut)
             {
-                Break(Stalled);
+                Abort(Stalled);
                 return false;
             }
 
@@ -190,39 +190,39 @@ internal sealed class SocketHandle : AssociationHandle
             }
 
             _hasReceived = true;
-            if (!Take(buffer.AsSpan(0, count))) return false;
+            if (!Deliver(buffer.AsSpan(0, count))) return false;
             if (!untilEmpty && count < buffer.Length) return false;
         }
 
         return true;
     }
 
-    /// <summary>What is to be sent next; empty if nothing waits. <see cref="Sent"/> has to follow.</summary>
-    public ReadOnlyMemory<byte> NextWaiting()
+    /// <summary>The next bytes to send, or empty. The caller reports its progress to <see cref="Sent"/>.</summary>
+    public ReadOnlyMemory<byte> NextUnsent()
     {
-        lock (_gate) return _waiting.Next;
+        lock (_gate) return _unsent.Next;
     }
 
-    /// <summary>The first bytes of <see cref="NextWaiting"/> are sent.</summary>
-    /// <returns>What is next; empty if nothing waits. Then whoever writes begins anew.</returns>
+    /// <summary>The first bytes of <see cref="NextUnsent"/> are sent.</summary>
+    /// <returns>The next bytes to send. If there are none, the next write starts sending again.</returns>
     public ReadOnlyMemory<byte> Sent(int count)
     {
         lock (_gate)
         {
             if (_closed) return default;
-            _waiting.Gone(count);
-            _tookAt = _transport.Now;
-            if (_closing && _waiting.Length == 0) SayEnd();
-            return _waiting.Next;
+            _unsent.Consume(count);
+            _lastProgress = _transport.Now;
+            if (_closing && _unsent.Length == 0) ShutDownSending();
+            return _unsent.Next;
         }
     }
 
-    /// <summary>Sends of what waits as much as the socket takes.</summary>
-    public void SendWaiting()
+    /// <summary>Sends as many buffered bytes as the socket accepts.</summary>
+    public void SendUnsent()
     {
         lock (_gate)
         {
-            while (!_closed && _waiting.Length > 0 && TrySend(_waiting.Next.Span) is > 0 and var sent) Sent(sent);
+            while (!_closed && _unsent.Length > 0 && TrySend(_unsent.Next.Span) is > 0 and var sent) Sent(sent);
         }
     }
 
@@ -243,7 +243,7 @@ internal sealed class SocketHandle : AssociationHandle
         if (Interlocked.Exchange(ref _reads, 1) == 0) _transport.Io.Read(this);
     }
 
-    bool Take(ReadOnlySpan<byte> bytes)
+    bool Deliver(ReadOnlySpan<byte> bytes)
     {
         if (_closing || _listener is not { } listener) return true;
         try
@@ -253,41 +253,41 @@ internal sealed class SocketHandle : AssociationHandle
         }
         catch (InvalidDataException broken)
         {
-            Break($"{broken.Message}, and {SocketSettings.Section}.{SocketSettings.FrameKey} is "
+            Abort($"{broken.Message}, and {SocketSettings.Section}.{SocketSettings.FrameKey} is "
                 + $"{SettingText.OfBytes(Settings.MaxFrame)} here. It must be the same on all nodes and clients. Or "
                 + "this is no ActorSystem, or one with TLS.");
         }
         catch (Exception failed)
         {
-            // Whoever reads serves others, too.
-            Break($"what has come from it could not be handed on: {failed.Message}");
+            // The reading thread also serves other connections, so the exception must not escape.
+            Abort($"what has come from it could not be handed on: {failed.Message}");
         }
 
         return false;
     }
 
-    void SendGathered()
+    void SendBatch()
     {
         lock (_gate)
         {
-            if (!_closing && !_gathered.Frames.IsEmpty) Send(_gathered.Frames);
-            _gathered.Clear();
+            if (!_closing && !_batch.Frames.IsEmpty) Send(_batch.Frames);
+            _batch.Clear();
         }
     }
 
     void Send(ReadOnlySpan<byte> frame)
     {
-        var sent = _waiting.Length == 0 ? TrySend(frame) : 0;
+        var sent = _unsent.Length == 0 ? TrySend(frame) : 0;
         if (sent < 0 || sent == frame.Length) return;
-        if (_waiting.Length == 0) _tookAt = _transport.Now;
-        var isFirst = _waiting.Length == 0;
-        _waiting.Add(frame[sent..]);
+        if (_unsent.Length == 0) _lastProgress = _transport.Now;
+        var isFirst = _unsent.Length == 0;
+        _unsent.Add(frame[sent..]);
         if (!isFirst) return;
         _transport.Io.Send(this);
-        Watch(Settings.StalledAfter);
+        WatchForStall(Settings.StalledAfter);
     }
 
-    // -1 if the connection is broken: whoever reads it will find out.
+    // Returns -1 if the connection is broken, which the reader will detect.
     int TrySend(ReadOnlySpan<byte> bytes)
     {
         var sent = Socket.Send(bytes, SocketFlags.None, out var error);
@@ -299,7 +299,7 @@ internal sealed class SocketHandle : AssociationHandle
         };
     }
 
-    void Watch(TimeSpan time)
+    void WatchForStall(TimeSpan time)
     {
         if (_isWatched) return;
         _isWatched = true;
@@ -308,22 +308,22 @@ internal sealed class SocketHandle : AssociationHandle
             lock (_gate)
             {
                 _isWatched = false;
-                if (_closed || _waiting.Length == 0) return;
-                var left = Settings.StalledAfter - _transport.Since(_tookAt);
-                if (left > TimeSpan.Zero) Watch(left);
-                else Break(Stalled);
+                if (_closed || _unsent.Length == 0) return;
+                var left = Settings.StalledAfter - _transport.Since(_lastProgress);
+                if (left > TimeSpan.Zero) WatchForStall(left);
+                else Abort(Stalled);
             }
         });
     }
 
-    void Break(string why)
+    void Abort(string why)
     {
         _transport.Log.Warning("{0}",
             $"The connection with {RemoteAddress.Host}:{RemoteAddress.Port} is closed: {why}");
         End(DisassociateInfo.Unknown);
     }
 
-    void SayEnd()
+    void ShutDownSending()
     {
         try
         {
@@ -331,7 +331,7 @@ internal sealed class SocketHandle : AssociationHandle
         }
         catch (SocketException)
         {
-            // The other side was faster.
+            // The peer has already closed the connection.
         }
     }
 }

@@ -8,7 +8,7 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Reads <c>akka.remote.dot-netty.tcp</c> as Akka.Remote's own transport does. What this one cannot do is refused.
+/// The settings of <c>akka.remote.dot-netty.tcp</c>. Those that the sockets cannot honor are rejected.
 /// </summary>
 internal sealed record SocketSettings
 {
@@ -20,23 +20,22 @@ internal sealed record SocketSettings
     public const string SslKey = "enable-ssl";
     public const string FrameKey = "maximum-frame-size";
 
-    public const string AkkasOwn = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
+    public const string DotNettyTransport = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
 
-    /// <summary>As Akka.Remote's own transport.</summary>
+    /// <summary>The same minimum as in Akka.Remote's own transport.</summary>
     const int SmallestFrame = 32_000;
 
-    /// <summary>Only this transport has them.</summary>
+    /// <summary>The defaults of the keys that only this transport has.</summary>
     static readonly Config Own = ConfigurationFactory.ParseString(
         $"{MaxWaitingKey} = 64MiB, {StalledKey} = 20s, {WorkerPoolKey} = on");
 
-    static readonly Lazy<Config> Defaults = new(() =>
-        Own.WithFallback(Reference()));
+    static readonly Lazy<Config> Defaults = new(() => Own.WithFallback(Reference()));
 
-    // Of no meaning here, whatever they say: who reads transport-class and applied-adapters is Akka.Remote, nothing
-    // waits to be sent with more, and ssl counts with enable-ssl only.
-    static readonly string[] Passed = ["transport-class", "applied-adapters", "batching", "ssl"];
+    // Any value is accepted: Akka.Remote itself reads transport-class and applied-adapters, DotNetty's batching has no
+    // counterpart here, and ssl matters only with enable-ssl.
+    static readonly string[] Ignored = ["transport-class", "applied-adapters", "batching", "ssl"];
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The bind address.</summary>
     public required string Host { get; init; }
 
     public required int Port { get; init; }
@@ -46,10 +45,10 @@ internal sealed record SocketSettings
     /// <summary>0: the port at which it listens.</summary>
     public required int PublicPort { get; init; }
 
-    /// <summary>Of a name's addresses those of this kind count.</summary>
+    /// <summary>The address family to which names are resolved.</summary>
     public required AddressFamily Family { get; init; }
 
-    /// <summary>No connection with addresses of the other kind.</summary>
+    /// <summary>Whether addresses of the other family are rejected.</summary>
     public required bool EnforcesFamily { get; init; }
 
     public required bool IsBigEndian { get; init; }
@@ -58,10 +57,10 @@ internal sealed record SocketSettings
 
     public required int MaxFrame { get; init; }
 
-    /// <summary>0: the system's own.</summary>
+    /// <summary>0: the operating system's default.</summary>
     public required int SendBuffer { get; init; }
 
-    /// <summary>0: the system's own.</summary>
+    /// <summary>0: the operating system's default.</summary>
     public required int ReceiveBuffer { get; init; }
 
     public required int Backlog { get; init; }
@@ -75,10 +74,10 @@ internal sealed record SocketSettings
     /// <summary>Once a connection has buffered this much, it refuses further writes.</summary>
     public required long MaxWaiting { get; init; }
 
-    /// <summary>A peer that takes nothing for so long is disconnected.</summary>
+    /// <summary>A peer that reads nothing for this long is disconnected.</summary>
     public required TimeSpan StalledAfter { get; init; }
 
-    /// <summary>Whether the threads of the dispatcher read the sockets, where the system lets them.</summary>
+    /// <summary>Whether the dispatcher's threads read the sockets; only possible on Linux.</summary>
     public required bool UsesWorkerPool { get; init; }
 
     /// <summary><see cref="StalledAfter"/> of an ActorSystem, whichever transport it has.</summary>
@@ -114,7 +113,7 @@ internal sealed record SocketSettings
         if (reader.Switch(SslKey))
             reader.Add(SslKey, "these sockets have no TLS of their own. Either include hocon/tls.conf, which puts "
                 + "raft-tls over them (docs/security.md), and set it to off; or keep Akka.Remote's TLS with its own "
-                + $"transport: {TransportKey} = \"{AkkasOwn}\".");
+                + $"transport: {TransportKey} = \"{DotNettyTransport}\".");
         if (read.MaxFrame < SmallestFrame) reader.Add(FrameKey, $"it must be at least {SmallestFrame}B.");
         if (read.MaxWaiting <= 0) reader.Add(MaxWaitingKey, "it must be positive, such as 64MiB.");
         if (read.StalledAfter <= TimeSpan.Zero) reader.Add(StalledKey, "it must be positive, such as 20s.");
@@ -143,16 +142,16 @@ internal sealed record SocketSettings
         return text == yes;
     }
 
-    // What Akka.Remote's reference configuration says itself asks for nothing special.
+    // Errors for unsupported keys. A key that still has Akka.Remote's default is accepted.
     static IEnumerable<string> Unused(Config config, IReadOnlyList<string> read)
     {
         var defaults = Leaves(Defaults.Value).ToDictionary();
         return Leaves(config)
-            .Where(leaf => !read.Contains(leaf.Key) && !Passed.Contains(leaf.Key.Split('.')[0])
+            .Where(leaf => !read.Contains(leaf.Key) && !Ignored.Contains(leaf.Key.Split('.')[0])
                 && defaults.GetValueOrDefault(leaf.Key) != leaf.Value)
             .Select(leaf => $"{Section}.{leaf.Key} = {leaf.Value}: " + (defaults.TryGetValue(leaf.Key, out var usual)
-                ? $"these sockets have nothing that it could change. Leave it at {usual}, or take Akka.Remote's own "
-                    + $"transport: {TransportKey} = \"{AkkasOwn}\"."
+                ? $"these sockets have nothing that it could change. Leave it at {usual}, or use Akka.Remote's own "
+                    + $"transport: {TransportKey} = \"{DotNettyTransport}\"."
                 : $"these sockets have no such setting.{NearestKey.Hint(leaf.Key, defaults.Keys)}"));
     }
 

@@ -12,13 +12,14 @@ using AkkaTransport = Akka.Remote.Transport.Transport;
 namespace AkkaRaft.Sockets;
 
 /// <summary>
-/// Plain sockets under Akka.Remote, for nodes and clients. They speak as Akka.Remote's own transport does, so that
-/// systems with either understand each other.
+/// A transport for Akka.Remote over plain sockets. It is wire-compatible with Akka.Remote's own transport.
 /// </summary>
 /// <remarks><c>akka.remote.dot-netty.tcp.transport-class = "AkkaRaft.Sockets.SocketTransport, AkkaRaft"</c></remarks>
 internal sealed class SocketTransport : AkkaTransport
 {
-    /// <summary>Accepted in any case, so that a process short of descriptors keeps its peers.</summary>
+    /// <summary>
+    /// This many connections are always accepted, so that a process short of descriptors keeps its peers.
+    /// </summary>
     public const int FewConnections = 16;
 
     const int TcpLevel = 6;
@@ -45,7 +46,7 @@ internal sealed class SocketTransport : AkkaTransport
         Log = Logging.GetLogger(system, typeof(SocketTransport));
         _time = RaftSetup.Of((ExtendedActorSystem)system).TimeProvider;
         _refusals = new RefusalLog(Log, _time);
-        // A refusal is for Listen to tell.
+        // Lazy, so that Listen reports invalid settings.
         _settings = new Lazy<SocketSettings>(() => SocketSettings.Create(config));
         FlushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
     }
@@ -61,17 +62,16 @@ internal sealed class SocketTransport : AkkaTransport
 
     public ISocketIo Io => _io ?? throw new InvalidOperationException("The transport does not listen yet.");
 
-    /// <summary>How long a connection that is closed may send what waits.</summary>
+    /// <summary>How long a closing connection may keep sending buffered bytes.</summary>
     public TimeSpan FlushWait { get; }
 
     public long Now => _time.GetTimestamp();
 
-    /// <inheritdoc />
     public override long MaximumPayloadBytes => Settings.MaxFrame;
 
     public TimeSpan Since(long moment) => _time.GetElapsedTime(moment);
 
-    /// <returns>False if the ActorSystem has no time any more: it will never be done.</returns>
+    /// <returns>False if the scheduler has shut down; the action then never runs.</returns>
     public bool After(TimeSpan time, Action then)
     {
         try
@@ -85,10 +85,8 @@ internal sealed class SocketTransport : AkkaTransport
         }
     }
 
-    /// <inheritdoc />
     public override bool IsResponsibleFor(Address remote) => true;
 
-    /// <inheritdoc />
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         Socket? server = null;
@@ -115,34 +113,33 @@ internal sealed class SocketTransport : AkkaTransport
         return (SocketAddresses.ToAkka(System.Name, Settings.PublicHost, port), _listener);
     }
 
-    /// <inheritdoc />
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         if (_server is null) throw new InvalidAssociationException("The transport does not listen.");
         try
         {
-            var places = await SocketAddresses.Resolve(remoteAddress.Host, remoteAddress.Port ?? 0, AddressesOf)
+            var endpoints = await SocketAddresses.Resolve(remoteAddress.Host, remoteAddress.Port ?? 0, AddressesOf)
                 .ConfigureAwait(false);
-            var patience = Settings.ConnectTimeout / places.Count;
-            foreach (var place in places.SkipLast(1))
+            var timeout = Settings.ConnectTimeout / endpoints.Count;
+            foreach (var endpoint in endpoints.SkipLast(1))
             {
                 try
                 {
-                    return await Call(place, remoteAddress, patience).ConfigureAwait(false);
+                    return await Connect(endpoint, remoteAddress, timeout).ConfigureAwait(false);
                 }
                 catch (Exception failed) when (failed is SocketException or TimeoutException)
                 {
-                    // The next one may answer.
+                    // Try the next address.
                 }
             }
 
-            return await Call(places[^1], remoteAddress, patience).ConfigureAwait(false);
+            return await Connect(endpoints[^1], remoteAddress, timeout).ConfigureAwait(false);
         }
         catch (OtherFamilyException unusable)
         {
             // Akka.Remote's warnings of unreachable peers are mostly filtered out, and this one needs an operator.
             var why = $"Cannot connect to {remoteAddress.Host}:{remoteAddress.Port}: {unusable.Message}.";
-            _refusals.Say(why);
+            _refusals.Warn(why);
             throw new InvalidAssociationException(why);
         }
         catch (SocketException failed) when (failed.SocketErrorCode == SocketError.ConnectionRefused)
@@ -162,7 +159,6 @@ internal sealed class SocketTransport : AkkaTransport
         }
     }
 
-    /// <inheritdoc />
     public override async Task<bool> Shutdown()
     {
         SocketHandle[] open;
@@ -175,23 +171,23 @@ internal sealed class SocketTransport : AkkaTransport
         }
 
         foreach (var handle in open) handle.Close();
-        await Task.WhenAll(open.Select(handle => handle.Gone.Task)).ConfigureAwait(false);
+        await Task.WhenAll(open.Select(handle => handle.Closed.Task)).ConfigureAwait(false);
         Io.Dispose();
         return true;
     }
 
-    /// <summary>Its socket is closed.</summary>
+    /// <summary>Called when the handle's socket has been closed.</summary>
     public void Forget(SocketHandle handle)
     {
         lock (_handles) _handles.Remove(handle);
     }
 
-    async Task<AssociationHandle> Call(IPEndPoint place, Address remote, TimeSpan patience)
+    async Task<AssociationHandle> Connect(IPEndPoint endpoint, Address remote, TimeSpan timeout)
     {
-        var socket = NewSocket(place.AddressFamily);
+        var socket = NewSocket(endpoint.AddressFamily);
         try
         {
-            await Io.Connect(socket, SocketAddresses.ToCall(place), patience).ConfigureAwait(false);
+            await Io.Connect(socket, SocketAddresses.ConnectTarget(endpoint), timeout).ConfigureAwait(false);
             return Open(socket, remote, isInbound: false);
         }
         catch
@@ -220,7 +216,7 @@ internal sealed class SocketTransport : AkkaTransport
                 }
 
                 socket.Dispose();
-                _refusals.Say($"A connection was refused: the process may have {Reserve.Limit} open files, and the "
+                _refusals.Warn($"A connection was refused: the process may have {Reserve.Limit} open files, and the "
                     + $"last {Reserve.Size} are reserved for other uses. Connections that have sent nothing are "
                     + "closed to make room. Raise the limit (ulimit -n), or find out what connects to this port.");
             }
@@ -228,8 +224,8 @@ internal sealed class SocketTransport : AkkaTransport
             {
                 socket?.Dispose();
                 if (_isShutDown) return;
-                // Such as too many open files: others may still be served, and later this one, too.
-                _refusals.Say($"A connection could not be accepted: {failed.Message}");
+                // Such as too many open files. Keep accepting, because the cause may pass.
+                _refusals.Warn($"A connection could not be accepted: {failed.Message}");
                 isExhausted = failed is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets };
             }
 
@@ -252,17 +248,17 @@ internal sealed class SocketTransport : AkkaTransport
         socket.Blocking = false;
         socket.NoDelay = Settings.NoDelay;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, Settings.KeepAlive);
-        // Also ends a connection whose other machine has gone without a word.
+        // Also detects a peer whose machine has vanished without closing the connection.
         if (OperatingSystem.IsLinux())
             socket.SetRawSocketOption(TcpLevel, TcpUserTimeout,
                 BitConverter.GetBytes((int)Settings.StalledAfter.TotalMilliseconds));
-        // The port makes each connection another one: Akka.Remote compares them by their addresses.
+        // The local port makes the address unique: Akka.Remote compares connections by their addresses.
         var local = SocketAddresses.ToAkka(System.Name, Settings.Host, ((IPEndPoint)socket.LocalEndPoint!).Port);
         var handle = new SocketHandle(this, socket, local, remote) { IsInbound = isInbound };
         lock (_handles)
         {
             ObjectDisposedException.ThrowIf(_isShutDown, this);
-            // Within: a shutdown finds no handle that is not open yet.
+            // Inside the lock, so that a shutdown never sees a handle that is not open yet.
             Io.Open(handle);
             _handles.Add(handle);
         }
@@ -280,7 +276,7 @@ internal sealed class SocketTransport : AkkaTransport
             throw new SocketException((int)SocketError.AddressFamilyNotSupported);
         var socket = new Socket(family, SocketType.Stream, ProtocolType.Tcp);
         if (family == AddressFamily.InterNetworkV6) socket.DualMode = !Settings.EnforcesFamily;
-        // Before the connection begins, or the system has chosen a smaller window.
+        // Must precede the connection, or the operating system will already have chosen a smaller window.
         if (Settings.SendBuffer > 0) socket.SendBufferSize = Settings.SendBuffer;
         if (Settings.ReceiveBuffer > 0) socket.ReceiveBufferSize = Settings.ReceiveBuffer;
         return socket;

@@ -4,7 +4,7 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Each handshake uses the current files, without a restart.</summary>
+/// <summary>Reloads the certificate files when they change, so that a renewal needs no restart.</summary>
 internal sealed class CertificateFiles
 {
     readonly string _host;
@@ -13,15 +13,15 @@ internal sealed class CertificateFiles
     readonly Lock _lock = new();
 
     TlsCertificates _current;
-    string _stamp;
+    string _hash;
     bool _hasPeers;
 
-    CertificateFiles(TlsSettings settings, TlsCertificates current, string stamp, string host, ILoggingAdapter log,
+    CertificateFiles(TlsSettings settings, TlsCertificates current, string hash, string host, ILoggingAdapter log,
         TimeProvider time)
     {
         Settings = settings;
         _current = current;
-        _stamp = stamp;
+        _hash = hash;
         _host = host;
         _log = log;
         _time = time;
@@ -35,7 +35,7 @@ internal sealed class CertificateFiles
         {
             lock (_lock)
             {
-                Renew();
+                ReloadIfChanged();
                 return _current;
             }
         }
@@ -45,8 +45,8 @@ internal sealed class CertificateFiles
     /// <exception cref="RaftSettingsException">Peers would refuse the certificate.</exception>
     public static CertificateFiles Open(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
     {
-        var stamp = StampOf(settings);
-        var files = new CertificateFiles(settings, TlsCertificates.Load(settings), stamp, host, log, time);
+        var hash = HashOf(settings);
+        var files = new CertificateFiles(settings, TlsCertificates.Load(settings), hash, host, log, time);
         var problems = files._current.Problems(settings, host, time.GetUtcNow()).ToList();
         if (problems.Count > 0) throw new RaftSettingsException(TlsSettings.Refusal, problems);
         files.WarnOfExpiry();
@@ -55,8 +55,8 @@ internal sealed class CertificateFiles
     }
 
     /// <summary>
-    /// Why a node with peers cannot use the certificate; if null, renewals must fit such a node too. A client or a
-    /// single node gets by with one usage, because replies travel on the connection that the client has opened.
+    /// Returns why a node with peers cannot use the certificate. If null, renewed certificates must also have both
+    /// usages. A client or a single node needs only one, because replies use the connection that the client opened.
     /// </summary>
     public string? RequireBothUsages()
     {
@@ -77,13 +77,13 @@ internal sealed class CertificateFiles
             _log.Warning("This system cannot connect to any other. {0}", problem);
     }
 
-    void Renew()
+    void ReloadIfChanged()
     {
-        var stamp = StampOf(Settings);
-        if (stamp == _stamp) return;
+        var hash = HashOf(Settings);
+        if (hash == _hash) return;
 
-        // One message for each change: files written one after the other do not match in between.
-        _stamp = stamp;
+        // Warn only once per change: while the files are replaced one by one, they do not match.
+        _hash = hash;
         try
         {
             var renewed = TlsCertificates.Load(Settings);
@@ -112,16 +112,16 @@ internal sealed class CertificateFiles
         var left = _current.Own.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime;
         if (left > Settings.WarnBeforeExpiry) return;
         _log.Warning("{0} = {1} expires in {2:0.#} days, at {3:yyyy-MM-dd HH:mm}Z; from then on every peer refuses "
-            + "new connections of this system. Put a new one in its place, key first: it is read without a restart.",
+            + "new connections of this system. Replace it, key first: it is read without a restart.",
             TlsSettings.CertificateKey, SettingText.Of(Settings.Certificate), left.TotalDays,
             _current.Own.NotAfter.ToUniversalTime());
     }
 
-    static string StampOf(TlsSettings settings) =>
-        string.Join('|', new[] { settings.Certificate, settings.PrivateKey, settings.Authority }.Select(StampOf));
+    static string HashOf(TlsSettings settings) =>
+        string.Join('|', new[] { settings.Certificate, settings.PrivateKey, settings.Authority }.Select(HashOf));
 
-    // By content: the path may be a link whose target is replaced (Kubernetes), even by an older file.
-    static string StampOf(string file)
+    // Compares content, because the path may be a link whose target is replaced (Kubernetes), even by an older file.
+    static string HashOf(string file)
     {
         try
         {

@@ -5,7 +5,7 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>Why a certificate is refused, in a sentence for both sides.</summary>
+/// <summary>Explains why a certificate is rejected, in a sentence that both sides log.</summary>
 internal static class CertificateProblem
 {
     const int ShownNames = 8;
@@ -75,7 +75,7 @@ internal static class CertificateProblem
         return $"the certificate {Title(certificate)} names {shown}, and not {host}.";
     }
 
-    /// <summary>For names, and for IP addresses with or without brackets.</summary>
+    /// <summary>Whether the certificate covers a host name, or an IP address with or without brackets.</summary>
     public static bool Names(X509Certificate2 certificate, string host)
     {
         var name = AsAddress(host)?.ToString() ?? host;
@@ -83,7 +83,7 @@ internal static class CertificateProblem
             && certificate.MatchesHostname(name, allowWildcards: true, allowCommonName: false);
     }
 
-    /// <summary>Null for a name. An IPv4 address stays one when the socket maps it to IPv6.</summary>
+    /// <summary>Parses an IP address, unmapping IPv4 from IPv6; null for a host name.</summary>
     public static IPAddress? AsAddress(string host)
     {
         if (!IPAddress.TryParse(host.Trim('[', ']'), out var address)) return null;

@@ -5,13 +5,13 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>The stream below TLS, over the frames of an association.</summary>
+/// <summary>Presents the frames of an Akka.Remote association as the stream that TLS runs over.</summary>
 internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) : Stream, IHandleEventListener
 {
     /// <summary>Akka.Remote's smallest allowed frame has 32,000 bytes.</summary>
     const int LargestFrame = 30_000;
 
-    /// <summary>Limits the memory for an unknown peer.</summary>
+    /// <summary>Limits the memory that an unauthenticated peer can use.</summary>
     const int LargestHandshake = 256 * 1024;
 
     readonly Channel<ByteString> _received = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions
@@ -24,22 +24,17 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     /// <summary>Null if the association is open, or this side ended it.</summary>
     public Disassociated? End { get; private set; }
 
-    /// <summary>Why it ended, for messages.</summary>
+    /// <summary>Why the association ended, for error messages.</summary>
     public string? Why { get; private set; }
 
-    /// <inheritdoc />
     public override bool CanRead => true;
 
-    /// <inheritdoc />
     public override bool CanWrite => true;
 
-    /// <inheritdoc />
     public override bool CanSeek => false;
 
-    /// <inheritdoc />
     public override long Length => throw new NotSupportedException();
 
-    /// <inheritdoc />
     public override long Position
     {
         get => throw new NotSupportedException();
@@ -49,7 +44,7 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     /// <summary>Lifts the limit on received bytes.</summary>
     public void Trust() => _authenticated = true;
 
-    /// <summary>A waiting read throws the reason.</summary>
+    /// <summary>Closes the association; a pending read throws with the reason.</summary>
     public void Abort(string why)
     {
         Why ??= why;
@@ -57,7 +52,6 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         below.Disassociate(why, log);
     }
 
-    /// <inheritdoc />
     public void Notify(IHandleEvent ev)
     {
         switch (ev)
@@ -73,13 +67,12 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
                 _received.Writer.TryComplete();
                 break;
             default:
-                // A fault of the transport below, which also ends.
+                // An error of the underlying transport, which also ends the stream.
                 _received.Writer.TryComplete();
                 break;
         }
     }
 
-    /// <inheritdoc />
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         while (_rest.IsEmpty)
@@ -94,15 +87,12 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         return count;
     }
 
-    /// <inheritdoc />
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <inheritdoc />
     public override int Read(byte[] buffer, int offset, int count) =>
         throw new NotSupportedException("Nothing here may block a thread until a peer sends.");
 
-    /// <inheritdoc />
     public override void Write(ReadOnlySpan<byte> buffer)
     {
         while (!buffer.IsEmpty)
@@ -117,34 +107,27 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         }
     }
 
-    /// <inheritdoc />
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    /// <inheritdoc />
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         Write(buffer.Span);
         return ValueTask.CompletedTask;
     }
 
-    /// <inheritdoc />
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
     {
         Write(buffer.AsSpan(offset, count));
         return Task.CompletedTask;
     }
 
-    /// <inheritdoc />
     public override void Flush()
     {
     }
 
-    /// <inheritdoc />
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <inheritdoc />
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
-    /// <inheritdoc />
     public override void SetLength(long value) => throw new NotSupportedException();
 }

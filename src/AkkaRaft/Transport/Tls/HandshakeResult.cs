@@ -4,7 +4,8 @@ using System.Net.Security;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Each side's first message: accepted, or why not. A refused peer would else only see a broken connection.
+/// Each side's first message after the TLS handshake: whether it accepts the peer, and if not, why. A rejected peer
+/// would otherwise see only a broken connection.
 /// </summary>
 internal static class HandshakeResult
 {
@@ -19,21 +20,21 @@ internal static class HandshakeResult
     {
         var reason = Encoding.UTF8.GetBytes(refusal ?? "");
         var length = Math.Min(reason.Length, MaxBytes);
-        var said = new byte[HeadBytes + length];
-        said[0] = refusal is null ? Accepted : Refused;
-        BinaryPrimitives.WriteUInt16BigEndian(said.AsSpan(1), (ushort)length);
-        reason.AsSpan(0, length).CopyTo(said.AsSpan(HeadBytes));
-        await tls.WriteAsync(said).ConfigureAwait(false);
+        var ours = new byte[HeadBytes + length];
+        ours[0] = refusal is null ? Accepted : Refused;
+        BinaryPrimitives.WriteUInt16BigEndian(ours.AsSpan(1), (ushort)length);
+        reason.AsSpan(0, length).CopyTo(ours.AsSpan(HeadBytes));
+        await tls.WriteAsync(ours).ConfigureAwait(false);
 
         var head = new byte[HeadBytes];
         await tls.ReadExactlyAsync(head).ConfigureAwait(false);
         var theirs = new byte[BinaryPrimitives.ReadUInt16BigEndian(head.AsSpan(1))];
         if (head[0] is not (Accepted or Refused) || theirs.Length > MaxBytes)
-            throw new IOException("what it said after the handshake is not of this protocol");
+            throw new IOException("its first message after the handshake is not of this protocol");
         await tls.ReadExactlyAsync(theirs).ConfigureAwait(false);
         return head[0] == Accepted ? null : OneLine(Encoding.UTF8.GetString(theirs));
     }
 
-    // An unknown peer's text goes into our log.
+    // The text comes from an untrusted peer, and goes into our log.
     static string OneLine(string text) => string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
 }

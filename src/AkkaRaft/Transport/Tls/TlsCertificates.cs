@@ -11,20 +11,21 @@ internal sealed class TlsCertificates
 {
     readonly X509Certificate2Collection _authorities;
 
-    TlsCertificates(X509Certificate2 own, X509Certificate2Collection between, X509Certificate2Collection authorities)
+    TlsCertificates(X509Certificate2 own, X509Certificate2Collection intermediates,
+        X509Certificate2Collection authorities)
     {
         Own = own;
-        Context = SslStreamCertificateContext.Create(own, between, offline: true);
-        Between = between;
+        Context = SslStreamCertificateContext.Create(own, intermediates, offline: true);
+        Intermediates = intermediates;
         _authorities = authorities;
     }
 
-    /// <summary>With its private key.</summary>
+    /// <summary>This system's certificate, with its private key.</summary>
     public X509Certificate2 Own { get; }
 
     public SslStreamCertificateContext Context { get; }
 
-    X509Certificate2Collection Between { get; }
+    X509Certificate2Collection Intermediates { get; }
 
     /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
     public static TlsCertificates Load(TlsSettings settings)
@@ -42,8 +43,8 @@ internal sealed class TlsCertificates
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            // A private authority seldom publishes revocations: after a theft, replace the authority or wait for the
-            // certificate's end.
+            // A private CA seldom publishes revocations. After a theft, replace the CA or wait for the certificate to
+            // expire.
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
             VerificationTime = now.UtcDateTime,
@@ -57,7 +58,7 @@ internal sealed class TlsCertificates
     {
         var where = $"{TlsSettings.CertificateKey} = {SettingText.Of(settings.Certificate)}: ";
         using var chain = new X509Chain { ChainPolicy = Policy(now) };
-        chain.ChainPolicy.ExtraStore.AddRange(Between);
+        chain.ChainPolicy.ExtraStore.AddRange(Intermediates);
         if (!chain.Build(Own))
             yield return where + (CertificateProblem.OfMissingRoot(Own, chain, settings.Authority)
                 ?? CertificateProblem.OfChain(Own, chain, now, settings.Authority)
@@ -85,7 +86,7 @@ internal sealed class TlsCertificates
         foreach (var usage in usages)
         {
             using var chain = new X509Chain { ChainPolicy = Policy(now) };
-            chain.ChainPolicy.ExtraStore.AddRange(Between);
+            chain.ChainPolicy.ExtraStore.AddRange(Intermediates);
             chain.ChainPolicy.ApplicationPolicy.Add(usage);
             if (!chain.Build(Own) && chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotValidForUsage))
                 return $"{TlsSettings.CertificateKey} = {SettingText.Of(settings.Certificate)}: the certificate "

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>An association whose ends have accepted each other. Each payload follows its length.</summary>
+/// <summary>An authenticated TLS association. Each payload is prefixed with its length.</summary>
 internal sealed class TlsHandle : AbstractTransportAdapterHandle
 {
     const int LengthBytes = sizeof(int);
@@ -16,27 +16,26 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     readonly FrameStream _frames;
     readonly long _largestPayload;
     readonly ILoggingAdapter _log;
-    readonly Goodbye _goodbye;
+    readonly ShutdownNotice _shutdownNotice;
     readonly Lock _writing = new();
     bool _broken;
 
     public TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-        ILoggingAdapter log, Goodbye goodbye, MisnamedSystems? ofOutbound)
+        ILoggingAdapter log, ShutdownNotice shutdownNotice, MisnamedSystems? ofOutbound)
         : base(below, TlsTransport.Scheme)
     {
         _frames = frames;
         _tls = tls;
         _largestPayload = largestPayload;
         _log = log;
-        _goodbye = goodbye;
+        _shutdownNotice = shutdownNotice;
         _ = Pump(ofOutbound);
     }
 
-    /// <inheritdoc />
     public override bool Write(ByteString payload)
     {
         if (WrappedHandle is SocketHandle { IsFull: true }) return false;
-        _goodbye.Note(payload);
+        _shutdownNotice.Observe(payload);
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         try
@@ -53,9 +52,9 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         }
         catch (Exception closed) when (closed is IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // Half a payload may be sent: the rest would be unreadable.
+            // Part of the payload may have been sent, so the rest of the stream would be unreadable.
             lock (_writing) _broken = true;
-            // Akka.Remote takes false for backpressure, and would retry for ever.
+            // Akka.Remote treats false as backpressure, and would retry forever.
             WrappedHandle.Disassociate("a TLS record could not be sent", _log);
             return false;
         }
@@ -65,11 +64,10 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         }
     }
 
-    /// <inheritdoc />
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
     public override void Disassociate()
     {
-        _goodbye.SayIfDue(this);
+        _shutdownNotice.SendIfDue(this);
         WrappedHandle.Disassociate("the association over it was ended", _log);
     }
 

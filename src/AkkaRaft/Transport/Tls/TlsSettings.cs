@@ -3,7 +3,7 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
-/// <summary>For the whole ActorSystem; hocon/tls.conf describes the keys.</summary>
+/// <summary>The TLS settings of an ActorSystem; hocon/tls.conf describes the keys.</summary>
 internal sealed record TlsSettings(
     string Certificate, string PrivateKey, string PrivateKeyPassword, string Authority, bool CheckClientHost,
     TimeSpan HandshakeTimeout, TimeSpan WarnBeforeExpiry)

@@ -13,18 +13,16 @@ using AkkaTransport = Akka.Remote.Transport.Transport;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// TLS in the frames of Akka.Remote's transport. No byte of Akka's protocol is sent or read before both ends have
-/// accepted each other's certificate.
+/// A transport adapter that runs mutual TLS inside Akka.Remote's frames. No byte of Akka's protocol is sent or read
+/// before both ends have accepted each other's certificate.
 /// </summary>
 internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEventListener
 {
     /// <summary>As in <c>akka.tls.tcp://</c>.</summary>
     public const string Scheme = "tls";
 
-    /// <summary>DNS look-ups for one certificate.</summary>
+    /// <summary>The most DNS lookups for one certificate.</summary>
     const int MaxLookups = 8;
-
-    const string TcpSection = "akka.remote.dot-netty.tcp";
 
     static readonly SchemeAugmenter Augmenter = new(Scheme);
     static readonly ConditionalWeakTable<ActorSystem, CertificateFiles> Opened = [];
@@ -48,7 +46,6 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         System = system;
     }
 
-    /// <inheritdoc />
     protected override SchemeAugmenter SchemeAugmenter => Augmenter;
 
     CertificateFiles Files => _files ?? throw new InvalidOperationException("The transport does not listen yet.");
@@ -57,7 +54,6 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     public static CertificateFiles? FilesOf(ActorSystem system) =>
         Opened.TryGetValue(system, out var files) ? files : null;
 
-    /// <inheritdoc />
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         try
@@ -73,13 +69,11 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
     }
 
-    /// <inheritdoc />
     public void Notify(IAssociationEvent ev)
     {
         if (ev is InboundAssociation { Association: var below }) _ = Admit(below);
     }
 
-    /// <inheritdoc />
     protected override Task<IAssociationEventListener> InterceptListen(Address listenAddress,
         Task<IAssociationEventListener> listenerTask)
     {
@@ -87,7 +81,6 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         return Task.FromResult<IAssociationEventListener>(this);
     }
 
-    /// <inheritdoc />
     protected override void InterceptAssociate(Address remoteAddress,
         TaskCompletionSource<AssociationHandle> statusPromise) => _ = Connect(remoteAddress, statusPromise);
 
@@ -153,7 +146,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                     + $"{SettingText.Of(settings.Certificate)} here with its {TlsSettings.AuthorityKey}.");
 
             frames.Trust();
-            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new Goodbye(_system),
+            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system),
                 calledHost is null ? null : MisnamedSystems.Of(_system));
         }
         catch (Exception failed)
@@ -173,7 +166,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     InvalidAssociationException Refused(string why)
     {
-        _refusals.Say(why);
+        _refusals.Warn(why);
         return new InvalidAssociationException(why);
     }
 
@@ -181,10 +174,10 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     async Task<string?> Authenticate(SslStream tls, string? calledHost)
     {
         var (own, now, authority) = (Files.Current, _time.GetUtcNow(), Files.Settings.Authority);
-        var problem = (string?)"its certificate was not looked at.";
+        var problem = (string?)"its certificate was not validated.";
 
-        // Always true: a refusal inside the handshake would not tell the peer its reason. Secure refuses.
-        bool Look(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        // Always accepts, because a rejection inside the handshake would not give the peer a reason. Secure rejects it.
+        bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
             problem = CertificateProblem.Of(certificate as X509Certificate2, chain, errors, calledHost, now, authority);
             return true;
@@ -197,7 +190,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                 ServerCertificateContext = own.Context,
                 ClientCertificateRequired = true,
                 CertificateChainPolicy = own.Policy(now),
-                RemoteCertificateValidationCallback = Look,
+                RemoteCertificateValidationCallback = Validate,
                 EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
                 // A resumed session would not show the certificate again.
                 AllowTlsResume = false,
@@ -210,7 +203,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                 TargetHost = calledHost.Trim('[', ']'),
                 ClientCertificateContext = own.Context,
                 CertificateChainPolicy = own.Policy(now),
-                RemoteCertificateValidationCallback = Look,
+                RemoteCertificateValidationCallback = Validate,
                 EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
                 AllowTlsResume = false,
             }).ConfigureAwait(false);
@@ -223,7 +216,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     static async Task<string?> HostProblem(SslStream tls, string host)
     {
         if (tls.RemoteCertificate is not X509Certificate2 certificate
-            || CertificateProblem.AsAddress(host) is not { } address) return "it cannot be told where it is.";
+            || CertificateProblem.AsAddress(host) is not { } address) return "its address cannot be determined.";
         if (CertificateProblem.Names(certificate, address.ToString())) return null;
         foreach (var name in CertificateProblem.DnsNames(certificate)
             .Where(name => !name.Contains('*', StringComparison.Ordinal)).Take(MaxLookups))
@@ -244,7 +237,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     string OwnHost()
     {
-        var tcp = _system.Settings.Config.GetConfig(TcpSection);
+        var tcp = _system.Settings.Config.GetConfig(SocketSettings.Section);
         var known = tcp.GetString("public-hostname", "");
         return known.Length > 0 ? known : tcp.GetString("hostname", "");
     }

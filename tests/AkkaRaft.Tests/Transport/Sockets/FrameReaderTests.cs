@@ -11,7 +11,7 @@ public sealed class FrameReaderTests
         (5, Gen.Byte.Array[1, 50]), (1, Gen.Byte.Array[1_000, 70_000])).Array[0, 8];
 
     [Fact]
-    public void Payloads_are_the_same_however_the_bytes_are_cut() =>
+    public void Payloads_are_the_same_however_the_bytes_are_split() =>
         Gen.Select(Payloads, Gen.Int[1, 40_000].Array[1, 5], Gen.Bool).Sample((payloads, cuts, bigEndian) =>
         {
             var reader = new FrameReader(Largest, bigEndian);
@@ -30,7 +30,7 @@ public sealed class FrameReaderTests
     [InlineData(int.MinValue)]
     [InlineData(int.MaxValue)]
     [InlineData(Largest + 1_000)]
-    public void What_is_no_frame_or_too_large_a_one_is_refused_before_it_has_come(int length) =>
+    public void An_invalid_or_oversized_frame_is_refused_by_its_header(int length) =>
         Should.Throw<InvalidDataException>(
             () => new FrameReader(Largest, bigEndian: false).Read(Frame(length, false), new Heard()))
             .Message.ShouldContain("announces a frame");

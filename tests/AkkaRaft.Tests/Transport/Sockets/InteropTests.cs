@@ -2,10 +2,10 @@ using Akka.Remote;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 
-/// <summary>With systems that have Akka.Remote's own transport.</summary>
+/// <summary>Interoperability with Akka.Remote's own transport.</summary>
 public sealed class InteropTests : IAsyncLifetime
 {
-    /// <summary>With its envelope it fits into a frame just so.</summary>
+    /// <summary>With its envelope, it barely fits into a frame.</summary>
     const int Largest = 127_000;
 
     const string Akkas = TlsSystems.Akkas;
@@ -52,11 +52,12 @@ public sealed class InteropTests : IAsyncLifetime
         (await here.ActorSelection(TlsSystems.Echo(there)).Ask<string>(large, Patience)).ShouldBe(large);
     }
 
-    /// <summary>As a node that is updated: the other one has no word of its end.</summary>
+    /// <summary>As in a rolling upgrade: the other system is not notified of the shutdown.</summary>
     [Theory]
     [InlineData(Ours, Akkas)]
     [InlineData(Akkas, Ours)]
-    public async Task System_that_comes_back_at_its_port_with_the_other_transport_is_heard(string before, string after)
+    public async Task System_that_restarts_at_its_port_with_the_other_transport_is_reachable(string before,
+        string after)
     {
         var port = FreePort.Next();
         var (here, _) = _systems.Start(TlsSystems.Remoting(0) + before);
@@ -73,7 +74,7 @@ public sealed class InteropTests : IAsyncLifetime
     [Theory]
     [InlineData(Ours, Akkas)]
     [InlineData(Akkas, Ours)]
-    public async Task Quarantined_system_hears_of_it_and_is_shut_out(string who, string whom)
+    public async Task Quarantined_system_is_notified_and_shut_out(string who, string whom)
     {
         var (here, _) = _systems.Start(TlsSystems.Remoting(0) + who);
         var (there, _) = _systems.Start(TlsSystems.Remoting(0) + whom);

@@ -18,7 +18,7 @@ internal sealed class RawPeer : IDisposable
 
     public Task<Socket> Accept() => _listener.AcceptAsync();
 
-    /// <summary>How many bytes come until the other side says that it sends no more.</summary>
+    /// <summary>Counts the bytes received until the other side closes its end.</summary>
     public static async Task<long> CountToEnd(Socket socket)
     {
         var (buffer, all) = (new byte[64 * 1024], 0L);
@@ -26,7 +26,7 @@ internal sealed class RawPeer : IDisposable
         return all;
     }
 
-    /// <summary>Closes a socket so that the other side hears nothing of it. Only Linux can, and root may.</summary>
+    /// <summary>Closes a socket without notifying the other side. Needs Linux and root.</summary>
     public static bool TryVanish(Socket socket)
     {
         const int tcp = 6, repair = 19;

@@ -2,9 +2,7 @@ using System.Net.Sockets;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 
-/// <summary>
-/// A system is called as it would be with Akka.Remote's own transport, and is reached by that address.
-/// </summary>
+/// <summary>A system has the same address as with Akka.Remote's own transport, and is reachable there.</summary>
 public sealed class SocketAddressTests : IAsyncLifetime
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -39,7 +37,7 @@ public sealed class SocketAddressTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Public_port_is_what_others_hear()
+    public void Public_port_is_the_advertised_one()
     {
         var (system, _) = _systems.Start($"{TlsSystems.Remoting(0)}\nakka.remote.dot-netty.tcp.public-port = 4051");
 

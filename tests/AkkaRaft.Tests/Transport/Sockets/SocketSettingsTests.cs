@@ -12,7 +12,7 @@ public sealed class SocketSettingsTests
     static readonly Config Reference = RemoteReference();
 
     [Fact]
-    public void What_Akka_Remote_says_itself_is_taken()
+    public void The_defaults_of_Akka_Remote_are_accepted()
     {
         var settings = SocketSettings.Create(Reference);
 
@@ -26,7 +26,7 @@ public sealed class SocketSettingsTests
             .ShouldBe((TimeSpan.FromSeconds(15), 64 * 1024 * 1024, TimeSpan.FromSeconds(20)));
     }
 
-    /// <summary>A key that Akka.Remote gets in a later version is taken as long as nobody sets it.</summary>
+    /// <summary>A key that a later Akka.Remote adds is accepted as long as it keeps its default.</summary>
     [Fact]
     public void Each_key_of_Akka_Remote_is_honoured_or_refused_by_name()
     {
@@ -65,7 +65,7 @@ public sealed class SocketSettingsTests
     [InlineData("maximum-frame-size = 1000b", "it must be at least 32000B")]
     [InlineData("max-waiting-bytes = 0b", "it must be positive")]
     [InlineData("stalled-after = 0s", "it must be positive")]
-    public void What_cannot_be_done_is_refused_with_the_way_out(string hocon, params string[] says)
+    public void An_unsupported_setting_is_refused_with_a_remedy(string hocon, params string[] says)
     {
         var error = Should.Throw<RaftSettingsException>(() => SocketSettings.Create(
             ConfigurationFactory.ParseString(hocon).WithFallback(Reference))).Errors.ShouldHaveSingleItem();

@@ -8,9 +8,7 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 
-/// <summary>
-/// Each is tried with both ways to read sockets: the few threads', and that of systems other than Linux.
-/// </summary>
+/// <summary>Each test runs with both kinds of socket I/O: epoll on the worker pool, and the portable one.</summary>
 public sealed class SocketTransportTests : IAsyncLifetime
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -36,7 +34,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Both_ends_hear_each_other_until_one_goes(string fewThreads)
+    public async Task Both_ends_exchange_frames_until_one_closes(string fewThreads)
     {
         var (here, there) = (await Start(fewThreads), await Start(fewThreads));
         var caller = await here.Call(there.Address);
@@ -57,11 +55,12 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task Frames_of_a_thread_with_much_work_arrive_whole_and_in_order(bool closes)
+    public async Task Batched_frames_arrive_intact_and_in_order(bool closes)
     {
         var (here, there) = (await Start("on"), await Start("on"));
         var (caller, called) = (await here.Call(there.Address), await there.Next());
-        byte[][] frames = [.. Enumerable.Range(1, 200).Select(i => Enumerable.Repeat((byte)i, i % 70 == 0 ? 100_000 : i * 10).ToArray())];
+        byte[][] frames = [.. Enumerable.Range(1, 200)
+            .Select(i => Enumerable.Repeat((byte)i, i % 70 == 0 ? 100_000 : i * 10).ToArray())];
         var busy = new WorkerPool("busy", threads: 1, Patience);
 
         busy.Execute(new ActionRunnable(() =>
@@ -77,7 +76,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Who_closes_first_sends_what_waits(string fewThreads)
+    public async Task Closing_sends_the_buffered_bytes_first(string fewThreads)
     {
         using var slow = new RawPeer();
         var here = await Start(fewThreads);
@@ -92,7 +91,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Peer_that_takes_nothing_is_left_and_the_log_says_so(string fewThreads)
+    public async Task Peer_that_reads_nothing_is_disconnected_with_a_warning(string fewThreads)
     {
         using var deaf = new RawPeer();
         var here = await Start(fewThreads, "stalled-after = 200ms");
@@ -108,7 +107,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Peer_that_is_killed_while_much_waits_is_noticed(string fewThreads)
+    public async Task Peer_that_is_killed_while_bytes_are_buffered_is_detected(string fewThreads)
     {
         using var killed = new RawPeer();
         var here = await Start(fewThreads);
@@ -125,7 +124,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
 
     /// <summary>Its machine was switched off, and is back without the connection.</summary>
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Peer_that_has_gone_without_a_word_is_noticed_with_the_next_message(string fewThreads)
+    public async Task Peer_that_has_vanished_is_detected_with_the_next_message(string fewThreads)
     {
         using var gone = new RawPeer();
         var here = await Start(fewThreads);
@@ -139,7 +138,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Who_speaks_something_else_is_closed_and_nobody_else_suffers(string fewThreads)
+    public async Task Peer_with_another_protocol_is_disconnected_without_affecting_others(string fewThreads)
     {
         var here = await Start(fewThreads);
         using var browser = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -157,7 +156,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Nobody_there_is_what_Akka_Remote_expects(string fewThreads)
+    public async Task Failed_connect_throws_what_Akka_Remote_expects(string fewThreads)
     {
         var here = await Start(fewThreads, "connection-timeout = 200ms");
         var refused = await Should.ThrowAsync<InvalidAssociationException>(() => here.Call(FreePort.Next()));
@@ -168,7 +167,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
             () => here.Call(new Address("tcp", "x", "no.such.invalid", 1)));
         unknown.Message.ShouldStartWith("Failed to associate with tcp://x@no.such.invalid:1: ");
 
-        // Its queue is full soon, and then the system drops who comes.
+        // Its backlog soon fills, and the operating system then drops new connections.
         using var busy = new RawPeer(backlog: 0);
         var late = await Should.ThrowAsync<InvalidAssociationException>(async () =>
         {
@@ -178,7 +177,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task After_a_shutdown_nobody_is_heard_and_no_thread_is_left(string fewThreads)
+    public async Task After_a_shutdown_nothing_is_received_and_no_thread_is_left(string fewThreads)
     {
         var (here, there) = (await Start(fewThreads), await Start(fewThreads));
         var caller = await here.Call(there.Address);
@@ -199,9 +198,9 @@ public sealed class SocketTransportTests : IAsyncLifetime
             await Eventually.Holds("the thread has ended", () => !thread.IsAlive);
     }
 
-    /// <summary>Whoever writes sends what others left, and nobody sends it again.</summary>
+    /// <summary>A writer also sends bytes that others left buffered, and no byte is sent twice.</summary>
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task What_is_written_while_the_socket_takes_more_comes_once_and_in_order(string fewThreads)
+    public async Task Frames_written_while_the_buffer_drains_arrive_once_and_in_order(string fewThreads)
     {
         const int frames = 20_000, length = 3_000;
         using var slow = new RawPeer();
@@ -247,9 +246,9 @@ public sealed class SocketTransportTests : IAsyncLifetime
         await Eventually.Holds("the other one is heard", () => heard.Payloads.Count == 1);
     }
 
-    /// <summary>As a port scan does, or a load balancer that looks whether somebody listens.</summary>
+    /// <summary>As a port scan or a load balancer's TCP probe does.</summary>
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Who_calls_and_goes_at_once_keeps_nobody_waiting(string fewThreads)
+    public async Task Peer_that_connects_and_closes_at_once_delays_no_other(string fewThreads)
     {
         var here = await Start(fewThreads);
         for (var i = 0; i < 50; i++)
@@ -281,7 +280,8 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Theory, InlineData("on"), InlineData("off")]
-    public async Task Without_an_ActorSystem_any_more_a_deaf_peer_is_left_all_the_same(string fewThreads)
+    public async Task Peer_that_reads_nothing_is_disconnected_even_after_the_ActorSystem_has_terminated(
+        string fewThreads)
     {
         using var deaf = new RawPeer();
         var (system, _) = _systems.Start("akka { loglevel = OFF, stdout-loglevel = OFF }");

@@ -28,7 +28,7 @@ internal sealed class TestTransport : IAssociationEventListener, IAsyncDisposabl
         }
     }
 
-    /// <summary>For connections that come; on the thread that has read.</summary>
+    /// <summary>For inbound connections; called on the reading thread.</summary>
     public Action? OnPayload { get; set; }
 
     public static async Task<TestTransport> Start(

@@ -2,15 +2,15 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting.Sockets;
 
-public sealed class WaitingBytesTests
+public sealed class SendBufferTests
 {
-    /// <summary>Positive: so many are added; negative: at most so many go.</summary>
+    /// <summary>Positive: this many bytes are added; negative: at most this many are consumed.</summary>
     static readonly Gen<int[]> Steps = Gen.Int[-90_000, 90_000].Array[1, 30];
 
     [Fact]
-    public void Bytes_go_in_the_order_in_which_they_came() => Steps.Sample(steps =>
+    public void Bytes_are_consumed_in_the_order_of_adding() => Steps.Sample(steps =>
     {
-        var waiting = new WaitingBytes();
+        var waiting = new SendBuffer();
         var (came, went) = (new List<byte>(), new List<byte>());
         foreach (var step in steps)
         {
@@ -34,11 +34,11 @@ public sealed class WaitingBytesTests
         waiting.Next.Length.ShouldBe(0);
     }, iter: 200);
 
-    static byte[] Take(WaitingBytes waiting, int most)
+    static byte[] Take(SendBuffer waiting, int most)
     {
         var next = waiting.Next;
         var bytes = next[..Math.Min(most, next.Length)].ToArray();
-        waiting.Gone(bytes.Length);
+        waiting.Consume(bytes.Length);
         return bytes;
     }
 }

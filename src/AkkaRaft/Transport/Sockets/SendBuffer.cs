@@ -1,9 +1,9 @@
 namespace AkkaRaft.Transport;
 
-/// <summary>What a connection has not taken yet, in order.</summary>
-internal sealed class WaitingBytes
+/// <summary>A queue of the bytes that a socket has not accepted yet.</summary>
+internal sealed class SendBuffer
 {
-    /// <summary>Below the size at which .NET keeps an array for long.</summary>
+    /// <summary>Below the threshold of the large object heap.</summary>
     const int ChunkBytes = 64 * 1024;
 
     readonly Queue<byte[]> _chunks = new();
@@ -13,7 +13,7 @@ internal sealed class WaitingBytes
 
     public long Length { get; private set; }
 
-    /// <summary>What is to go next; empty if nothing waits. It stays as it is until <see cref="Gone"/>.</summary>
+    /// <summary>The next bytes to send, or empty. They stay valid until <see cref="Consume"/>.</summary>
     public ReadOnlyMemory<byte> Next => _chunks.TryPeek(out var first)
         ? first.AsMemory(_firstFrom..(first == _last ? _lastTo : first.Length))
         : default;
@@ -36,8 +36,8 @@ internal sealed class WaitingBytes
         }
     }
 
-    /// <summary>The first bytes of <see cref="Next"/> are gone.</summary>
-    public void Gone(int count)
+    /// <summary>Removes the first bytes of <see cref="Next"/>.</summary>
+    public void Consume(int count)
     {
         Length -= count;
         _firstFrom += count;
