@@ -53,9 +53,9 @@ public sealed class PersistenceMachine : TableStateMachine
         // above the lost ones, which projections may have stored.
         var scope = new CommandScope(Math.Max(Math.Max(_lastOffset.Value, LeastOffset), GroupHistory.FirstRevision));
         var (reader, refused, wasPurging) = (new ByteReader(operations), new ByteWriter(0), _deletions.ArePending);
-        for (var place = 0; reader.HasMore; place++)
+        for (var ordinal = 0; reader.HasMore; ordinal++)
         {
-            if (!Apply(Operation.Read(reader.Block()), scope)) refused.Number(place);
+            if (!Apply(Operation.Read(reader.Block()), scope)) refused.Number(ordinal);
         }
 
         // Setting the timer again postpones it. But an operator may have dropped one that is long overdue.

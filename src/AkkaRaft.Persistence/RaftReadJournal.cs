@@ -105,7 +105,9 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
         return Events(new PageQuery(kind, name, after, long.MaxValue), fromEnd, live);
     }
 
-    /// <summary>A failure overtakes buffered elements, so an error is an element up to the last stage.</summary>
+    /// <summary>
+    /// A stream failure would overtake buffered elements, so an error travels as an element until the last stage.
+    /// </summary>
     Source<EventEnvelope, NotUsed> Events(PageQuery query, int fromEnd, bool live) =>
         Run(query, fromEnd, live, EnvelopesOrError).Via(Flow.Create<object>()
             .Select(read => read as EventEnvelope ?? throw (UnreadableEventException)read)

@@ -207,7 +207,7 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
     }
 
     [FactWith(Needs.PostgreSql)]
-    public async Task A_field_that_changes_at_each_read_is_no_difference()
+    public async Task A_field_that_changes_at_each_read_is_not_a_difference()
     {
         await new Entity(_system, plugins: "sql").Write(new Traced("a"));
 

@@ -15,7 +15,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
 
     readonly ActorSystem _system = plugins.System;
 
-    /// <summary>Akka.Persistence.Sql does not, so it is no rule of the contract tests.</summary>
+    /// <summary>Akka.Persistence.Sql does not, so the contract tests do not require it.</summary>
     [Fact]
     public async Task An_event_adapter_gets_its_manifest_back()
     {
@@ -26,7 +26,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
     }
 
     [Fact]
-    public async Task After_a_rejection_the_actor_goes_on_with_a_gap_in_its_numbers()
+    public async Task After_a_rejection_the_actor_continues_with_a_gap_in_its_numbers()
     {
         var entity = await new Entity(_system).Write("a");
 
@@ -265,7 +265,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
         (await _system.Queries().CurrentPersistenceIds().All(_system)).ShouldContain(store.Id);
     }
 
-    /// <summary>Advances at each look.</summary>
+    /// <summary>Advances at each read.</summary>
     sealed class RacingClock(TimeSpan step) : TimeProvider
     {
         long _ticks;

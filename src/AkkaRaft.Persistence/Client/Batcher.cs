@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>Puts the operations of many actors into one command. It never waits for more to come.</summary>
+/// <summary>Batches the operations of many actors into one command. It never delays a command to fill it.</summary>
 internal sealed class Batcher(GroupLink link, TimeProvider time)
 {
     /// <summary>
@@ -21,7 +21,7 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
     public long Now => time.GetTimestamp();
 
     /// <param name="id">The persistence id.</param>
-    /// <param name="operation">It has no order with other operations in flight.</param>
+    /// <param name="operation">It is not ordered with other operations in flight.</param>
     /// <param name="since">What <see cref="Now"/> was when it began to wait.</param>
     /// <param name="removedBytes">What it removes, which the machine also holds in memory during the command.</param>
     /// <exception cref="WriterFencedException">The machine refused it.</exception>
@@ -62,13 +62,13 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
             if (_queue.Count == 0 || !MaySend()) return null;
             _inFlight++;
             List<Waiting> batch = [];
-            var room = (long)link.BatchBytes;
+            var budget = (long)link.BatchBytes;
             do
             {
                 batch.Add(_queue.Dequeue());
-                (room, _queuedCost) = (room - batch[^1].Cost, _queuedCost - batch[^1].Cost);
+                (budget, _queuedCost) = (budget - batch[^1].Cost, _queuedCost - batch[^1].Cost);
             }
-            while (_queue.TryPeek(out var next) && next.Cost <= room);
+            while (_queue.TryPeek(out var next) && next.Cost <= budget);
             return batch;
         }
     }
@@ -83,9 +83,9 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
         try
         {
             var refused = await link.Write(batch.ConvertAll(waiting => waiting.Operation)).NoContext();
-            foreach (var (place, waiting) in batch.Index())
+            foreach (var (ordinal, waiting) in batch.Index())
             {
-                if (refused.Contains(place)) waiting.SetException(new WriterFencedException(waiting.Id));
+                if (refused.Contains(ordinal)) waiting.SetException(new WriterFencedException(waiting.Id));
                 else waiting.SetResult();
             }
         }

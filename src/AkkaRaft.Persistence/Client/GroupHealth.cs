@@ -7,9 +7,9 @@ namespace AkkaRaft.Persistence.Client;
 internal static class GroupHealth
 {
     /// <summary>Longer than an election, and shorter than Akka's wait for the answer.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
-    /// <param name="link">The way to the group.</param>
+    /// <param name="link">The connection to the group.</param>
     /// <param name="breaker">Akka's own check, of the circuit breaker.</param>
     /// <param name="cancel">Ends the wait.</param>
     public static async Task<PersistenceHealthCheckResult> Check(GroupLink link,
@@ -17,7 +17,7 @@ internal static class GroupHealth
     {
         try
         {
-            await link.Read(PageQuery.HeadOf(""), Patience, cancel).NoContext();
+            await link.Read(PageQuery.HeadOf(""), AnswerTimeout, cancel).NoContext();
             return await breaker.NoContext();
         }
         catch (RaftException error)

@@ -9,7 +9,7 @@ namespace AkkaRaft.Persistence.Client;
 /// <param name="timeouts">How long to retry.</param>
 internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClient>> find, Timeouts timeouts)
 {
-    /// <summary>For what commands, rows and pages add to an operation.</summary>
+    /// <summary>The bytes that commands, rows and pages add to an operation.</summary>
     const int Overhead = 4096;
 
     static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(50);
@@ -27,7 +27,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
     /// <summary>The size up to which operations share a command, which then needs no fragments.</summary>
     public int BatchBytes => Math.Min(_client?.Settings.MaxCommandSize ?? int.MaxValue, 64 * 1024) - Overhead;
 
-    /// <summary>Whether an error may pass without anybody's help.</summary>
+    /// <summary>Whether a retry may succeed without an operator.</summary>
     public static bool IsTransient(Exception error) => error
         is NotLeaderException { IsOtherCluster: false } or OverloadedException or CommandNotAgreedException
         or OutcomeUnknownException or ResultUnavailableException or QueryFailedException { AwaitsUpgrade: true };
@@ -39,11 +39,12 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
         $"{what} has {bytes} bytes with its metadata, and the limit is {MaxOperationBytes}. Nothing of it was stored. "
         + "Store less at a time, or keep large data elsewhere.") { IsTooLarge = true };
 
-    /// <returns>The places of the operations that were refused.</returns>
+    /// <returns>The ordinals of the operations that were refused.</returns>
     public async Task<HashSet<int>> Write(IReadOnlyCollection<ReadOnlyMemory<byte>> operations)
     {
         var command = Operation.Command(operations);
-        // The client itself resends a command within its session. Ours would be a new command.
+        // The client already retries within its session. A retry here is a new command, so the first must not be
+        // applied.
         return Operation.RefusedIn(await Retried(timeouts.Request,
             (client, left) => client.Propose<byte[]>(command, left),
             error => error.IsSurelyNotApplied, CancellationToken.None).NoContext());

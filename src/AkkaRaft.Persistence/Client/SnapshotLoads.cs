@@ -6,7 +6,7 @@ namespace AkkaRaft.Persistence.Client;
 
 /// <summary>What the load of a snapshot saw.</summary>
 /// <param name="Newer">Lists the snapshots that it would have preferred.</param>
-/// <param name="History">That of the snapshot; null if there was none.</param>
+/// <param name="History">The group's history when the snapshot was read; null if there was none.</param>
 internal sealed record SnapshotLoad(PageQuery Newer, long? History);
 
 /// <summary>Hands each actor's load to its replay, since Akka makes them two unrelated requests.</summary>

@@ -13,8 +13,10 @@ internal sealed class Writer(string id)
 
     public string Id => id;
 
-    /// <summary>Not from Akka's writer id, which only a write reveals: a snapshot may be sent before that.</summary>
-    public ulong Mark { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+    /// <summary>
+    /// A random fencing token. Akka's writer id is known only from the first write, which a snapshot may precede.
+    /// </summary>
+    public ulong Token { get; } = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     /// <summary>
     /// The last event that it has recovered or sent. If that was not stored, its next write is refused too. Null for
@@ -24,7 +26,7 @@ internal sealed class Writer(string id)
 
     /// <summary>For snapshots and deletions. It leaves out events in flight, which a snapshot may overtake.</summary>
     public Fence Confirmed =>
-        new(Volatile.Read(ref _confirmed) is var number and > 0 ? new LastEvent(number, Mark) : _recovered, Mark);
+        new(Volatile.Read(ref _confirmed) is var number and > 0 ? new LastEvent(number, Token) : _recovered, Token);
 
     public void Recover(LastEvent last) => Seen = _recovered = last;
 
@@ -47,6 +49,6 @@ internal sealed class Writers
     public Writer? Find(IActorRef actor, string id) =>
         _byActor.TryGetValue(actor, out var writer) && writer.Id == id ? writer : null;
 
-    /// <summary>It admits anything if the actor is no persistent one, or has its events in another journal.</summary>
+    /// <summary>The fence admits anything if the actor is not persistent, or uses another journal.</summary>
     public Fence FenceOf(IActorRef actor, string id) => Find(actor, id)?.Confirmed ?? default;
 }

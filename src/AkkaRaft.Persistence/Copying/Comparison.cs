@@ -80,8 +80,8 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
 
         return await theirs.MoveNextAsync().NoContext() ? throw Differs(theirs.Current) : count;
 
-        JournalMismatchException Differs(CopiedEvent odd) =>
-            new(id, $"event {odd.Stored.SequenceNr} is not the same in both");
+        JournalMismatchException Differs(CopiedEvent different) =>
+            new(id, $"event {different.Stored.SequenceNr} is not the same in both");
     }
 
     bool AreEqual(IPersistentRepresentation one, IPersistentRepresentation other) =>

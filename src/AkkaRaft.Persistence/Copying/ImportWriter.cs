@@ -4,7 +4,7 @@ using AkkaRaft.Persistence.Formats;
 namespace AkkaRaft.Persistence.Copying;
 
 /// <summary>
-/// Writes imported events past the journal plug-in, which would lose their timestamps, and their order across ids.
+/// Writes imported events directly: the journal plug-in would lose their timestamps and their order across ids.
 /// </summary>
 internal sealed class ImportWriter(PluginSerializer serializer, GroupLink link)
 {

@@ -20,7 +20,7 @@ internal sealed class JournalAccess
     const int PageEvents = 500;
     const int PageBytes = 2 * 1024 * 1024;
 
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(2);
 
     readonly ActorSystem _system;
     readonly IActorRef _journal;
@@ -136,10 +136,10 @@ internal sealed class JournalAccess
     public async Task Append(IReadOnlyList<CopiedEvent> events, Action<int> written)
     {
         List<AtomicWrite> writes = [];
-        for (var place = 0; place < events.Count; place += writes[^1].Size)
+        for (var ordinal = 0; ordinal < events.Count; ordinal += writes[^1].Size)
         {
-            var id = events[place].Stored.PersistenceId;
-            writes.Add(new AtomicWrite(events.Skip(place).TakeWhile(one => one.Stored.PersistenceId == id)
+            var id = events[ordinal].Stored.PersistenceId;
+            writes.Add(new AtomicWrite(events.Skip(ordinal).TakeWhile(one => one.Stored.PersistenceId == id)
                 .Select(one => one.Tags.Length == 0
                     ? one.Stored
                     : one.Stored.WithPayload(new Tagged(one.Stored.Payload, one.Tags))).ToImmutableList()));
@@ -192,7 +192,7 @@ internal sealed class JournalAccess
         {
             _journal.Tell(request(actor), actor);
             // A write is not abandoned: it would race with those of the next run.
-            return await done.Task.WaitAsync(Patience, writes > 0 ? CancellationToken.None : Cancel).NoContext();
+            return await done.Task.WaitAsync(AnswerTimeout, writes > 0 ? CancellationToken.None : Cancel).NoContext();
         }
         finally
         {
@@ -212,5 +212,5 @@ internal sealed class JournalAccess
         .GroupedWeightedWithin(PageBytes, PageEvents, TimeSpan.FromHours(1), one => one.Bytes)
         .RunAsAsyncEnumerableBuffer(_system.Materializer(), minBuffer: 1, maxBuffer: 1);
 
-    Task<object> Ask(object request) => _snapshots.Ask<object>(request, Patience, Cancel);
+    Task<object> Ask(object request) => _snapshots.Ask<object>(request, AnswerTimeout, Cancel);
 }

@@ -1,11 +1,11 @@
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>What a query says of an event, without its payload. The offset is 0 if it is no number.</summary>
+/// <summary>An event as a query lists it, without its payload. The offset is 0 if it is not numeric.</summary>
 internal sealed record ListedEvent(string PersistenceId, long SequenceNr, string[] Tags, long Timestamp, long Offset,
     int Bytes)
 {
     /// <summary>The journal's order, from the queries of its ids.</summary>
-    /// <remarks>Some plug-ins give global offsets there. With the others, only the time tells.</remarks>
+    /// <remarks>Some plug-ins return global offsets there. For the others, the timestamps decide.</remarks>
     public static IEnumerable<ListedEvent> Merged(IReadOnlyCollection<IEnumerable<ListedEvent>> ids)
     {
         var byOffset = ids.SelectMany(events => events).Any(one => one.Offset > one.SequenceNr);

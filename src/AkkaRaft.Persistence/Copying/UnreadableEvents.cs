@@ -4,7 +4,9 @@ using Akka.Pattern;
 
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>Finds the events at which another plug-in fails, whose errors do not name them.</summary>
+/// <summary>
+/// Finds by bisection the events that another plug-in cannot read, since its errors do not name them.
+/// </summary>
 /// <param name="read">Reads and discards the events of an id from one number to another.</param>
 /// <param name="highest">Gives an id's highest number.</param>
 internal sealed class UnreadableEvents(Func<string, long, long, Task> read, Func<string, Task<long>> highest)

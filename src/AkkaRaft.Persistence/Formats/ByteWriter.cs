@@ -5,7 +5,7 @@ namespace AkkaRaft.Persistence.Formats;
 /// <summary>Writes the fields of which all formats consist (docs/persistence.md).</summary>
 internal sealed class ByteWriter(int capacity = 64)
 {
-    /// <summary>Throws at an unpaired surrogate, which would else turn two ids into one.</summary>
+    /// <summary>Throws at an unpaired surrogate, which could otherwise make two ids equal.</summary>
     public static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
     byte[] _buffer = new byte[capacity];

@@ -42,7 +42,7 @@ internal readonly record struct EventBody(string[] Tags, long Timestamp, string 
     static string[] ReadTags(ref ByteReader reader)
     {
         var tags = reader.Number() is var count and > 0 ? new string[count] : [];
-        for (var place = 0; place < tags.Length; place++) tags[place] = reader.Text();
+        for (var ordinal = 0; ordinal < tags.Length; ordinal++) tags[ordinal] = reader.Text();
         return tags;
     }
 }

@@ -5,7 +5,7 @@ namespace AkkaRaft.Persistence.Formats;
 /// writer may use a lost event's number.
 /// </summary>
 /// <param name="Highest">The highest sequence number, also if that event is deleted, or only a snapshot has it.</param>
-/// <param name="Writer">The random mark of the actor's incarnation that wrote it; 0 after an import.</param>
+/// <param name="Writer">The random token of the actor incarnation that wrote it; 0 after an import.</param>
 internal readonly record struct LastEvent(long Highest, ulong Writer);
 
 /// <summary>What is stored for each persistence id.</summary>

@@ -20,8 +20,8 @@ internal static class Names
     /// <summary>The same in every process.</summary>
     public static uint Hash(string name)
     {
-        var most = Encoding.UTF8.GetMaxByteCount(name.Length);
-        var bytes = most <= 256 ? stackalloc byte[most] : new byte[most];
+        var maxBytes = Encoding.UTF8.GetMaxByteCount(name.Length);
+        var bytes = maxBytes <= 256 ? stackalloc byte[maxBytes] : new byte[maxBytes];
         return (uint)XxHash3.HashToUInt64(bytes[..Encoding.UTF8.GetBytes(name, bytes)]);
     }
 }

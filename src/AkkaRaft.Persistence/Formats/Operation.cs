@@ -11,7 +11,7 @@ internal enum OperationKind
 
 /// <summary>
 /// One atomic change of one persistence id. A command is a series of them, each as a block. Its result lists the
-/// places of those that were refused, so it is usually empty.
+/// ordinals of those that were refused, so it is usually empty.
 /// </summary>
 internal readonly record struct Operation(OperationKind Kind, string Id, Fence Fence, ReadOnlyMemory<byte> Arguments)
 {

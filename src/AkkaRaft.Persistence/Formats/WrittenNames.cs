@@ -20,7 +20,7 @@ internal sealed class WrittenNames
     public static IEnumerable<long>? Read(byte[] change) => change.Length == 0
         ? null
         : Enumerable.Range(0, change.Length / sizeof(uint))
-            .Select(place => (long)BinaryPrimitives.ReadUInt32LittleEndian(change.AsSpan(place * sizeof(uint))));
+            .Select(ordinal => (long)BinaryPrimitives.ReadUInt32LittleEndian(change.AsSpan(ordinal * sizeof(uint))));
 
     public void Add(string name)
     {
@@ -31,8 +31,8 @@ internal sealed class WrittenNames
     {
         if (_hashes.Count > MaxCount) return All;
         var change = new byte[_hashes.Count * sizeof(uint)];
-        for (var place = 0; place < _hashes.Count; place++)
-            BinaryPrimitives.WriteUInt32LittleEndian(change.AsSpan(place * sizeof(uint)), _hashes[place]);
+        for (var ordinal = 0; ordinal < _hashes.Count; ordinal++)
+            BinaryPrimitives.WriteUInt32LittleEndian(change.AsSpan(ordinal * sizeof(uint)), _hashes[ordinal]);
         return change;
     }
 }

@@ -51,7 +51,7 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
     public IEnumerable<PageEntry> OfId(string id, Head head, long after) =>
         SegmentsOf(id, head, after).SelectMany(segment => segment);
 
-    /// <summary>The same, in the portions in which they are read.</summary>
+    /// <summary>Like <see cref="OfId" />, but grouped into the segments between index rows.</summary>
     public IEnumerable<IEnumerable<PageEntry>> SegmentsOf(string id, Head head, long after)
     {
         var done = 0L;

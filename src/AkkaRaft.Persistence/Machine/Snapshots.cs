@@ -15,7 +15,7 @@ internal sealed class Snapshots(Heads heads, Table<(string Id, long Number), Rea
         var (number, ticks) = (reader.Number(), reader.Number());
         var found = heads.Find(id);
         var head = found ?? heads.Introduce(id, scope);
-        // Such a number is that of a rejected event. Recoveries will start behind it, so no other writer may use it.
+        // Such a number is that of a rejected event. Recoveries will start after it, so no other writer may use it.
         if (save.Fence.Seen is not null && number > head.Last.Highest)
             head = head with { Last = new LastEvent(number, save.Fence.Writer) };
         if (head != found)

@@ -20,22 +20,22 @@ internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, W
         var events = (IImmutableList<IPersistentRepresentation>)write.Payload;
         var bodies = new EventBody[events.Count];
         var payloadBytes = 0L;
-        for (var place = 0; place < bodies.Length; place++)
+        for (var ordinal = 0; ordinal < bodies.Length; ordinal++)
         {
-            bodies[place] = BodyOf(events[place]);
-            payloadBytes += bodies[place].Payload.Bytes.Length;
+            bodies[ordinal] = BodyOf(events[ordinal]);
+            payloadBytes += bodies[ordinal].Payload.Bytes.Length;
         }
 
         if (payloadBytes > link.MaxOperationBytes) throw TooLarge(write, payloadBytes);
         var append =
-            Operation.Append(writer.Id, new Fence(writer.Seen, writer.Mark), (int)payloadBytes + 128 * bodies.Length);
+            Operation.Append(writer.Id, new Fence(writer.Seen, writer.Token), (int)payloadBytes + 128 * bodies.Length);
         var (eventsAt, previous) = (append.Length, 0L);
         var body = new ByteWriter(bodies[0].Payload.Bytes.Length + 128);
-        for (var place = 0; place < bodies.Length; place++)
+        for (var ordinal = 0; ordinal < bodies.Length; ordinal++)
         {
-            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(events[place].SequenceNr, previous);
-            bodies[place].Write(body.Clear());
-            Operation.AddEvent(append, previous = events[place].SequenceNr, body.Written.Span);
+            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(events[ordinal].SequenceNr, previous);
+            bodies[ordinal].Write(body.Clear());
+            Operation.AddEvent(append, previous = events[ordinal].SequenceNr, body.Written.Span);
         }
 
         if (append.Length > link.MaxOperationBytes) throw TooLarge(write, append.Length);
@@ -43,17 +43,17 @@ internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, W
             && open.Length + append.Length <= Math.Min(MergedBytes, link.MaxOperationBytes))
             _operations[^1] = (open.Raw(append.Written.Span[eventsAt..]), previous);
         else _operations.Add((append, previous));
-        writer.Seen = new LastEvent(previous, writer.Mark);
+        writer.Seen = new LastEvent(previous, writer.Token);
     }
 
     /// <returns>The rejections, as given.</returns>
     public async Task<IImmutableList<Exception?>?> Send(Batcher batcher, long since, Exception?[]? rejections)
     {
-        for (var place = 0; place < _operations.Count; place++)
+        for (var ordinal = 0; ordinal < _operations.Count; ordinal++)
         {
             // The time that its predecessors took is no sign of overload.
-            var (bytes, highest) = _operations[place];
-            await batcher.Send(writer.Id, bytes.Written, place == 0 ? since : batcher.Now).NoContext();
+            var (bytes, highest) = _operations[ordinal];
+            await batcher.Send(writer.Id, bytes.Written, ordinal == 0 ? since : batcher.Now).NoContext();
             writer.Confirm(highest);
         }
 

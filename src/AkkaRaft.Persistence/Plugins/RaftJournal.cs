@@ -78,16 +78,16 @@ internal sealed class RaftJournal : AsyncWriteJournal
         var writer = _shared.Writers.Find(_caller.Actor, id) ?? _shared.Writers.Begin(_caller.Actor, id);
         var appends = new AppendBatch(_serializer, _shared.Link, writer);
         Exception?[]? rejections = null;
-        for (var place = 0; place < writes.Count; place++)
+        for (var ordinal = 0; ordinal < writes.Count; ordinal++)
         {
             try
             {
-                appends.Add(writes[place]);
+                appends.Add(writes[ordinal]);
             }
             catch (Exception unwritable)
             {
-                // Only this is a rejection, after which the actor goes on. What may have been stored is a failure.
-                (rejections ??= new Exception?[writes.Count])[place] = unwritable;
+                // Only this is a rejection, after which the actor continues. A write that may be stored is a failure.
+                (rejections ??= new Exception?[writes.Count])[ordinal] = unwritable;
             }
         }
 

@@ -105,12 +105,12 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     async Task Delete(string id, Fence fence, IReadOnlyList<PageEntry> listed)
     {
         var (step, bytes) = (new List<SnapshotKey>(), 0L);
-        for (var place = 0; place < listed.Count; place++)
+        for (var ordinal = 0; ordinal < listed.Count; ordinal++)
         {
-            var reader = new ByteReader(listed[place].Bytes);
-            step.Add(new SnapshotKey(listed[place].Position, reader.Number()));
+            var reader = new ByteReader(listed[ordinal].Bytes);
+            step.Add(new SnapshotKey(listed[ordinal].Position, reader.Number()));
             bytes += reader.Number();
-            if (bytes < BytesPerDelete && place < listed.Count - 1) continue;
+            if (bytes < BytesPerDelete && ordinal < listed.Count - 1) continue;
             await _shared.Batcher.Send(id, Operation.DeleteSnapshots(id, fence, step), _shared.Batcher.Now, bytes)
                 .NoContext();
             (step, bytes) = ([], 0);

@@ -4,7 +4,7 @@ using AkkaRaft.Persistence.Formats;
 namespace AkkaRaft.Persistence.Queries;
 
 /// <summary>One materialization of a query. Each page continues at the cursor of the last.</summary>
-/// <param name="link">The way to the group.</param>
+/// <param name="link">The connection to the group.</param>
 /// <param name="wakeups">Null for a query that ends with what was stored at its start.</param>
 /// <param name="stalls">Gets the errors that a live query retries.</param>
 /// <param name="query">The range to read.</param>

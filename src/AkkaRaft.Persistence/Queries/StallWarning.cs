@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace AkkaRaft.Persistence.Queries;
 
-/// <summary>Says why live queries make no progress: one warning for all of them, and a rare reminder.</summary>
+/// <summary>Logs why live queries make no progress: one warning for all of them, and a rare reminder.</summary>
 internal sealed class StallWarning(ILoggingAdapter log)
 {
     static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(30);

@@ -7,7 +7,7 @@ namespace AkkaRaft.Persistence.Queries;
 /// <summary>Wakes the live queries of an ActorSystem, with one reader of the machine's feed.</summary>
 internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
 {
-    /// <summary>The key of the queries that every write wakes. It is no name's hash.</summary>
+    /// <summary>The key of the queries that every write wakes. No name has this hash.</summary>
     const long Any = -1;
 
     static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(200);
@@ -59,7 +59,7 @@ internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
         }
         catch (Exception)
         {
-            // Whatever it was, the queries read again: they catch up or meet the error, and start a new reader.
+            // After any error the queries read again: they catch up or get the error, and start a new reader.
             await Task.Delay(Backoff, TimeProvider.System, CancellationToken.None).NoContext();
         }
 

@@ -33,9 +33,9 @@ internal sealed class AppendQueue(int maxEventBytes)
     public void Clear() => _waiting.Clear();
 
     /// <summary>
-    /// Joins as many requests as fit into one event. Each continues the one before, as a leader never takes back what
-    /// it sent (Raft 5.3): an event cuts the log only at its start. The newest WriteId and last entry cover the earlier
-    /// ones.
+    /// Batches as many requests as fit into one event. Each must continue the previous one, as the requests of one
+    /// leader do (Raft 5.3), so an event truncates the log only at its start. Acknowledging the newest write id and the
+    /// last entry also acknowledges the earlier ones.
     /// </summary>
     public AppendToLog Take()
     {

@@ -15,8 +15,8 @@ internal static class JournalPolicy
     const string FallbackPath = "akka.persistence.journal-plugin-fallback";
 
     /// <summary>Returns the plug-in's path; an empty one means Akka's default.</summary>
-    /// <exception cref="ConfigurationException">The plug-in is missing, keeps nothing, or repairs what it should
-    /// report.</exception>
+    /// <exception cref="ConfigurationException">The plug-in is missing, is not durable, or hides a second
+    /// writer.</exception>
     public static string Check(ActorSystem system, string pluginId, bool allowInMemory)
     {
         // Adds Akka.Persistence's defaults.
@@ -24,24 +24,16 @@ internal static class JournalPolicy
         var config = system.Settings.Config;
         if (string.IsNullOrEmpty(pluginId)) pluginId = config.GetString(DefaultPluginKey, "");
         if (string.IsNullOrEmpty(pluginId) || !config.HasPath(pluginId))
-            throw new ConfigurationException(
-                $"{PluginKey} = \"{pluginId}\" names no journal plug-in: the configuration has no block of that path. "
-                + "Leave the key out for the node's own data folder, or add the plug-in's block "
-                + "(hocon/postgresql.conf is an example).");
+            throw NoBlock(PluginKey, pluginId, "journal");
 
         var plugin = config.GetConfig(pluginId).WithFallback(config.GetConfig(FallbackPath));
         var className = plugin.GetString("class", "");
-        if (IsInMemory(pluginId, className))
-        {
-            if (!allowInMemory) RefuseMemory(pluginId, className);
-            return pluginId;
-        }
-
-        RefuseRepair(pluginId, plugin);
+        if (!IsInMemory(pluginId, className)) RefuseRepair(pluginId, plugin);
+        else if (!allowInMemory) RefuseMemory(pluginId, className);
         return pluginId;
     }
 
-    /// <summary>Null if none is named for an application's own journal.</summary>
+    /// <summary>Returns the snapshot plug-in's path; null if none is configured and there is no default.</summary>
     /// <exception cref="ConfigurationException">The plug-in is missing, or loses what it confirmed.</exception>
     public static string? SnapshotPlugin(ActorSystem system, RaftSettings settings, string? own)
     {
@@ -52,11 +44,7 @@ internal static class JournalPolicy
         if (plugin.Length == 0)
             return own
                 ?? (settings.AllowInMemoryJournal && settings.JournalPluginId == InMemoryPlugin ? InMemoryStore : null);
-        if (!system.Settings.Config.HasPath(plugin))
-            throw new ConfigurationException(
-                $"{Key} = \"{plugin}\" names no snapshot-store plug-in: the configuration has no block of that path. "
-                + "Leave the key out for the node's own data folder, or add the plug-in's block "
-                + "(hocon/postgresql.conf is an example).");
+        if (!system.Settings.Config.HasPath(plugin)) throw NoBlock(Key, plugin, "snapshot-store");
         var store = Type.GetType(system.Settings.Config.GetString($"{plugin}.class", ""), throwOnError: false);
         if (typeof(Akka.Persistence.Snapshot.LocalSnapshotStore).IsAssignableFrom(store))
             throw new ConfigurationException(
@@ -78,6 +66,10 @@ internal static class JournalPolicy
     static bool IsInMemory(string pluginId, string className) =>
         pluginId == InMemoryPlugin
         || typeof(MemoryJournal).IsAssignableFrom(Type.GetType(className, throwOnError: false));
+
+    static ConfigurationException NoBlock(string key, string plugin, string kind) => new(
+        $"{key} = \"{plugin}\" names no {kind} plug-in: the configuration has no block of that path. Leave the key out "
+        + "for the node's own data folder, or add the plug-in's block (hocon/postgresql.conf is an example).");
 
     static void RefuseMemory(string pluginId, string className) => throw new ConfigurationException(
         $"{PluginKey} = \"{pluginId}\" is an in-memory journal ({pluginId}.class = \"{className}\"): a restarted node "

@@ -1,8 +1,6 @@
-using Akka.Actor;
-
 namespace AkkaRaft.Journals;
 
-/// <summary>For tests: a slow disk; 0 for no limit.</summary>
+/// <summary>For tests: simulates a slow disk. A rate of 0 means no limit.</summary>
 internal sealed class JournalThrottle(long bytesPerSecond, TimeProvider time)
 {
     TimeSpan _freeAt;
@@ -19,5 +17,3 @@ internal sealed class JournalThrottle(long bytesPerSecond, TimeProvider time)
 
     static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
 }
-
-internal sealed record ConfirmHeldBack(Action Confirm) : INoSerializationVerificationNeeded;

@@ -5,11 +5,12 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Keeps a node's log (Raft figure 2). Entries that arrive during a write become the next event. Cut and write are one
-/// event, so no crash comes between (B30). Events that a snapshot covers are deleted a few at a time, between the
-/// writes, to delay none.
+/// Stores a node's log (Raft figure 2). Entries that arrive during a write are batched into the next event. A
+/// truncation and the entries that follow it are one event, so no crash can separate them (B30). Events that a snapshot
+/// covers are deleted a few at a time between the writes, so that no write waits long.
 /// </summary>
-internal sealed class LogJournal : NodeJournal
+internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
+    : NodeJournal(JournalKind.Log, PersistenceIds.Of(JournalKind.Log, cluster, group, node), options)
 {
     const int MaxDeleted = 20;
 
@@ -20,11 +21,13 @@ internal sealed class LogJournal : NodeJournal
     const int WritesBetweenDeletions = MaxDeleted / 2;
     const long BytesBetweenDeletions = MaxDeletedBytes / 2;
 
-    /// <summary>A limit, unless the log grows faster: deletion may read from the disk that the writes need.</summary>
+    /// <summary>
+    /// The deletion rate, unless the log grows faster. Deletion may read from the disk that writes need.
+    /// </summary>
     const double DeletedBytesPerSecond = 16 * 1024 * 1024;
 
-    readonly JournalOptions _options;
-    readonly JournalThrottle _throttle;
+    readonly JournalOptions _options = options;
+    readonly JournalThrottle _throttle = new(options.BytesPerSecond, options.Time);
 
     // In order; consecutive appends are one request.
     readonly Queue<object> _requests = [];
@@ -42,18 +45,11 @@ internal sealed class LogJournal : NodeJournal
 
     SalvagingReplay? _replay = new();
 
-    // After all requested writes.
+    // As it will be after all requested writes.
     LogOutline _outline = new();
     StorageId? _storage;
     ulong? _history;
     ulong _lastStart;
-
-    public LogJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
-        : base(JournalKind.Log, PersistenceIdOf(JournalKind.Log, cluster, group, node), options)
-    {
-        _options = options;
-        _throttle = new JournalThrottle(options.BytesPerSecond, options.Time);
-    }
 
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, JournalOptions options) =>
         Akka.Actor.Props.Create(typeof(LogJournal), cluster, group, node, options);
@@ -67,7 +63,7 @@ internal sealed class LogJournal : NodeJournal
     protected override void Miss(MissingEvents missing)
     {
         _replay!.Miss(missing);
-        _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsMark: false));
+        _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsBoundary: false));
     }
 
     protected override object Recovered()
@@ -83,12 +79,12 @@ internal sealed class LogJournal : NodeJournal
 
     protected override ulong LastStart => _lastStart;
 
-    protected override void WriteMark(Action then)
+    protected override void WriteStartId(Action then)
     {
-        var mark = CompactedTo(_outline.Base);
-        Write(mark, null, () =>
+        var compacted = CompactedTo(_outline.Base);
+        Write(compacted, null, () =>
         {
-            Remember(mark);
+            Remember(compacted);
             then();
         });
     }
@@ -110,7 +106,7 @@ internal sealed class LogJournal : NodeJournal
                 Compact(compact);
                 return true;
             case KeepHistory keep:
-                // Compacts nothing. Later marks repeat the history, as this one will be deleted.
+                // This event compacts nothing. It will be deleted some day, so each later one repeats the history.
                 _history = keep.History;
                 Enqueue(CompactedTo(_outline.Base));
                 return true;
@@ -138,14 +134,15 @@ internal sealed class LogJournal : NodeJournal
 
     protected override void WriteNext()
     {
-        if (_options.DeletesBeside) DeleteSome();
+        if (_options.DeletionIsFree) DeleteSome();
         else if (_deleting || (IsDeletionDue && DeleteSome())) return;
         switch (_requests.TryPeek(out var next) ? next : null)
         {
             case AppendQueue appends:
                 var batch = appends.Take();
                 if (appends.IsEmpty) Dequeue();
-                // With the write's id: after a cut the ack cannot stand for another entry at the same index (B38).
+                // The ack names the write, so after a truncation it cannot be taken for that of another entry at the
+                // same index (B38).
                 var persisted = new EntriesPersisted(batch.WriteId, batch.Entries[^1].Id);
                 Store(new EntriesAppended(batch.Previous, batch.Entries), new Written(persisted, batch));
                 break;
@@ -159,25 +156,25 @@ internal sealed class LogJournal : NodeJournal
                 break;
             case CompactLog compact:
                 Dequeue();
-                if (_events.FirstOrDefault(stored => !stored.IsMark) is { SequenceNr: > 0 } oldest
+                if (_events.FirstOrDefault(stored => !stored.IsBoundary) is { SequenceNr: > 0 } oldest
                     && oldest.Last <= compact.UpTo.Index) Store(CompactedTo(compact.UpTo), null);
                 else WriteNext();
                 break;
-            case LogCompacted mark:
+            case LogCompacted compacted:
                 Dequeue();
-                Store(mark, mark.History is { } history ? new HistoryKept(history) : null);
+                Store(compacted, compacted.History is { } history ? new HistoryKept(history) : null);
                 break;
             case Rewritten done:
                 Dequeue();
                 Context.Parent.Tell(done, Self);
                 WriteNext();
                 break;
-            case null when _options.DeletesBeside:
+            case null when _options.DeletionIsFree:
                 break;
             case null:
                 var wait = _nextDeletion - _options.Time.GetElapsedTime(0);
                 if (wait <= TimeSpan.Zero) DeleteSome();
-                else if (MayDelete) Timers.StartSingleTimer(nameof(DeleteMore), DeleteMore.Instance, wait);
+                else if (MayDelete) Timers.StartSingleTimer(nameof(DeleteMore), new DeleteMore(), wait);
                 break;
         }
     }
@@ -194,7 +191,7 @@ internal sealed class LogJournal : NodeJournal
 
     void Create(CreateLog create)
     {
-        if (_storage is not null) Invariant.Broken($"the log of storage {_storage} cannot be begun again");
+        if (_storage is not null) Invariant.Broken($"the log of storage {_storage} cannot be created again");
         _storage = create.Storage;
         Enqueue(create);
     }
@@ -221,7 +218,7 @@ internal sealed class LogJournal : NodeJournal
         Enqueue(request);
     }
 
-    // A crash in between leaves a shorter log, which the floor covers too.
+    // A crash between these events leaves a shorter log, which the vote floor covers too.
     void Rewrite(RewriteLog request)
     {
         (_storage, _keepsOldData) = (request.Storage, true);
@@ -229,7 +226,7 @@ internal sealed class LogJournal : NodeJournal
         Enqueue(CompactedTo(request.Base));
         if (request.Entries.Count > 0) Append(new AppendToLog(_lastWriteId + 1, request.Base, request.Entries));
         Enqueue(Rewritten.Instance);
-        // The writer's own numbers are still free.
+        // The node's own write ids are still unused.
         _lastWriteId = -1;
     }
 
@@ -276,19 +273,19 @@ internal sealed class LogJournal : NodeJournal
                 // Earlier events are void.
                 for (var left = _events.Count; left > 0; left--)
                     _events.Enqueue(_events.Dequeue() with { Last = LogIndex.Zero });
-                _events.Enqueue(new StoredEvent(LastSequenceNr, restarted.Base.Index, IsMark: true));
+                _events.Enqueue(new StoredEvent(LastSequenceNr, restarted.Base.Index, IsBoundary: true));
                 break;
             case LogCompacted { UpTo: var upTo }:
-                _events.Enqueue(new StoredEvent(LastSequenceNr, upTo.Index, IsMark: true));
+                _events.Enqueue(new StoredEvent(LastSequenceNr, upTo.Index, IsBoundary: true));
                 _deletable = (upTo.Index, LastSequenceNr);
                 break;
             case EntriesAppended appended:
                 var bytes = SizeOf(appended);
                 _sinceDeletion.Bytes += bytes;
-                _events.Enqueue(new StoredEvent(LastSequenceNr, appended.Entries[^1].Index, IsMark: false, bytes));
+                _events.Enqueue(new StoredEvent(LastSequenceNr, appended.Entries[^1].Index, IsBoundary: false, bytes));
                 break;
             default:
-                _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsMark: false));
+                _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsBoundary: false));
                 break;
         }
     }
@@ -298,7 +295,7 @@ internal sealed class LogJournal : NodeJournal
     {
         _sinceDeletion = default;
         var (upTo, bytes) = (0L, 0L);
-        for (var count = 0; MayDelete && (_options.DeletesBeside || (count < MaxDeleted && bytes < MaxDeletedBytes));
+        for (var count = 0; MayDelete && (_options.DeletionIsFree || (count < MaxDeleted && bytes < MaxDeletedBytes));
             count++)
         {
             var oldest = _events.Dequeue();
@@ -321,11 +318,10 @@ internal sealed class LogJournal : NodeJournal
 
     static long SizeOf(EntriesAppended appended) => appended.Entries.Sum(entry => (long)entry.Size);
 
-    /// <summary>A mark has no entries, and is not worth a deletion of its own.</summary>
-    readonly record struct StoredEvent(long SequenceNr, LogIndex Last, bool IsMark, long Bytes = 0);
+    /// <summary>
+    /// A boundary (a restart or a compaction) has no entries, and is not worth a deletion of its own.
+    /// </summary>
+    readonly record struct StoredEvent(long SequenceNr, LogIndex Last, bool IsBoundary, long Bytes = 0);
 
-    sealed record DeleteMore : INoSerializationVerificationNeeded
-    {
-        public static readonly DeleteMore Instance = new();
-    }
+    sealed record DeleteMore : INoSerializationVerificationNeeded;
 }

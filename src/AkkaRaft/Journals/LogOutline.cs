@@ -47,7 +47,7 @@ internal sealed class LogOutline
         return null;
     }
 
-    /// <summary>Replaces all after <paramref name="previous"/>. Ask <see cref="WhyNot"/> first.</summary>
+    /// <summary>Replaces the entries after <paramref name="previous" />. Call <see cref="WhyNot" /> first.</summary>
     public void Replace(EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         while (_terms.Count > 0 && _terms[^1].Index > previous.Index) _terms.RemoveAt(_terms.Count - 1);

@@ -3,8 +3,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Rebuilds the log from its events. After a deletion the first event follows a missing entry; a
-/// <see cref="LogCompacted"/> must cover that.
+/// Rebuilds the log from its events. After a deletion, the first event follows an entry that is no longer stored; a
+/// <see cref="LogCompacted" /> must cover that entry.
 /// </summary>
 internal sealed class LogReplay
 {
@@ -12,7 +12,7 @@ internal sealed class LogReplay
     EntryId? _compacted;
     long? _first;
     bool _hasBegun;
-    bool _wasCut;
+    bool _lacksPrefix;
 
     public StorageId? Storage { get; private set; }
 
@@ -43,11 +43,11 @@ internal sealed class LogReplay
                 Outline.Restart(restarted.Base);
                 _entries.Clear();
                 _compacted = null;
-                (_hasBegun, _wasCut) = (true, false);
+                (_hasBegun, _lacksPrefix) = (true, false);
                 return null;
             case LogCompacted compacted:
                 if (Storage is { } known && known != compacted.Storage)
-                    return $"the log of storage {known} goes on as that of storage {compacted.Storage}";
+                    return $"the log of storage {known} continues as that of storage {compacted.Storage}";
                 Storage = compacted.Storage;
                 History = compacted.History ?? History;
                 Start = compacted.Start;
@@ -79,20 +79,20 @@ internal sealed class LogReplay
             return $"the log up to {before} was compacted, and what is left follows {Outline.Base}";
         }
 
-        return _wasCut && (_compacted is null || _compacted.Value.Index < Outline.Base.Index)
+        return _lacksPrefix && (_compacted is null || _compacted.Value.Index < Outline.Base.Index)
             ? $"the events before entry {Outline.Base.Index.Next} are missing, and no snapshot covers them"
             : null;
     }
 
     string? Append(EntryId previous, IReadOnlyList<LogEntry> entries, PackedCommands? packed)
     {
-        // The rest may begin with an old compaction mark whose entries are deleted.
-        var wentOn = _first > 1 && previous.Index > Outline.Last.Index;
-        if (!_hasBegun || wentOn || (_wasCut && previous.Index < Outline.Base.Index))
+        // What a deletion left may begin with an old LogCompacted whose following entries are deleted too.
+        var skipsAhead = _first > 1 && previous.Index > Outline.Last.Index;
+        if (!_hasBegun || skipsAhead || (_lacksPrefix && previous.Index < Outline.Base.Index))
         {
-            // Earlier events are deleted, or a later cut went below the first one left. A compaction must cover the
-            // gap.
-            (_hasBegun, _wasCut) = (true, true);
+            // Earlier events are deleted, or a truncation went below the first remaining entry. A compaction must cover
+            // the gap.
+            (_hasBegun, _lacksPrefix) = (true, true);
             _entries.Clear();
             Outline.Restart(previous);
         }

@@ -7,8 +7,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Base of both journals. They acknowledge only what the plug-in confirmed, and stop at the first failure: a failed
-/// write may be on disk, and only a new replay tells.
+/// The base of the term journal and the log journal. They acknowledge only what the plug-in has confirmed, and stop at
+/// the first failure: a failed write may still be on disk, and only a new replay can tell.
 /// </summary>
 internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 {
@@ -19,7 +19,8 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
     readonly JournalClaim _claim;
     readonly TimeSpan _openedAt;
 
-    // When a look found an event where ours is being written: ours, or another process's.
+    // The time of a poll that saw an event with the number of our write in flight. It may be another process's event,
+    // so the poll counts only once our write succeeds.
     TimeSpan? _unproven;
     long _lastReplayed;
     bool _ended;
@@ -44,17 +45,15 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
     protected bool IsFinishing { get; private set; }
 
-    /// <summary>Must never change: the events are stored under it.</summary>
     public static string PersistenceIdOf(JournalKind kind, ClusterId cluster, GroupId group, NodeId node) =>
-        $"{PersistenceIdsOf($"{cluster}/{group}/{node}")}{(kind == JournalKind.Term ? "term" : "log")}";
+        PersistenceIds.Of(kind, cluster, group, node);
 
-    /// <summary>The beginning of the ids of both journals; the owner is cluster, group and node.</summary>
-    public static string PersistenceIdsOf(string owner) => $"raft/{owner}/";
+    public static string PersistenceIdsOf(string owner) => PersistenceIds.PrefixOf(owner);
 
     /// <summary>Throws if the event contradicts earlier ones.</summary>
     protected abstract void Replay(JournalEvent stored);
 
-    /// <summary>Events that were stored are corrupt or gone; the replay goes on behind them.</summary>
+    /// <summary>Stored events are corrupt or missing; the replay continues after them.</summary>
     protected abstract void Miss(MissingEvents missing);
 
     /// <summary>Returns the message for the node.</summary>
@@ -63,30 +62,30 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
     /// <summary>The newest <see cref="JournalClaim.Start"/>.</summary>
     protected abstract ulong LastStart { get; }
 
-    /// <summary>Repeats the journal's state with this start's mark.</summary>
-    protected abstract void WriteMark(Action then);
+    /// <summary>Writes the journal's state again with this process's start id.</summary>
+    protected abstract void WriteStartId(Action then);
 
     protected ulong ThisStart => _claim.Start;
 
     /// <summary>False if the request is not for this journal.</summary>
     protected abstract bool Request(object message);
 
-    /// <summary>Called only while no write runs.</summary>
+    /// <summary>Begins the next write, if there is one. Called only while none is in flight.</summary>
     protected abstract void WriteNext();
 
     protected abstract void DropQueue();
 
     /// <summary>
-    /// Writes one event, acknowledges it when it is durable, and goes on with the queue. What is written
-    /// <paramref name="beside"/> it, at the same time, must be durable too.
+    /// Writes one event, acknowledges it when it is durable, and continues with the queue. The acknowledgement also
+    /// waits for the <paramref name="parallel" /> write.
     /// </summary>
-    protected void Write(JournalEvent stored, object? acknowledgement, Action? then = null, OtherWrite? beside = null)
+    protected void Write(JournalEvent stored, object? acknowledgement, Action? then = null, OtherWrite? parallel = null)
     {
         Invariant.Holds(!IsWriting);
         _claim.Try(_kind, LastSequenceNr + 1);
-        var pending = beside is null ? 1 : 2;
-        // In a later turn: the event leaves when this one ends, and the other write may block.
-        if (beside is not null) Self.Tell(new ConfirmHeldBack(() => Begin(beside, Confirm)));
+        var pending = parallel is null ? 1 : 2;
+        // In a later message: Akka sends the event only when this handler returns, and the other write may block.
+        if (parallel is not null) Self.Tell(new Continuation(() => Begin(parallel, Confirm)));
         IsWriting = true;
         PersistAsync(stored, _ =>
         {
@@ -95,7 +94,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             _unproven = null;
             var delay = DelayOf(stored);
             if (delay <= TimeSpan.Zero) Confirm();
-            else Timers.StartSingleTimer(nameof(ConfirmHeldBack), new ConfirmHeldBack(Confirm), delay);
+            else Timers.StartSingleTimer(nameof(Continuation), new Continuation(Confirm), delay);
         });
 
         void Confirm()
@@ -111,7 +110,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
     }
 
-    /// <summary>Writes to another place only, and goes on with the queue.</summary>
+    /// <summary>Writes only outside the journal, and continues with the queue.</summary>
     protected void Write(OtherWrite other)
     {
         Invariant.Holds(!IsWriting);
@@ -142,32 +141,22 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
                 OnRecoveryCompleted();
                 break;
             default:
-                throw Unreadable($"an event of type {message.GetType()}, which is none of a node's journal");
+                throw Unreadable($"an event of type {message.GetType()}, which no node writes");
         }
     }
 
     protected sealed override void OnCommand(object message)
     {
         if (_ended) return;
-        if (message is ConfirmHeldBack held)
-        {
-            held.Confirm();
-            return;
-        }
+        if (message is Continuation continuation) continuation.Run();
+        else if (message is FinishJournal) Finish();
+        else if (IsFinishing) return;
+        else if (message is EndPolled seen) OnEndPolled(seen);
+        else OnRequest(message);
+    }
 
-        if (message is FinishJournal)
-        {
-            Finish();
-            return;
-        }
-
-        if (IsFinishing) return;
-        if (message is EndSeen seen)
-        {
-            OnEndSeen(seen);
-            return;
-        }
-
+    void OnRequest(object message)
+    {
         try
         {
             if (!Request(message is Write write ? write.Effect : message)) Unhandled(message);
@@ -179,11 +168,11 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
     }
 
-    // The write may still reach the disk; only a new replay tells (B95).
+    // The write may still reach the disk; only a new replay can tell (B95).
     protected sealed override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
         Fail($"Writing event {sequenceNr} of {PersistenceId} failed; whether it is stored is not known", cause);
 
-    // Akka's default goes on: the log would have a hole (B95).
+    // By default Akka continues after a rejection, which would leave a hole in the log (B95).
     protected sealed override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Fail($"The journal plug-in \"{JournalPluginId}\" rejected event {sequenceNr} of {PersistenceId}", cause);
 
@@ -208,7 +197,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         new($"The stored journal is corrupt or was written by two nodes: {what}. Nothing was changed. Restore it, or "
             + "remove the node and add it again empty.");
 
-    string Name => _kind == JournalKind.Term ? "term journal" : "log journal";
+    string Name => $"{PersistenceIds.NameOf(_kind)} journal";
 
     void Begin(OtherWrite other, Action then)
     {
@@ -217,7 +206,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         try
         {
             other.Run(failure => self.Tell(
-                new ConfirmHeldBack(failure is null ? then : () => Fail($"Writing {other.Place} failed", failure))));
+                new Continuation(failure is null ? then : () => Fail($"Writing {other.Path} failed", failure))));
         }
         finally
         {
@@ -251,19 +240,19 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             if (_claim.IsWatched) Claim(found);
             else Context.Parent.Tell(found, Self);
         }
-        catch (Exception damaged) when (damaged is RaftInvariantException or JournalRefusedException or IOException
+        catch (Exception failure) when (failure is RaftInvariantException or JournalRefusedException or IOException
             or UnauthorizedAccessException or SerializationException)
         {
-            OnRecoveryFailure(damaged);
+            OnRecoveryFailure(failure);
         }
     }
 
-    /// <summary>The node hears of the journal only when that has this start's mark, or is empty.</summary>
+    /// <summary>Reports the recovery only once the journal has this process's start id, or is empty.</summary>
     void Claim(object found)
     {
         if (_claim.WhyNot(_kind, LastSequenceNr, LastStart) is { } refused)
         {
-            End(refused);
+            GiveUp(refused);
             return;
         }
 
@@ -274,23 +263,24 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
 
         var asked = _claim.Now;
-        WriteMark(() => Begin(asked));
+        WriteStartId(() => Begin(asked));
 
         void Begin(TimeSpan seenAt)
         {
             _claim.Begin(_kind, seenAt, isEmpty: LastSequenceNr == 0);
-            var lookout = JournalMonitor.Props(_kind, PersistenceId, JournalPluginId, _claim);
-            Context.ActorOf(lookout.WithDispatcher(Context.Props.Dispatcher), "lookout");
+            var monitor = Props.Create(typeof(JournalMonitor), _kind, PersistenceId, JournalPluginId, _claim);
+            Context.ActorOf(monitor.WithDispatcher(Context.Props.Dispatcher), "lookout");
             Context.Parent.Tell(found, Self);
         }
     }
 
-    void OnEndSeen(EndSeen seen)
+    void OnEndPolled(EndPolled seen)
     {
         if (seen.Failure is { } cause)
         {
-            // Another server may answer the next look, without the newest rows. Only a replay compares them.
-            Fail($"The end of {PersistenceId} could not be seen", cause);
+            // After a failover, the next poll may reach a server that lacks the newest rows. Only a replay compares
+            // them.
+            Fail($"The end of {PersistenceId} could not be read", cause);
         }
         else if (seen.Last < seen.Confirmed)
         {
@@ -305,7 +295,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
         else if (seen.Last > _claim.Tried(_kind))
         {
-            End(JournalClaim.TakenOver);
+            GiveUp(JournalClaim.TakenOver);
         }
         else if (IsWriting)
         {
@@ -322,7 +312,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         }
     }
 
-    void End(JournalRefusedException taken)
+    void GiveUp(JournalRefusedException taken)
     {
         _claim.End(_kind);
         Fail($"The {Name} of {PersistenceId} belongs to another process now", taken);
@@ -349,6 +339,8 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>A write to another place than the journal; its failure is one of the journal.</summary>
-    protected sealed record OtherWrite(string Place, Action<Action<Exception?>> Run);
+    /// <summary>A write to the vote file. If it fails, the journal fails.</summary>
+    protected sealed record OtherWrite(string Path, Action<Action<Exception?>> Run);
+
+    sealed record Continuation(Action Run) : INoSerializationVerificationNeeded;
 }

@@ -44,7 +44,7 @@ internal sealed class NodeStores : IDisposable
 
     public NodeFault? FoundAtOpen => (_folder as LogStorage)?.FoundAtOpen;
 
-    /// <summary>For messages.</summary>
+    /// <summary>The data folder or plug-in, for messages.</summary>
     public string Place { get; }
 
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
@@ -60,7 +60,7 @@ internal sealed class NodeStores : IDisposable
             folder?.AddTo(system);
             var plugin = JournalPolicy.Check(system, folder?.JournalPluginId ?? settings.JournalPluginId,
                 settings.AllowInMemoryJournal);
-            // Journals in memory or in a locked folder need no mark.
+            // No other process can write journals in memory or in a locked folder, so these need no start id.
             var setup = RaftSetup.Of(system);
             var claim = folder is not null || setup.OwnsJournals || JournalPolicy.IsInMemory(system, plugin)
                 ? new JournalClaim()
@@ -72,9 +72,9 @@ internal sealed class NodeStores : IDisposable
                 Storage.SqliteLink.RequireLibrary(settings.NodeId);
             return new NodeStores(settings, folder, new JournalOptions
             {
-                JournalPluginId = SqlPlugins.InPlaceOf(system, plugin),
+                JournalPluginId = SqlPlugins.Replace(system, plugin),
                 Claim = claim,
-                DeletesBeside = folder is LogStorage,
+                DeletionIsFree = folder is LogStorage,
                 Vote = (folder as LogStorage)?.Vote,
                 MaxEventBytes = settings.JournalMaxEventBytes,
                 BytesPerSecond = settings.TestingJournalBytesPerSecond,
@@ -101,7 +101,7 @@ internal sealed class NodeStores : IDisposable
         var plugin = JournalPolicy.SnapshotPlugin(system, settings, folder?.SnapshotPluginId);
         return plugin is null && files is null ? null : new SnapshotOptions
         {
-            PluginId = plugin is null ? "" : SqlPlugins.InPlaceOf(system, plugin),
+            PluginId = plugin is null ? "" : SqlPlugins.Replace(system, plugin),
             Folder = files,
             TablesOnDisk = settings.TableStore == RaftTableStore.Disk,
             Place = folder is not null && plugin == folder.SnapshotPluginId

@@ -5,41 +5,28 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Keeps identity, term and vote (Raft figure 2). Each change is one event, so no crash comes between the old vote and
-/// the new one (B05). From format 5 on, each change also goes to the <see cref="VoteFile"/>, and is acknowledged when
-/// both have it: so either copy alone has all that the node ever said.
+/// Stores a node's identity, term and vote (Raft figure 2). Each change is one event, so no crash can separate a term
+/// from its vote (B05). From format 5 on, each change is also written to the <see cref="VoteFile" />, and is
+/// acknowledged when both have it, so either copy alone has every promise that the node ever made.
 /// </summary>
-internal sealed class TermJournal : NodeJournal
+internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
+    : NodeJournal(JournalKind.Term, PersistenceIds.Of(JournalKind.Term, cluster, group, node), options)
 {
-    /// <summary>Changes until the state is written anew and earlier events are deleted.</summary>
+    /// <summary>After this many changes, the state is rewritten and earlier events are deleted.</summary>
     internal const int MaxChanges = 16;
 
-    readonly ClusterId _cluster;
-    readonly GroupId _group;
-    readonly NodeId _node;
-    readonly VoteFile? _file;
+    readonly VoteFile? _file = options.Vote;
+    readonly TermReplay _replay = new();
 
-    // After all requested writes.
+    // As they will be after all requested writes.
     NodeIdentity? _identity;
-    Term _term;
-    NodeId? _vote;
+    TermChanged _state = new(Term.Zero, null);
 
-    RepairBasis? _basis;
-    VoteFloor? _floor;
-    long _revision;
-    IReadOnlyList<Configuration>? _attempts;
-
-    // Of the last event, and what this run has written to the file: what it only read may never have been synced.
+    // The revision of the last event, and the state that this run last wrote to the vote file. A state that it has
+    // only read from the file does not count: it may never have been synced.
     long _journalRevision;
     TermChanged? _copied;
     bool _hasFile;
-
-    // During the replay: the first gap, and whether no state has followed the last one.
-    MissingEvents? _missing;
-    bool _isEndMissing;
-
-    ulong _lastStart;
-    LostRows? _lost;
 
     NodeIdentity? _identityToStore;
     PersistTerm? _newestTerm;
@@ -51,87 +38,47 @@ internal sealed class TermJournal : NodeJournal
     // Since the last write of the identity.
     int _changes;
 
-    // Earlier events may go once the term is stored after this one.
+    // The sequence number of the rewritten identity. Earlier events are deleted once a state follows it.
     long? _rewrittenAt;
     bool _deleting;
-
-    public TermJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
-        : base(JournalKind.Term, PersistenceIdOf(JournalKind.Term, cluster, group, node), options)
-    {
-        _cluster = cluster;
-        _group = group;
-        _node = node;
-        _file = options.Vote;
-    }
 
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, JournalOptions options) =>
         Akka.Actor.Props.Create(typeof(TermJournal), cluster, group, node, options);
 
     protected override void Replay(JournalEvent stored)
     {
-        switch (stored)
-        {
-            case IdentityRecorded { Identity: var identity } recorded:
-                if (_identity is { } before && !AreSame(before, identity))
-                    throw Unreadable("two identities of the node are stored");
-                if (!IsOurs(identity))
-                    throw Unreadable($"it is the journal of node \"{identity.Node}\" of "
-                        + $"{identity.Cluster}/{identity.Group}");
-                _identity = identity;
-                _lastStart = recorded.Start;
-                _changes = 0;
-                break;
-            case TermChanged { Term: var term, VotedFor: var vote } changed:
-                if (_identity is null && _missing is null)
-                    throw Unreadable($"term {term} is stored before the node's identity");
-                // A rewrite from the file may follow an event that was unreadable then. The file has all that was
-                // acknowledged, so a higher term in that event was never told to anybody.
-                var isRewrite = _changes == 0 && changed.Basis is not null;
-                if (!isRewrite && !MayBecome(term, vote))
-                    throw Unreadable($"term {term} with vote \"{vote}\" follows term {_term} with vote \"{_vote}\"");
-                Take(changed);
-                _lastStart = changed.Start;
-                _journalRevision = changed.Revision;
-                _isEndMissing = false;
-                _changes++;
-                break;
-            default:
-                throw Unreadable($"a term journal contains a {stored.GetType().Name}");
-        }
+        if (Contradiction(stored) is { } reason) throw Unreadable(reason);
+        _replay.Add(stored);
     }
 
-    protected override void Miss(MissingEvents missing) => (_missing, _isEndMissing) = (_missing ?? missing, true);
+    protected override void Miss(MissingEvents missing) => _replay.Add(missing);
 
     protected override object Recovered()
     {
+        (_identity, _state) = (_replay.Identity, _replay.State);
+        (_changes, _journalRevision) = (_replay.Changes, _state.Revision);
         var (copy, fault) = ReadCopy();
-        if (_missing is { } missing)
+        if (_replay.FirstGap is { } gap)
         {
-            // It may have voted, and does not know for whom: it must not take part under this storage id again.
-            if (copy is null && (_isEndMissing || _identity is null))
-                throw (Exception?)missing.Cause ?? fault?.Cause as ReadErrorException
-                    ?? (Exception)new JournalRefusedException($"term and vote are lost: {missing.What}",
+            // The node may have voted, and no longer knows for whom. It must never use this storage id again.
+            if (copy is null && (_replay.EndsWithGap || _identity is null))
+                throw (Exception?)gap.Cause ?? fault?.Cause as ReadErrorException
+                    ?? (Exception)new JournalRefusedException($"term and vote are lost: {gap.What}",
                         Remedies.OfLostEnd);
-            fault = NodeFault.Of(JournalKind.Term, missing);
+            fault = NodeFault.Of(JournalKind.Term, gap);
         }
 
-        var isSame = copy is null ? _basis is null : _identity is not null && copy.State == Changed;
-        // Each write waits for the one before, so the file is at most one change ahead of an intact journal.
-        var isOutdated = _missing is null && copy?.State.Revision > _journalRevision + 1;
-        if (copy is not null) Merge(copy);
-        return new TermJournalRecovered(_identity, _term, _vote)
-        {
-            Lost = _lost, Basis = _basis, Floor = _floor, Attempts = _attempts,
-            HasOneCopy = !isSame || _missing is not null,
-            Fault = !isOutdated ? fault
-                : new NodeFault(JournalKind.Log, FaultType.Corrupt, $"the WAL is older than {_file!.Path}"),
-            IsLogOutdated = isOutdated,
-        };
+        if (copy is not null && (!IsOurs(copy.Identity) || !Matches(_identity, copy.Identity)))
+            throw Unreadable($"{_file!.Path} is of another storage than the journal");
+        var isSame = copy is null ? _state.Basis is null : _identity is not null && copy.State == Changed;
+        var found = _replay.End(copy, _file?.Path);
+        (_identity, _state, _hasFile) = (found.Identity, _replay.Newest(copy), copy is not null);
+        return found with { HasOneCopy = !isSame || _replay.FirstGap is not null, Fault = found.Fault ?? fault };
     }
 
-    protected override ulong LastStart => _lastStart;
+    protected override ulong LastStart => _replay.Start;
 
-    protected override void WriteMark(Action then) => Write(Changed, null, () =>
+    protected override void WriteStartId(Action then) => Write(Changed, null, () =>
     {
         DeleteWhatIsBefore();
         then();
@@ -148,25 +95,24 @@ internal sealed class TermJournal : NodeJournal
                 Change(change);
                 return true;
             case StoreLoss { Lost: var lost }:
-                _lost = lost;
                 _lossToStore = true;
-                Revise();
+                Revise(_state with { Lost = lost });
                 return true;
             case StoreAttempts { Attempts: var attempts }:
-                (_attempts, _attemptsToStore) = (attempts, true);
+                (_state, _attemptsToStore) = (_state with { Attempts = attempts }, true);
                 return true;
             case StoreBasis { Basis: var basis }:
-                if (_file is null || _basis == basis) return true;
-                (_basis, _stateToStore) = (basis, true);
-                Revise();
+                if (_file is null || _state.Basis == basis) return true;
+                _stateToStore = true;
+                Revise(_state with { Basis = basis });
                 return true;
             case PersistFloor { Floor: var floor }:
-                (_floor, _stateToStore) = (floor, true);
-                Revise();
+                _stateToStore = true;
+                Revise(_state with { Floor = floor });
                 return true;
             case RewriteTerm rewrite:
-                (_floor, _basis, _mustRewrite) = (rewrite.Floor, rewrite.Basis ?? _basis, true);
-                Revise();
+                _mustRewrite = true;
+                Revise(_state with { Floor = rewrite.Floor, Basis = rewrite.Basis ?? _state.Basis });
                 return true;
             case DeleteMessagesSuccess or DeleteMessagesFailure:
                 // The next deletion includes what this one left.
@@ -177,11 +123,12 @@ internal sealed class TermJournal : NodeJournal
         }
     }
 
-    // Terms only rise and a vote stands: the newest change covers earlier ones.
+    // Terms only increase and votes are final, so the newest change covers the earlier ones.
     protected override void WriteNext()
     {
         if (_deleting) return;
-        // A vote goes to both at once. A floor goes to the file first: any new event hides that the log's end was lost.
+        // A vote is written to both copies in parallel. A floor is written to the file first, because any new event in
+        // the WAL hides that its end was lost.
         if ((_mustRewrite || _newestTerm is null) && NextCopy() is { } copy)
         {
             Write(copy);
@@ -194,12 +141,12 @@ internal sealed class TermJournal : NodeJournal
         else if (_lossToStore)
         {
             _lossToStore = false;
-            WriteState(new LossStored(_lost));
+            WriteState(new LossStored(_state.Lost));
         }
         else if (_attemptsToStore)
         {
             _attemptsToStore = false;
-            WriteState(new AttemptsStored(_attempts!.Count));
+            WriteState(new AttemptsStored(_state.Attempts!.Count));
         }
         else if (_newestTerm is { } change)
         {
@@ -226,32 +173,40 @@ internal sealed class TermJournal : NodeJournal
         _lossToStore = _attemptsToStore = _stateToStore = _mustRewrite = false;
     }
 
-    // A node with a basis has committed entries, and will never be empty again.
-    TermChanged Changed => new(_term, _vote)
+    // A node with a repair basis has committed entries, so it no longer needs its bootstrap attempts.
+    TermChanged Changed => _state with { Start = ThisStart, Attempts = _state.Basis is null ? _state.Attempts : null };
+
+    string? Contradiction(JournalEvent stored) => stored switch
     {
-        Start = ThisStart, Lost = _lost, Basis = _basis, Floor = _floor, Revision = _revision,
-        Attempts = _basis is null ? _attempts : null,
+        IdentityRecorded { Identity: var identity } =>
+            !Matches(_replay.Identity, identity) ? "two identities of the node are stored"
+            : IsOurs(identity) ? null
+            : $"it is the journal of node \"{identity.Node}\" of {identity.Cluster}/{identity.Group}",
+        TermChanged { Term: var term } when _replay is { Identity: null, FirstGap: null } =>
+            $"term {term} is stored before the node's identity",
+        // A rewrite from the vote file may follow an event that was unreadable at the time. The file has everything
+        // that was acknowledged, so no peer ever learned of a higher term in that event.
+        TermChanged { Basis: not null } when _replay.Changes == 0 => null,
+        TermChanged { Term: var term, VotedFor: var vote } => MayBecome(_replay.State, term, vote) ? null
+            : $"term {term} with vote \"{vote}\" follows term {_replay.State.Term} with vote "
+                + $"\"{_replay.State.VotedFor}\"",
+        _ => $"a term journal contains a {stored.GetType().Name}",
     };
 
-    void Take(TermChanged state) => (_term, _vote, _lost, _basis, _floor, _revision, _attempts) =
-        (state.Term, state.VotedFor, state.Lost, state.Basis, state.Floor, state.Revision, state.Attempts);
-
-    // However often a write fails, the file gets no more than one revision ahead of the journal.
-    void Revise()
-    {
-        if (_basis is not null) _revision = Math.Max(_revision, _journalRevision + 1);
-    }
+    // However often a write fails, the vote file gets at most one revision ahead of the journal.
+    void Revise(TermChanged state) => _state =
+        state.Basis is null ? state : state with { Revision = Math.Max(state.Revision, _journalRevision + 1) };
 
     void WriteState(object? acknowledgement)
     {
-        (_journalRevision, _stateToStore) = (_revision, false);
+        (_journalRevision, _stateToStore) = (_state.Revision, false);
         Write(Changed, acknowledgement, DeleteWhatIsBefore, NextCopy());
     }
 
-    /// <summary>Null if the file has the state, or none is kept.</summary>
+    /// <summary>The next write to the vote file; null if that is up to date or not in use.</summary>
     OtherWrite? NextCopy()
     {
-        if (_basis is null || _copied == Changed) return null;
+        if (_state.Basis is null || _copied == Changed) return null;
         var (state, isIntact) = (Changed, _hasFile && !_mustRewrite);
         (_copied, _hasFile) = (state, true);
         return new OtherWrite(_file!.Path, done => _file.Store(_identity!, state, isIntact, done));
@@ -259,42 +214,31 @@ internal sealed class TermJournal : NodeJournal
 
     (VoteCopy? Copy, NodeFault? Fault) ReadCopy()
     {
-        if (_file is null && _basis is not null)
+        if (_file is null && _state.Basis is not null)
             throw new JournalRefusedException("it was moved out of its data folder, which has its second copy",
                 Remedies.OfLostEnd);
         try
         {
             var copy = _file?.Read();
-            return (copy, copy is null && _basis is not null
+            return (copy, copy is null && _state.Basis is not null
                 ? new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is gone")
                 : null);
         }
-        // Without a basis nothing would replace the file. Once readable again, it would undo each later vote.
+        // Without a basis, nothing would replace an unreadable file. Once readable again, it would undo later votes.
         catch (Exception unreadable) when (unreadable is InvalidDataException
-            || (unreadable is ReadErrorException && _basis is not null))
+            || (unreadable is ReadErrorException && _state.Basis is not null))
         {
             var what = unreadable is ReadErrorException ? "cannot be read" : "is corrupt";
             return (null, NodeFault.Of(JournalKind.Term, $"{_file!.Path} {what}", unreadable));
         }
     }
 
-    void Merge(VoteCopy copy)
-    {
-        if (!IsOurs(copy.Identity) || (_identity is { } known && !AreSame(known, copy.Identity)))
-            throw Unreadable($"{_file!.Path} is of another storage than the journal");
-        _identity = copy.Identity;
-        _hasFile = true;
-        // The file may be written several times before the journal takes that revision, so the journal wins a tie.
-        if (copy.State.Revision > _revision) Take(copy.State);
-    }
-
     void Store(NodeIdentity identity)
     {
         if (_identity is not null)
-            Invariant.Broken($"node \"{_node}\" has its identity already and cannot get another one");
+            Invariant.Broken($"node \"{node}\" has its identity already and cannot get another one");
         if (!IsOurs(identity))
-            Invariant.Broken($"the journal of node \"{_node}\" of {_cluster}/{_group} cannot become that of "
-                + $"{identity}");
+            Invariant.Broken($"the journal of node \"{node}\" of {cluster}/{group} cannot become that of {identity}");
         _identity = identity;
         _identityToStore = identity;
     }
@@ -312,23 +256,21 @@ internal sealed class TermJournal : NodeJournal
     void Change(PersistTerm change)
     {
         if (_identity is null) Invariant.Broken("a node stores its identity before any term");
-        if (!MayBecome(change.Term, change.VotedFor))
-            Invariant.Broken($"term {_term} with vote \"{_vote}\" cannot become term {change.Term} with vote "
-                + $"\"{change.VotedFor}\"");
-        _term = change.Term;
-        _vote = change.VotedFor;
+        if (!MayBecome(_state, change.Term, change.VotedFor))
+            Invariant.Broken($"term {_state.Term} with vote \"{_state.VotedFor}\" cannot become term {change.Term} "
+                + $"with vote \"{change.VotedFor}\"");
         _newestTerm = change;
-        Revise();
+        Revise(_state with { Term = change.Term, VotedFor = change.VotedFor });
     }
 
-    // A term never falls, and a vote stands for its term (Raft 5.2).
-    bool MayBecome(Term term, NodeId? vote) => term > _term || (term == _term && (_vote is null || vote == _vote));
+    // A term never decreases, and a vote is final for its term (Raft 5.2).
+    static bool MayBecome(TermChanged now, Term term, NodeId? vote) =>
+        term > now.Term || (term == now.Term && (now.VotedFor is null || vote == now.VotedFor));
 
-    static bool AreSame(NodeIdentity left, NodeIdentity right) =>
-        left.Storage == right.Storage && left.Cluster == right.Cluster && left.Group == right.Group
-        && left.Node == right.Node
-        && left.FirstConfiguration.Equals(right.FirstConfiguration);
+    static bool Matches(NodeIdentity? known, NodeIdentity other) => known is null
+        || (known.Storage == other.Storage && known.Cluster == other.Cluster && known.Group == other.Group
+            && known.Node == other.Node && known.FirstConfiguration.Equals(other.FirstConfiguration));
 
     bool IsOurs(NodeIdentity identity) =>
-        identity.Cluster == _cluster && identity.Group == _group && identity.Node == _node;
+        identity.Cluster == cluster && identity.Group == group && identity.Node == node;
 }

@@ -4,28 +4,32 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Offline;
 
-/// <summary>A stopped node's stores. Each write is durable when its task ends.</summary>
+/// <summary>
+/// Reads and writes a stopped node's stores through its real journal actors. A write is durable when its task
+/// completes.
+/// </summary>
 internal sealed class OfflineStores : IAsyncDisposable
 {
     readonly NodeStores _stores;
     readonly IActorRef _journals;
     readonly ActorSystem _system;
 
-    OfflineStores(ActorSystem system, NodeStores stores, IActorRef journals, OfflineContents contents)
+    // Completes when the stores have recovered; it needs no message.
+    readonly OfflineRequest _read = new(default, null, typeof(OfflineContents));
+
+    OfflineStores(ActorSystem system, NodeStores stores)
     {
-        _system = system;
-        _stores = stores;
-        _journals = journals;
-        Contents = contents;
+        (_system, _stores) = (system, stores);
+        _journals = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(typeof(OfflineJournals), stores, _read));
     }
 
-    /// <summary>As of the opening.</summary>
-    public OfflineContents Contents { get; }
+    /// <summary>What the stores held when they were opened.</summary>
+    public OfflineContents Contents { get; private set; } = null!;
 
     /// <summary>Null without a data folder.</summary>
     public AddressFile? Addresses => _stores.Addresses;
 
-    /// <summary>For messages.</summary>
+    /// <summary>The data folder or plug-in, for messages.</summary>
     public string Place => _stores.Place;
 
     public bool HasSnapshots => _stores.SnapshotStore is not null;
@@ -34,77 +38,62 @@ internal sealed class OfflineStores : IAsyncDisposable
     public static async Task<OfflineStores> Open(ActorSystem system, RaftSettings settings, bool isRestoring = false)
     {
         Raft.Get(system);   // its serializers read what the journals hold
-        var stores = NodeStores.Open(system, settings, RaftSetup.Of(system).TimeProvider, isRestoring, isOffline: true);
-        var read = Promise<OfflineContents>(system);
-        var journals = ((ExtendedActorSystem)system).SystemActorOf(OfflineJournals.Props(stores, read));
+        var stores = new OfflineStores(system,
+            NodeStores.Open(system, settings, RaftSetup.Of(system).TimeProvider, isRestoring, isOffline: true));
         try
         {
-            return new OfflineStores(system, stores, journals, await read.Task.NoContext());
+            stores.Contents = (OfflineContents)await stores.AnswerTo(stores._read).NoContext();
+            return stores;
         }
         catch
         {
-            await Close(system, journals).NoContext();
-            stores.Dispose();
+            await stores.DisposeAsync().NoContext();
             throw;
         }
     }
 
     public void Restored() => _stores.Restored();
 
-    public Task Append(Effect effect) =>
-        Store(JournalKind.Log, new Write(effect), answer => answer is EntriesPersisted);
+    public Task Append(Effect effect) => Ask<EntriesPersisted>(JournalKind.Log, new Write(effect));
 
-    public Task Persist(PersistTerm term) =>
-        Store(JournalKind.Term, new Write(term), answer => answer is TermPersisted);
+    public Task Persist(PersistTerm term) => Ask<TermPersisted>(JournalKind.Term, new Write(term));
 
-    public Task Persist(NodeIdentity identity) =>
-        Store(JournalKind.Term, new StoreIdentity(identity), answer => answer is IdentityStored);
+    public Task Persist(NodeIdentity identity) => Ask<IdentityStored>(JournalKind.Term, new StoreIdentity(identity));
 
     /// <summary>Lets the node start without its lost data.</summary>
-    public Task ForgetLoss() => Store(JournalKind.Term, new StoreLoss(null), answer => answer is LossStored);
+    public Task ForgetLoss() => Ask<LossStored>(JournalKind.Term, new StoreLoss(null));
 
-    /// <summary>A step of a repair.</summary>
-    public Task Rewrite(JournalKind where, object request) => Store(where, request, answer => answer is Rewritten);
+    /// <summary>Runs one step of a repair.</summary>
+    public Task Rewrite(JournalKind store, object request) => Ask<Rewritten>(store, request);
 
-    public Task Begin(StorageId storage) =>
-        Store(JournalKind.Log, new CreateLog(storage), answer => answer is LogCreated);
+    public Task Begin(StorageId storage) => Ask<LogCreated>(JournalKind.Log, new CreateLog(storage));
 
-    public async Task<StoredSnapshot> Write(SnapshotMeta mark, IAsyncEnumerable<ReadOnlyMemory<byte>> content) =>
-        ((SnapshotStored)await Store(JournalKind.Snapshots, new WriteSnapshot(mark, content),
-            answer => answer is SnapshotStored).NoContext()).Snapshot;
+    public async Task<StoredSnapshot> Write(SnapshotMeta meta, IAsyncEnumerable<ReadOnlyMemory<byte>> content) =>
+        ((SnapshotStored)await Ask<SnapshotStored>(JournalKind.Snapshots, new WriteSnapshot(meta, content)).NoContext())
+        .Snapshot;
 
     public async ValueTask DisposeAsync()
     {
-        await Close(_system, _journals).NoContext();
+        // It fails only if the actor system has terminated, and then the journals are closed too.
+        Task closed = Ask<FinishJournal>(default, FinishJournal.Instance);
+        await closed.NoContext(ConfigureAwaitOptions.SuppressThrowing);
         _stores.Dispose();
     }
 
-    Task<object> Store(JournalKind where, object what, Predicate<object> isDone)
+    Task<object> Ask<TAnswer>(JournalKind store, object message)
     {
-        var done = Promise<object>(_system);
-        _journals.Tell(new StoreOffline(where, what, isDone, done));
-        return done.Task;
+        var request = new OfflineRequest(store, message, typeof(TAnswer));
+        _journals.Tell(request);
+        return AnswerTo(request);
     }
 
-    static Task Close(ActorSystem system, IActorRef journals)
+    // No actor can answer after the actor system has terminated.
+    Task<object> AnswerTo(OfflineRequest request)
     {
-        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        OnEnd(system, () => closed.TrySetResult());
-        journals.Tell(new CloseOffline(closed));
-        return closed.Task;
+        _system.WhenTerminated.ContinueWith(_ => request.Done.TrySetException(new RaftStorageException(
+                $"The actor system \"{_system.Name}\" has ended, and the journals with it: nothing more is read or "
+                + "written. Open the data again in another one.")),
+            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        return request.Done.Task;
     }
-
-    // After the end of the actor system no actor can answer.
-    static TaskCompletionSource<T> Promise<T>(ActorSystem system)
-    {
-        var promise = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        OnEnd(system, () => promise.TrySetException(new RaftStorageException(
-            $"The actor system \"{system.Name}\" has ended, and the journals with it: nothing more is read or "
-            + "written. Open the data again in another one.")));
-        return promise;
-    }
-
-    static void OnEnd(ActorSystem system, Action act) =>
-        system.WhenTerminated.ContinueWith(_ => act(), CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 }

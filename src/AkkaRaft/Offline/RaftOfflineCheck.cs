@@ -1,10 +1,11 @@
 namespace AkkaRaft;
 
-/// <summary>What a check has found of one node's data, and what follows at its next start.</summary>
+/// <summary>What a check found in one node's data, and what the node will do at its next start.</summary>
 /// <param name="Cluster">The node's cluster.</param>
 /// <param name="Group">Its group.</param>
 /// <param name="Node">The node.</param>
-/// <param name="Outcome">What follows, also from <see cref="RaftOfflineJournal.Damage"/> in its journals.</param>
+/// <param name="Outcome">The outcome, which also reflects <see cref="RaftOfflineJournal.Damage" /> in its
+/// journals.</param>
 public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId Node, RaftCheckOutcome Outcome)
 {
     /// <summary>What is corrupt or missing besides its journals: snapshots, and the small files.</summary>

@@ -7,7 +7,7 @@ namespace AkkaRaft;
 /// <summary>The write-ahead log (WAL) of a data folder that no process uses.</summary>
 /// <param name="Place">The WAL's folder.</param>
 /// <param name="Bytes">The size of its files.</param>
-/// <param name="NeededBytes">What the events need of it. The rest is free space, reclaimed when the WAL is
+/// <param name="NeededBytes">The size of the live events. The rest is free space, reclaimed when the WAL is
 /// used.</param>
 /// <param name="Journals">Two for each node: its log, and its term with the vote.</param>
 public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
@@ -16,10 +16,10 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     /// <summary>File and offset of an incomplete last write, which the next start drops; else null.</summary>
     public string? CutAt { get; init; }
 
-    /// <summary>Where the log breaks off although more was stored; else null.</summary>
+    /// <summary>Where the WAL ends although more was stored; else null.</summary>
     public string? LostEnd { get; init; }
 
-    /// <summary>For each node in the log: its snapshots and other files, and what follows at its next start.</summary>
+    /// <summary>For each node in the WAL: the state of its other files, and what its next start will do.</summary>
     public IReadOnlyList<RaftOfflineCheck> Nodes { get; init; } = [];
 
     /// <summary>Whether nothing is corrupt or missing. A torn last write is neither.</summary>
@@ -36,45 +36,42 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     public static RaftOfflineLog Read(string dataDir)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
-        var place = LogStorage.FolderIn(dataDir);
-        var exists = Directory.Exists(place);
+        var walFolder = LogStorage.FolderIn(dataDir);
+        var exists = Directory.Exists(walFolder);
         if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new LogContents(), dataDir).Any()))
             throw new RaftStorageException($"There is no log in {Path.GetFullPath(dataDir)}. Name the folder that "
                 + "akka.raft.data-dir names. A node that has its data in SQLite files or in a database has no log.");
-        using var held = exists ? FolderLock.Take(place) : null;
+        using var held = exists ? FolderLock.Take(walFolder) : null;
+        LogScan? found = null;
         try
         {
             var data = new DataFolder(dataDir);
-            var found = LogScan.Read(data.Log,
-                contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
-            try
+            found = StoredNode.Scan(data);
+            var gone = GoneFrom(found.Contents, dataDir).ToList();
+            return new RaftOfflineLog(walFolder, found.Segments.Sum(segment => (long)segment.Bytes),
+                found.Segments.Sum(segment => segment.Live),
+                [.. JournalsOf(found.Contents, dataDir), .. gone.Select(marker =>
+                    Of(marker.Owner, "log", 1, 0) with { Damage = "the write-ahead log has no data of this node" })])
             {
-                var gone = GoneFrom(found.Contents, dataDir).ToList();
-                return new RaftOfflineLog(place, found.Segments.Sum(segment => (long)segment.Bytes),
-                    found.Segments.Sum(segment => segment.Live),
-                    [.. JournalsOf(found.Contents, dataDir), .. gone.Select(mark =>
-                        Of(mark.Owner, "log", 1, 0) with { Damage = "the write-ahead log has no data of this node" })])
-                {
-                    CutAt = found.CutAt,
-                    LostEnd = found.LostEnd,
-                    Nodes = [.. found.Contents.Groups.Select(group => (Owner: group.Value, Number: group.Key))
-                        .Concat(gone.Select(mark => (mark.Owner, mark.Number)))
-                        .OrderBy(node => node.Owner, StringComparer.Ordinal)
-                        .Select(node => Check(data, found, node.Owner, node.Number))],
-                };
-            }
-            finally
-            {
-                found.Close();
-            }
+                CutAt = found.TornAt,
+                LostEnd = found.LostEnd,
+                Nodes = [.. found.Contents.Groups.Select(group => (Owner: group.Value, Number: group.Key))
+                    .Concat(gone.Select(marker => (marker.Owner, marker.Number)))
+                    .OrderBy(node => node.Owner, StringComparer.Ordinal)
+                    .Select(node => Check(data, found, node.Owner, node.Number))],
+            };
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or RaftInvariantException or JournalRefusedException or SerializationException)
         {
-            throw new RaftStorageException($"The write-ahead log in {place} cannot be read: "
+            throw new RaftStorageException($"The write-ahead log in {walFolder} cannot be read: "
                 + $"{FileErrors.Words(unreadable)}. "
                 + $"Nothing was changed. {StorageFailure.Remedy(unreadable) ?? FileErrors.KnownRemedy(unreadable)}"
                     .TrimEnd(), unreadable);
+        }
+        finally
+        {
+            found?.Close();
         }
     }
 
@@ -88,31 +85,31 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             .OrderBy(one => one.Owner, StringComparer.Ordinal).ThenBy(one => one.Stream.Name, StringComparer.Ordinal)
             .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, LastOf(one.Stream)) with
             {
-                Bytes = one.Stream.Events.ToArray().Sum(place => (long)place.Length),
-                Damage = one.Stream.Damage ?? WithoutMark(dataDir, IdsOf(one.Owner).Group),
+                Bytes = one.Stream.Events.ToArray().Sum(location => (long)location.Length),
+                Damage = one.Stream.Damage ?? MissingMarker(dataDir, LogMarker.IdsOf(one.Owner).Group),
             });
 
     // If the end is unknown, Highest is only a bound far beyond it.
     static long LastOf(EventStream stream) => stream.Events is [.., var last] ? last.Sequence : stream.DeletedTo;
 
-    static string? WithoutMark(string dataDir, GroupId group) =>
-        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMarker.FileName) is var mark && File.Exists(mark)
+    static string? MissingMarker(string dataDir, GroupId group) =>
+        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMarker.FileName) is var path && File.Exists(path)
             ? null
-            : $"{mark} is gone";
+            : $"{path} is gone";
 
-    /// <summary>Nodes whose folders say that their data is in the log, and the log has none.</summary>
+    /// <summary>The nodes whose marker file says that their data is in the WAL, which has none of it.</summary>
     static IEnumerable<LogMarker> GoneFrom(LogContents contents, string dataDir) =>
         Directory.EnumerateDirectories(Path.GetFullPath(dataDir)).Order(StringComparer.Ordinal)
-            .Select(folder => MarkIn(dataDir, folder)).OfType<LogMarker>()
-            .Where(mark => mark.State == LogMarkerState.There && !contents.Groups.ContainsKey(mark.Number));
+            .Select(folder => MarkerIn(dataDir, folder)).OfType<LogMarker>()
+            .Where(marker => marker.State == LogMarkerState.There && !contents.Groups.ContainsKey(marker.Number));
 
     /// <summary>Null for a foreign folder, such as lost+found or a copy of a group's under another name.</summary>
-    static LogMarker? MarkIn(string dataDir, string folder)
+    static LogMarker? MarkerIn(string dataDir, string folder)
     {
         try
         {
-            return LogMarker.Read(new DiskFolder(folder)) is { } mark && mark.Owner.Split('/') is [_, var group, _]
-                && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? mark : null;
+            return LogMarker.Read(new DiskFolder(folder)) is { } marker && marker.Owner.Split('/') is [_, var group, _]
+                && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? marker : null;
         }
         catch (RaftStorageException)
         {
@@ -122,21 +119,16 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 
     static RaftOfflineCheck Check(DataFolder data, LogScan found, string owner, ulong number)
     {
-        var (cluster, group, node) = IdsOf(owner);
+        var (cluster, group, node) = LogMarker.IdsOf(owner);
         var check = new StoredDataCheck(data, found, number, group);
         return new RaftOfflineCheck(cluster, group, node, check.Run()) { Corruption = check.Corruption };
     }
 
     static RaftOfflineJournal Of(string owner, string name, long first, long last)
     {
-        var (cluster, group, node) = IdsOf(owner);
+        var (cluster, group, node) = LogMarker.IdsOf(owner);
         return new RaftOfflineJournal(cluster, group, node, name, first, last);
     }
-
-    static (ClusterId Cluster, GroupId Group, NodeId Node) IdsOf(string owner) => owner.Split('/') switch
-    {
-        var ids => (new ClusterId(ids[0]), new GroupId(ids[1]), new NodeId(ids[2])),
-    };
 }
 
 /// <summary>A journal in the log.</summary>

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using AkkaRaft.Node;
 using AkkaRaft.Offline;
-using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft;
@@ -10,7 +9,7 @@ namespace AkkaRaft;
 /// A stopped node's data: to read it, to recover from the loss of a majority, or to restore a backup. The node cannot
 /// start while this is open. The actor system needs no remoting, and must not run a node of the same group.
 /// </summary>
-public sealed partial class RaftOfflineNode : IAsyncDisposable
+public sealed class RaftOfflineNode : IAsyncDisposable
 {
     readonly OfflineStores _stores;
     readonly RaftSetup _setup;
@@ -20,51 +19,44 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     NodeState _state;
     EntryId? _restart;
     RepairPlan? _repair;
+    LostRows? _lost;
     long _writes = 1;
 
     // Reports are compared: keep the list while its content is the same.
     IReadOnlyList<RaftMember> _moved = [];
 
-    RaftOfflineNode(OfflineStores stores, RaftSetup setup, StartupStep.Ready found, EntryId? restart,
-        RepairPlan? repair)
+    RaftOfflineNode(OfflineStores stores, RaftSetup setup, OfflineStartup startup)
     {
-        _repair = repair;
-        _stores = stores;
-        _setup = setup;
-        _identity = found.Identity;
-        _recovered = found.Recovered;
+        (_stores, _setup) = (stores, setup);
+        (_identity, _recovered) = (startup.Ready.Identity, startup.Ready.Recovered);
+        (_restart, _repair) = (startup.Restart, startup.Repair);
         _state = StateOf(_recovered);
-        _restart = restart;
         _lost = stores.Contents.Term.Lost;
     }
+
+    internal NodeState State => _state;
 
     internal OfflineStores Stores => _stores;
 
     /// <summary>What is stored.</summary>
-    public RaftOfflineReport Report
-    {
-        get
+    public RaftOfflineReport Report =>
+        new(_identity.Cluster, _identity.Group, _identity.Node, _identity.Storage, _stores.Place)
         {
-            var state = _state;
-            var last = state.Log.Last;
-            return new RaftOfflineReport(_identity.Cluster, _identity.Group, _identity.Node, _identity.Storage,
-                _stores.Place)
-            {
-                Term = state.Term,
-                Base = state.Log.Base,
-                LastEntry = last,
-                LastEntryTime = last.Index == state.Log.Base.Index ? null : state.Log[last.Index].Time,
-                SnapshotLast = state.Snapshot?.Last,
-                SnapshotBytes = state.Snapshot?.Length ?? 0,
-                Configuration = RaftConfiguration.Of(state.Configurations.EffectiveIndex, state.Configuration,
-                    state.CommitIndex),
-                Moved = Moved(state.Configuration),
-                Lost = _lost is { } lost ? new RaftLostRows(lost.Term, lost.Last) : null,
-                Corruption = _repair?.Fault?.ToString(),
-                MayHaveAcknowledged = state.ReachesFloor(last) ? null : $"{state.Repair!.Floor}",
-            };
-        }
-    }
+            Term = _state.Term,
+            Base = Log.Base,
+            LastEntry = Log.Last,
+            LastEntryTime = Log.Last.Index == Log.Base.Index ? null : Log[Log.Last.Index].Time,
+            SnapshotLast = _state.Snapshot?.Last,
+            SnapshotBytes = _state.Snapshot?.Length ?? 0,
+            Configuration = RaftConfiguration.Of(_state.Configurations.EffectiveIndex, _state.Configuration,
+                _state.CommitIndex),
+            Moved = Moved(_state.Configuration),
+            Lost = _lost is { } lost ? new RaftLostRows(lost.Term, lost.Last) : null,
+            Corruption = _repair?.Fault?.ToString(),
+            MayHaveAcknowledged = _state.ReachesFloor(Log.Last) ? null : $"{_state.Repair!.Floor}",
+        };
+
+    RaftLog Log => _state.Log;
 
     /// <summary>Opens the data of a stopped node, verifies its snapshot, and changes nothing.</summary>
     /// <param name="system">Runs the journals.</param>
@@ -86,10 +78,8 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         try
         {
             var setup = RaftSetup.Of(system);
-            var (found, restart, repair) = PutTogether(settings, stores, stores.Contents, setup);
-            return found is null
-                ? throw NothingThere(settings, $"{stores.Place} holds nothing of it")
-                : new RaftOfflineNode(stores, setup, found, restart, repair);
+            return new RaftOfflineNode(stores, setup, OfflineStartup.Run(settings, stores, stores.Contents, setup)
+                ?? throw NothingThere(settings, $"{stores.Place} holds nothing of it"));
         }
         catch
         {
@@ -99,10 +89,31 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     }
 
     /// <summary>
+    /// Makes the data of a new cluster's node from a backup. Restore all initial members from one backup with the same
+    /// <see cref="RaftSettings.Members"/>, or restore one and add the others. Use a new cluster id for each restore:
+    /// two clusters with one id cannot tell their nodes and clients apart, and no check can notice it.
+    /// </summary>
+    /// <param name="system">Runs the journals.</param>
+    /// <param name="settings">The node's settings, with the new cluster's id and initial members. The data folder must
+    /// be empty or missing.</param>
+    /// <param name="backup">A file that <c>RaftClient.Backup</c> made.</param>
+    /// <returns>The node's data. Dispose it before you start the node.</returns>
+    /// <exception cref="RaftSettingsException">The settings are invalid, or name the backup's own cluster.</exception>
+    /// <exception cref="RaftBackupException">The file is not a backup, or is corrupt or unreadable. Nothing was
+    /// changed.</exception>
+    /// <exception cref="RaftStorageException">There is data already (nothing was changed), or the journals failed:
+    /// empty the folder and try again.</exception>
+    public static async Task<RaftOfflineNode> Restore(ActorSystem system, RaftSettings settings, string backup)
+    {
+        await BackupRestore.Run(system, settings, backup).NoContext();
+        return await Open(system, settings).NoContext();
+    }
+
+    /// <summary>
     /// Makes this survivor the only voter, irreversibly. Use it only when a majority is lost. Acknowledged entries that
-    /// this node lacks are lost; all its own count, committed or not. The new configuration has a mark, by which a lost
-    /// node that comes back is refused (docs/recovery.md). The started node leads at once. Start the other survivors
-    /// with empty folders and <see cref="RaftSettings.Join"/>.
+    /// this node lacks are lost; all its own are kept, committed or not. The new configuration has a new recovery
+    /// epoch, so a lost node that comes back is refused (docs/recovery.md). The started node leads at once. Start the
+    /// other survivors with empty folders and <see cref="RaftSettings.Join" />.
     /// </summary>
     /// <param name="survivors">The remaining members, this node included. All others are removed.</param>
     /// <returns>What is stored afterwards.</returns>
@@ -114,12 +125,12 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(survivors);
         var entry = EntryOf(survivors);
-        await Mend().NoContext();
-        // A floor stays: the new entry reaches it, and without that entry the node must not start alone.
+        await FinishStartup().NoContext();
+        // The vote floor stays: the new entry reaches it, and without that entry the node must not start alone.
         if (_stores.Contents.Term.Basis is not null)
             await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
                 new RepairBasis(entry.Configuration.RecoveryEpoch, IsOnlyVoter: true))).NoContext();
-        // The term before its entry (B08).
+        // A term must be durable before an entry of it (B08).
         await _stores.Persist(new PersistTerm(entry.Term, _identity.Node)).NoContext();
         await _stores.Append(new AppendToLog(_writes++, _state.Log.Last, [entry])).NoContext();
         _recovered = _recovered with
@@ -127,16 +138,6 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         _state = StateOf(_recovered);
         await ForgetLoss().NoContext();
         return Report;
-    }
-
-    // Discards what is corrupt, and finishes an interrupted snapshot installation, as a start would.
-    async Task Mend()
-    {
-        foreach (var (where, request) in _repair?.Steps ?? []) await _stores.Rewrite(where, request).NoContext();
-        _repair = null;
-        if (_restart is not { } behind) return;
-        await _stores.Append(new RestartLog(0, behind)).NoContext();
-        _restart = null;
     }
 
     /// <summary>The configuration that <see cref="Recover"/> would write.</summary>
@@ -150,49 +151,92 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
         return RaftConfiguration.Of(entry.Index, entry.Configuration, entry.Index);
     }
 
+    /// <summary>
+    /// Gives this node the members' new addresses. Use it when so many have moved that no leader can be elected for
+    /// <see cref="RaftClient.MoveMember" />: call it on each stopped member with the same list, then start them at
+    /// their new addresses. Log, term and vote are unchanged. The next leader writes the addresses to the log, and so
+    /// informs the members that were left out.
+    /// </summary>
+    /// <param name="members">All moved members, this one included, with canonical addresses. Replaces the last list; an
+    /// empty one restores the log's addresses.</param>
+    /// <returns>What is stored afterwards, with <see cref="RaftOfflineReport.Moved"/>.</returns>
+    /// <exception cref="ArgumentException">A node is no member, an address is invalid, or two are equal. Nothing was
+    /// changed.</exception>
+    /// <exception cref="RaftStorageException">The list cannot be stored. The previous one stays in force.</exception>
+    public RaftOfflineReport ChangeAddresses(params IReadOnlyCollection<RaftMember> members)
+    {
+        AddressChange.Store(_stores, AddressChange.Plan(_state.Configuration, members));
+        return Report;
+    }
+
+    /// <summary>The effect of <see cref="ChangeAddresses"/>: the members with new addresses.</summary>
+    /// <param name="members">The moved members.</param>
+    /// <exception cref="ArgumentException">A node is no member, an address is invalid, or two are equal.</exception>
+    public IReadOnlyList<RaftMember> PlanAddresses(params IReadOnlyCollection<RaftMember> members) =>
+        [.. AddressChange.Plan(_state.Configuration, members).Select(moved => new RaftMember(moved.Id, moved.To))];
+
     /// <summary>Releases the data.</summary>
     public ValueTask DisposeAsync() => _stores.DisposeAsync();
 
-    /// <summary>The state after a start; null without data.</summary>
-    static (StartupStep.Ready? Found, EntryId? Restart, RepairPlan? Repair) PutTogether(RaftSettings settings,
-        OfflineStores stores, OfflineContents contents, RaftSetup setup)
+    /// <summary>Whether this log shares an entry with the other one, and so can be made equal to it.</summary>
+    internal bool CanFollow(RaftLog log) => LastInCommon(log) is not null;
+
+    /// <summary>Moves to a later term, and copies the other log if the two share an entry.</summary>
+    internal async Task Follow(RaftLog log, Term term)
     {
-        var startup = new Startup(settings, "", stores.Place, stores.HasSnapshots, setup.Entropy) { IsOffline = true };
-        // A loss must not stop an inspection.
-        startup.On(contents.Term with { Lost = null });
-        startup.On(contents.Log);
-        startup.On(contents.Snapshots);
-        if (contents.Unreadable is { } unreadable) startup.On(unreadable);
-        var step = startup.On(new MachineStarted([], [], []) { TakesSnapshots = stores.HasSnapshots });
-        EntryId? restart = null;
-        while (true)
+        await FinishStartup().NoContext();
+        await _stores.Persist(new PersistTerm(term, null)).NoContext();
+        _recovered = _recovered with { Term = term, VotedFor = null };
+        if (LastInCommon(log) is { } common && common != log.Last)
         {
-            switch (step)
-            {
-                case StartupStep.RestartTheLog { Base: var behind }:
-                    restart = behind;
-                    step = startup.On(new EntriesPersisted(0, behind));
-                    break;
-                case StartupStep.RestoreTheMachine { Snapshot: var snapshot }:
-                    step = startup.On(new SnapshotRestored(snapshot.Last));
-                    break;
-                case StartupStep.Rewrite { Plan: var plan }:
-                    return PutTogether(settings, stores, After(plan, contents), setup) with { Repair = plan };
-                case StartupStep.Ready ready:
-                    return (ready, restart, null);
-                default:
-                    return (null, null, null);
-            }
+            var entries = new List<LogEntry>();
+            for (var index = common.Index.Next; index <= log.Last.Index; index = index.Next) entries.Add(log[index]);
+            await _stores.Append(new AppendToLog(_writes++, common, entries)).NoContext();
+            var kept = _recovered.Entries.Where(entry => entry.Index <= common.Index);
+            _recovered = _recovered with { Entries = [.. kept, .. entries] };
         }
+
+        _state = StateOf(_recovered);
     }
 
-    /// <summary>What the stores will hold when the plan is carried out.</summary>
-    static OfflineContents After(RepairPlan plan, OfflineContents before)
+    /// <summary>Lets the node start with what it has: an operator has accepted the loss.</summary>
+    internal async Task ForgetLoss()
     {
-        var term = before.Term with { Floor = plan.Floor, HasOneCopy = false, IsLogOutdated = false };
-        return plan.Log is not { } log ? before with { Term = term } : new OfflineContents(term,
-            new LogJournalRecovered(term.Identity!.Storage, log.Entries) { Base = log.Base },
-            new SnapshotsRecovered(plan.Snapshot), null);
+        if (_lost is null) return;
+        await _stores.ForgetLoss().NoContext();
+        _lost = null;
+    }
+
+    // Discards what is corrupt, and finishes an interrupted snapshot installation, as a start would.
+    async Task FinishStartup()
+    {
+        foreach (var (store, request) in _repair?.Steps ?? []) await _stores.Rewrite(store, request).NoContext();
+        _repair = null;
+        if (_restart is not { } logBase) return;
+        await _stores.Append(new RestartLog(0, logBase)).NoContext();
+        _restart = null;
+    }
+
+    EntryId? LastInCommon(RaftLog log)
+    {
+        var index = LogIndex.Min(Log.Last.Index, log.Last.Index);
+        while (Log.TryGetId(index, out var here) && log.TryGetId(index, out var there))
+        {
+            if (here == there) return here;
+            if (index == LogIndex.Zero) break;
+            index = index.Previous;
+        }
+
+        return null;
+    }
+
+    // A newer address in the log wins.
+    IReadOnlyList<RaftMember> Moved(Configuration configuration)
+    {
+        var moved = (_stores.Addresses?.Moved ?? [])
+            .Where(member => configuration.Find(member.Id)?.Address == member.From)
+            .Select(member => new RaftMember(member.Id, member.To));
+        return _moved.SequenceEqual(moved) ? _moved : _moved = [.. moved];
     }
 
     ConfigurationEntry EntryOf(IReadOnlyCollection<NodeId> survivors)
@@ -201,8 +245,8 @@ public sealed partial class RaftOfflineNode : IAsyncDisposable
             throw new RaftStorageException($"Node \"{_identity.Node}\" cannot be recovered: corruption has left "
                 + $"nothing of its state{(_repair?.Fault is { } fault ? $" ({fault})" : "")}. No data was changed. "
                 + "Start it if another node has the data; otherwise recover another node, or restore a backup.");
-        var mark = Math.Max(1, _setup.Entropy());
-        return ManualRecovery.Plan(_state, survivors, mark == _state.Configuration.RecoveryEpoch ? mark + 1 : mark,
+        var epoch = Math.Max(1, _setup.Entropy());
+        return ManualRecovery.Plan(_state, survivors, epoch == _state.Configuration.RecoveryEpoch ? epoch + 1 : epoch,
             _setup.TimeProvider.GetUtcNow());
     }
 

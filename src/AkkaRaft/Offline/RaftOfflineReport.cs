@@ -5,7 +5,7 @@ namespace AkkaRaft;
 /// <param name="Group">Its group.</param>
 /// <param name="Node">Its name.</param>
 /// <param name="Storage">Its storage.</param>
-/// <param name="Place">The data's place, for messages.</param>
+/// <param name="Place">The data folder or journal plug-in, for messages.</param>
 public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage, string Place)
 {
     /// <summary>The stored term.</summary>

@@ -14,15 +14,15 @@ namespace AkkaRaft;
 /// </summary>
 public sealed class RaftStoredData : IDisposable
 {
-    readonly string _place;
+    readonly string _path;
     readonly StoredSnapshot? _snapshot;
     readonly Func<IEnumerable<ReadOnlyMemory<byte>>> _content;
     readonly IReadOnlyList<LogEntry> _entries;
     readonly IDisposable _held;
 
-    RaftStoredData(string place, StoredSnapshot? snapshot, Func<IEnumerable<ReadOnlyMemory<byte>>> content,
+    RaftStoredData(string path, StoredSnapshot? snapshot, Func<IEnumerable<ReadOnlyMemory<byte>>> content,
         IReadOnlyList<LogEntry> entries, IDisposable held) =>
-        (_place, _snapshot, _content, _entries, _held) = (place, snapshot, content, entries, held);
+        (_path, _snapshot, _content, _entries, _held) = (path, snapshot, content, entries, held);
 
     /// <summary>The last entry that the snapshot covers; null if there is no snapshot.</summary>
     public EntryId? SnapshotLast => _snapshot?.Last;
@@ -37,7 +37,7 @@ public sealed class RaftStoredData : IDisposable
     /// <param name="path">A data folder, <see cref="RaftSettings.DataDir"/>, or a backup.</param>
     /// <param name="group">The group; it may be null if there is only one.</param>
     /// <exception cref="RaftStorageException">The folder is in use, has no such log, or cannot be read.</exception>
-    /// <exception cref="RaftBackupException">The file is no intact backup.</exception>
+    /// <exception cref="RaftBackupException">The file is not an intact backup.</exception>
     public static RaftStoredData Open(string path, GroupId? group = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
@@ -69,7 +69,7 @@ public sealed class RaftStoredData : IDisposable
             }
             catch (Exception cause) when (IsUnreadable(cause))
             {
-                throw Unreadable($"The snapshot in {_place}", cause);
+                throw Unreadable($"The snapshot in {_path}", cause);
             }
 
             yield return rows.Current;
@@ -79,11 +79,11 @@ public sealed class RaftStoredData : IDisposable
     /// <summary>Releases the folder or the file.</summary>
     public void Dispose() => _held.Dispose();
 
-    static FolderLock Lock(string place, string path)
+    static FolderLock Lock(string walFolder, string path)
     {
         try
         {
-            return FolderLock.Take(place);
+            return FolderLock.Take(walFolder);
         }
         catch (RaftStorageException held)
         {
@@ -94,18 +94,17 @@ public sealed class RaftStoredData : IDisposable
 
     static RaftStoredData OpenFolder(string path, GroupId? wanted)
     {
-        var place = LogStorage.FolderIn(path);
-        if (!Directory.Exists(place))
-            throw new RaftStorageException($"{path} is no backup, and no folder with a log. Name a backup, or the "
-                + "folder that akka.raft.data-dir names. For a node in SQLite files or a database, make a backup.");
-        var held = Lock(place, path);
+        var walFolder = LogStorage.FolderIn(path);
+        if (!Directory.Exists(walFolder))
+            throw new RaftStorageException($"{path} is neither a backup nor a folder with a log. Name a backup, or "
+                + "the folder in akka.raft.data-dir. For a node in SQLite files or a database, make a backup.");
+        var held = Lock(walFolder, path);
         LogScan? wal = null;
         try
         {
             var data = new DataFolder(path);
-            wal = LogScan.Read(data.Log,
-                contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
-            var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: new GroupId(one.Value.Split('/')[1])))
+            wal = StoredNode.Scan(data);
+            var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: LogMarker.IdsOf(one.Value).Group))
                 .OrderBy(one => one.Id.Value, StringComparer.Ordinal).ToList();
             if (groups.FindAll(one => wanted is null || one.Id == wanted) is not [var (number, group)])
                 throw new RaftStorageException($"The groups in {path} are [{string.Join(", ", groups.Select(
@@ -161,7 +160,7 @@ public sealed class RaftStoredData : IDisposable
                 yield return RowOf(null, "null", new Payload(header.Serializer, header.Manifest, state));
                 break;
             default:
-                throw new RaftStorageException($"The snapshot in {_place} has the streaming form, whose bytes only the "
+                throw new RaftStorageException($"The snapshot in {_path} has the streaming form, whose bytes only the "
                     + "application can read. Query the running group instead.");
         }
 
@@ -175,7 +174,7 @@ public sealed class RaftStoredData : IDisposable
 /// <param name="Time">Its leader's wall clock.</param>
 /// <param name="Kind">One of <see cref="Kinds"/>.</param>
 /// <param name="Type">A command's type, without its assembly; else null.</param>
-/// <param name="Json">A command, or what another entry says.</param>
+/// <param name="Json">The command, or the content of another kind of entry.</param>
 public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kind, string? Type, string Json)
 {
     /// <summary>All kinds of entries.</summary>
@@ -189,7 +188,8 @@ public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kin
     public string? Failure { get; init; }
 
     /// <summary>
-    /// The session and number of a command; null without one. Of entries with the same, one is applied.
+    /// The session and sequence number of a command; null without a session. Of entries that share them, only one is
+    /// applied.
     /// </summary>
     public string? Session { get; init; }
 }

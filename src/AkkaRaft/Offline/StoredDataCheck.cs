@@ -5,15 +5,14 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Offline;
 
 /// <summary>
-/// Verifies the data of one stopped node without writing anything, and asks <see cref="RepairPlan"/> what a start would
-/// make of it.
+/// Verifies a stopped node's data without writing, and asks <see cref="RepairPlan" /> what a start would do.
 /// </summary>
 internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number, GroupId group)
 {
     readonly StoredNode _node = new(wal, number, group);
     readonly List<string> _corruption = [];
 
-    /// <summary>Of <see cref="Run"/>.</summary>
+    /// <summary>What <see cref="Run" /> has found.</summary>
     public IReadOnlyList<string> Corruption => _corruption;
 
     /// <exception cref="IOException">The disk failed.</exception>
@@ -22,9 +21,9 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
     public RaftCheckOutcome Run()
     {
         var files = data.Group(group);
-        var mark = VerifyMark(files);
-        // The data still counts in SQLite, and an interrupted move begins again.
-        if (mark?.State == LogMarkerState.Moving) return RaftCheckOutcome.Intact;
+        var marker = VerifyMarker(files);
+        // The SQLite file is still authoritative, and an interrupted migration starts again.
+        if (marker?.State == LogMarkerState.Moving) return RaftCheckOutcome.Intact;
         var (term, hasVoteFile) = ReadTerm(files);
         var log = _node.ReadLog();
         var (snapshot, unreadable) = VerifySnapshot(new DiskFolder(data.SnapshotsOf(group)));
@@ -37,7 +36,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
             _corruption.Add($"a repair is in progress: it may have acknowledged {floor}");
 
         if (isWalIntact && _corruption.Count == 0) return RaftCheckOutcome.Intact;
-        if (mark is null || !(isWalIntact || hasVoteFile) || (wal.LostEnd is not null && !hasPeers))
+        if (marker is null || !(isWalIntact || hasVoteFile) || (wal.LostEnd is not null && !hasPeers))
             return RaftCheckOutcome.NeedsReplacement;
         if (plan is not null && term.Basis is null) return RaftCheckOutcome.NeedsReplacement;
         if (plan is not { NeedsPeers: true } && !(hasPeers && term.Floor is not null))
@@ -48,17 +47,17 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
     }
 
     /// <summary>Null if the node cannot find its data in the write-ahead log.</summary>
-    LogMarker? VerifyMark(IDiskFolder files)
+    LogMarker? VerifyMarker(IDiskFolder files)
     {
         var path = Path.Combine(files.Path, LogMarker.FileName);
         try
         {
-            var mark = LogMarker.Read(files);
-            var fault = mark is null ? $"{path} is gone"
-                : mark.Number != number ? $"{path} refers to data other than that in the write-ahead log"
-                : mark.Fault;
+            var marker = LogMarker.Read(files);
+            var fault = marker is null ? $"{path} is gone"
+                : marker.Number != number ? $"{path} refers to data other than that in the write-ahead log"
+                : marker.Fault;
             if (fault is not null) _corruption.Add(fault);
-            return mark?.Number == number ? mark : null;
+            return marker?.Number == number ? marker : null;
         }
         catch (RaftStorageException unreadable)
         {
@@ -70,29 +69,21 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
 
     (TermJournalRecovered Term, bool HasVoteFile) ReadTerm(IDiskFolder files)
     {
-        var events = _node.Events("term").Select(one => one.Event).ToList();
-        var (identity, state) = (events.OfType<IdentityRecorded>().LastOrDefault()?.Identity,
-            events.OfType<TermChanged>().LastOrDefault());
         var path = Path.Combine(files.Path, VoteFile.FileName);
-        VoteCopy? copy = null;
+        (VoteCopy? Copy, bool IsCorrupt) file;
         try
         {
-            copy = VoteFile.Read(files);
-            if (copy is null && state?.Basis is not null) _corruption.Add($"{path} is gone");
+            file = (VoteFile.Read(files), false);
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or ReadErrorException)
         {
-            _corruption.Add($"{path} is corrupt");
+            file = (null, true);
         }
 
-        // As in TermJournal: the file is at most one change ahead of an intact journal.
-        var isOutdated = !events.OfType<MissingEvents>().Any() && copy?.State.Revision > (state?.Revision ?? 0) + 1;
-        var newest = copy?.State ?? state;
-        return (new TermJournalRecovered(copy?.Identity ?? identity, newest?.Term ?? Term.Zero, newest?.VotedFor)
-        {
-            Basis = newest?.Basis, Floor = newest?.Floor, IsLogOutdated = isOutdated,
-            Fault = isOutdated ? new(JournalKind.Log, FaultType.Corrupt, $"the WAL is older than {path}") : null,
-        }, copy is not null);
+        var term = _node.ReadTerm(file.Copy, path);
+        if (file.IsCorrupt) _corruption.Add($"{path} is corrupt");
+        else if (file.Copy is null && term.Basis is not null) _corruption.Add($"{path} is gone");
+        return (term, file.Copy is not null);
     }
 
     // Only the newest counts: a start deletes the others.

@@ -4,7 +4,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Offline;
 
-/// <summary>Describes the entries of a log for a person.</summary>
+/// <summary>Converts log entries to their human-readable form.</summary>
 internal static class StoredEntries
 {
     public static IEnumerable<RaftStoredEntry> Of(IReadOnlyList<LogEntry> log, bool raw)

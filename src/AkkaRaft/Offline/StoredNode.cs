@@ -4,10 +4,18 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Offline;
 
-/// <summary>Reads one stopped node's journals and snapshot from its files, and writes nothing.</summary>
+/// <summary>
+/// Reads one stopped node's journals and snapshot straight from its files, with the replay logic of the journal actors.
+/// Unlike <see cref="OfflineStores" />, it needs no actor system and never writes: opening the WAL through its plug-in
+/// would begin a new segment.
+/// </summary>
 internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
 {
     const int StepBytes = 1024 * 1024;
+
+    /// <summary>Scans the WAL as a start would, without its abandoned groups. The caller closes the scan.</summary>
+    public static LogScan Scan(DataFolder data) => LogScan.Read(data.Log,
+        contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
 
     /// <summary>The directory's newest slot as a start would find it: a file of tables may be ahead.</summary>
     public static SnapshotSlot? Newest(IDiskFolder folder, SnapshotSlot? named)
@@ -44,7 +52,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
     {
         var replay = new SalvagingReplay();
         string? contradiction = null;
-        foreach (var (stored, sequence) in Events("log"))
+        foreach (var (stored, sequence) in Events(JournalKind.Log))
         {
             if (stored is MissingEvents missing) replay.Miss(missing);
             else contradiction ??= replay.Add((JournalEvent)stored, sequence);
@@ -56,24 +64,23 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
             : log;
     }
 
-    /// <summary>With <see cref="MissingEvents"/> for each gap, as in a replay.</summary>
-    public IEnumerable<(object Event, long Sequence)> Events(string name)
+    public TermJournalRecovered ReadTerm(VoteCopy? copy, string votePath)
     {
-        if (wal.Contents.Streams.FirstOrDefault(one => one.Group == number && one.Name == name) is not { } stream)
-            yield break;
-        var missing = new MissingEvents(stream.Damage ?? "", stream.LastEntryAfter(stream.Highest), null);
-        var next = stream.DeletedTo + 1;
-        foreach (var place in stream.Events.ToArray())
-        {
-            if (place.Sequence > next) yield return (missing, next);
-            next = place.Sequence + 1;
-            if (!place.TryRead(new byte[place.Length], out var record))
-                throw new IOException($"{place} has changed during the check");
-            var stored = EventRecord.Read(record);
-            if (stored.Serializer != EventWriter.Rejected)
-                yield return (RaftJournalSerializer.Read(stored.Payload.ToArray(), stored.Manifest), place.Sequence);
-        }
+        var replay = new TermReplay();
+        foreach (var (stored, _) in Events(JournalKind.Term)) replay.Add(stored);
+        return replay.End(copy, votePath);
+    }
 
-        if (next <= stream.Highest) yield return (missing, next);
+    IEnumerable<(object Event, long Sequence)> Events(JournalKind kind)
+    {
+        if (wal.Contents.Find(number, kind) is not { } stream) yield break;
+        foreach (var (stored, sequence, _) in new EventReader(stream, stream.Name).Read())
+        {
+            // A gap that the scan did not find means that the files have changed since.
+            if (stored is MissingEvents gap && gap.What != stream.Damage)
+                throw gap.Cause ?? new IOException($"the WAL has changed during the check: {gap.What}");
+            var one = stored as SerializedEvent;
+            yield return (one is null ? stored : RaftJournalSerializer.Read(one.Payload, one.Manifest), sequence);
+        }
     }
 }

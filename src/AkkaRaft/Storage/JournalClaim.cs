@@ -3,23 +3,25 @@ using AkkaRaft.Journals;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// How far this process's journals were confirmed, and whether they are still its own. A database has no lock: there
-/// each start marks both journals, so that an earlier process's next write fails, and then reads their ends repeatedly.
-/// A process that cannot read them, or finds another mark, stops speaking as the node.
+/// Tracks whether this process still owns its journals, and how far they were confirmed. A database has no lock, so
+/// each process writes a random start id to both journals, which makes the previous process's next write fail. It then
+/// polls their ends. If a poll fails or finds another process's event, it stops sending as the node.
 /// </summary>
-internal sealed class JournalClaim
+/// <param name="start">The start id; 0 if no other process can open the journals.</param>
+/// <param name="validity">The minimum election timeout: how long a poll stays valid, and so how long a new process
+/// waits for the previous one to stop sending.</param>
+/// <param name="time">The clock.</param>
+internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider time)
 {
     /// <summary>Collisions with another process's writes before a start gives up.</summary>
     public const int MaxCollisions = 5;
 
-    /// <summary>Values of MarkedAt.</summary>
-    const long NotMarked = long.MaxValue;
-    const long NobodyBefore = long.MinValue;
+    /// <summary>Special values of FencedAt.</summary>
+    const long NotFenced = long.MaxValue;
+    const long NoPredecessor = long.MinValue;
 
     readonly Journal _term = new();
     readonly Journal _log = new();
-    readonly TimeSpan _patience;
-    readonly TimeProvider _time;
 
     volatile LostRows? _lost;
 
@@ -28,62 +30,51 @@ internal sealed class JournalClaim
     {
     }
 
-    /// <summary>
-    /// A claim on journals in a database. <paramref name="patience"/> is the shortest election time-out: so long a look
-    /// stays valid, and so long a start waits for the earlier process to fall silent.
-    /// </summary>
-    public JournalClaim(ulong start, TimeSpan patience, TimeProvider time)
-    {
-        Start = start;
-        _patience = patience;
-        _time = time;
-    }
+    /// <summary>The random start id in this process's events; 0 for none.</summary>
+    public ulong Start => start;
 
-    /// <summary>The random mark on this start's events; 0 for none.</summary>
-    public ulong Start { get; }
-
-    /// <summary>Whether the ends are read repeatedly; not for offline work.</summary>
+    /// <summary>Whether the journals are polled. They are not during offline work.</summary>
     public bool IsWatched { get; init; }
 
-    public TimeSpan LookInterval => _patience / 3;
+    public TimeSpan LookInterval => validity / 3;
 
     public LostRows? Lost => _lost;
 
-    /// <summary>Whether this process may speak as the node.</summary>
+    /// <summary>Whether this process may send as the node.</summary>
     public bool IsCurrent => !IsWatched || (IsFresh(_term) && IsFresh(_log));
 
     /// <summary>
-    /// Only when the mark in the term's journal has silenced the earlier process: its writes would collide with a mark
-    /// in the log again and again.
+    /// True once the start id in the term journal has stopped the previous process. Until then, its appends would keep
+    /// colliding with the start id in the log journal.
     /// </summary>
-    public bool MayOpenLog => !IsWatched || MarkedAt != NotMarked;
+    public bool MayOpenLog => !IsWatched || FencedAt != NotFenced;
 
-    /// <summary>How long the earlier process may still speak as the node.</summary>
+    /// <summary>How long the previous process may still send as the node.</summary>
     public TimeSpan OthersSpeakFor
     {
         get
         {
-            if (!IsWatched || MarkedAt == NobodyBefore) return TimeSpan.Zero;
-            var left = MarkedAt == NotMarked ? _patience : new TimeSpan(MarkedAt) + _patience - Now;
+            if (!IsWatched || FencedAt == NoPredecessor) return TimeSpan.Zero;
+            var left = FencedAt == NotFenced ? validity : new TimeSpan(FencedAt) + validity - Now;
             return left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
     }
 
-    /// <summary>How long the snapshot store must not be used yet.</summary>
+    /// <summary>How long to wait before using the snapshot store.</summary>
     public TimeSpan WaitForSnapshots =>
-        // Until then the earlier process may still store and delete rows.
-        MarkedAt != NotMarked && OthersSpeakFor is var others && others > TimeSpan.Zero ? others
+        // The previous process may still store and delete snapshot rows until it stops.
+        FencedAt != NotFenced && OthersSpeakFor is var others && others > TimeSpan.Zero ? others
         : IsCurrent ? TimeSpan.Zero : LookInterval;
 
-    public TimeSpan Now => _time.GetElapsedTime(0);
+    public TimeSpan Now => time.GetElapsedTime(0);
 
-    // The term's journal is marked first; that is enough.
-    long MarkedAt => Volatile.Read(ref _term.MarkedAt);
+    // The term journal gets the start id first, and that alone stops the previous process.
+    long FencedAt => Volatile.Read(ref _term.FencedAt);
 
     /// <summary>The last event that was confirmed or replayed.</summary>
     public long Confirmed(JournalKind kind) => Volatile.Read(ref Of(kind).Confirmed);
 
-    /// <summary>The highest number that this process used, stored or not.</summary>
+    /// <summary>The highest sequence number that this process has tried to write.</summary>
     public long Tried(JournalKind kind) => Of(kind).Tried;
 
     public void Try(JournalKind kind, long number) => Of(kind).Tried = Math.Max(number, Of(kind).Tried);
@@ -93,10 +84,10 @@ internal sealed class JournalClaim
         Volatile.Write(ref Of(kind).Confirmed, number);
         if (stored is TermChanged { Term: var term }) Reach(kind, term.Value);
         else if (stored is EntriesAppended { Entries: [.., var last] }) Reach(kind, last.Index.Value);
-        else if (stored is LogRestarted { Base: var behind }) Reach(kind, behind.Index.Value);
+        else if (stored is LogRestarted { Base: var logBase }) Reach(kind, logBase.Index.Value);
     }
 
-    /// <summary>Notes a replay, and what is missing.</summary>
+    /// <summary>Records the result of a replay, and a loss if it ends before the last confirmed event.</summary>
     public void Find(JournalKind kind, long number, object found)
     {
         if (number < Confirmed(kind))
@@ -111,30 +102,28 @@ internal sealed class JournalClaim
         else if (found is LogJournalRecovered log) Reach(kind, log.Last.Index.Value);
     }
 
-    /// <summary>The first loss stands.</summary>
+    /// <summary>Records a loss, unless one is recorded already.</summary>
     public void Lose(LostRows lost) => Interlocked.CompareExchange(ref _lost, lost, null);
 
     /// <summary>Null if this process may use the replayed journal.</summary>
-    public JournalRefusedException? WhyNot(JournalKind kind, long number, ulong start)
+    public JournalRefusedException? WhyNot(JournalKind kind, long number, ulong lastStart)
     {
         var journal = Of(kind);
-        // Release 0.1 writes no marks: events beyond our own tries are another process's.
-        if (number == 0 || (start == Start && number <= journal.Tried)) return null;
-        // If the database lost our mark, no other process took over.
+        // Release 0.1 writes no start ids, so any event beyond our own attempts is another process's.
+        if (number == 0 || (lastStart == Start && number <= journal.Tried)) return null;
+        // If the database lost our start id, an older one is no sign of a takeover.
         if (journal is { HasBegun: true, HasLost: false }) return TakenOver;
         var collided = journal.Tried > 0 && number >= journal.Tried;
         return collided && ++journal.Collisions >= MaxCollisions ? InUse : null;
     }
 
-    /// <summary>
-    /// The journal has this start's mark, or is empty. <paramref name="asked"/>: when that was requested.
-    /// </summary>
+    /// <summary>The journal has our start id, or is empty, as of the request at <paramref name="asked" />.</summary>
     public void Begin(JournalKind kind, TimeSpan asked, bool isEmpty)
     {
         var journal = Of(kind);
         Volatile.Write(ref journal.SeenAt, asked.Ticks);
-        // A reopened journal keeps its first mark.
-        if (!journal.HasBegun) Volatile.Write(ref journal.MarkedAt, isEmpty ? NobodyBefore : Now.Ticks);
+        // A reopened journal keeps the time of its first claim.
+        if (!journal.HasBegun) Volatile.Write(ref journal.FencedAt, isEmpty ? NoPredecessor : Now.Ticks);
         journal.HasBegun = true;
     }
 
@@ -144,7 +133,7 @@ internal sealed class JournalClaim
         if (asked.Ticks > journal.SeenAt) Volatile.Write(ref journal.SeenAt, asked.Ticks);
     }
 
-    /// <summary>This process stays silent until it has opened its own journal again.</summary>
+    /// <summary>Stops this process from sending until it has reopened the journal and found it to be its own.</summary>
     public void End(JournalKind kind) => Volatile.Write(ref Of(kind).SeenAt, long.MinValue);
 
     public static JournalRefusedException TakenOver => new(
@@ -157,9 +146,9 @@ internal sealed class JournalClaim
         "It is in use: stop one of the two, or give it another node id.");
 
     bool IsFresh(Journal journal) =>
-        Volatile.Read(ref journal.SeenAt) is var seen and not long.MinValue && Now.Ticks - seen <= _patience.Ticks;
+        Volatile.Read(ref journal.SeenAt) is var seen and not long.MinValue && Now.Ticks - seen <= validity.Ticks;
 
-    void Reach(JournalKind kind, long place) => Volatile.Write(ref Of(kind).Reached, place);
+    void Reach(JournalKind kind, long position) => Volatile.Write(ref Of(kind).Reached, position);
 
     static long Reached(Journal journal) => Volatile.Read(ref journal.Reached);
 
@@ -174,7 +163,7 @@ internal sealed class JournalClaim
         public long Reached;
 
         public long SeenAt = long.MinValue;
-        public long MarkedAt = NotMarked;
+        public long FencedAt = NotFenced;
 
         public bool HasBegun { get; set; }
 

@@ -15,7 +15,7 @@ internal enum JournalKind
 
     Log,
 
-    /// <summary>No journal, but it fails like one.</summary>
+    /// <summary>The snapshot store, whose failures are handled like a journal's.</summary>
     Snapshots,
 }
 
@@ -34,17 +34,19 @@ internal sealed record TermJournalRecovered(NodeIdentity? Identity, Term Term, N
     /// <inheritdoc cref="TermChanged.Attempts" />
     public IReadOnlyList<Configuration>? Attempts { get; init; }
 
-    /// <summary>Only one copy has all this: the node must not act on it before <see cref="RewriteTerm"/>.</summary>
+    /// <summary>Only one copy has this state: the node must not act on it before <see cref="RewriteTerm" />.</summary>
     public bool HasOneCopy { get; init; }
 
-    /// <summary>What became of the other copy; null if a crash came between the two writes.</summary>
+    /// <summary>The other copy's fault; null if only a crash came between the two writes.</summary>
     public NodeFault? Fault { get; init; }
 
-    /// <summary>The write-ahead log looks intact, and is older than the copy: it lacks entries too.</summary>
+    /// <summary>The WAL looks intact but is older than the vote file, so it lacks entries too.</summary>
     public bool IsLogOutdated { get; init; }
 }
 
-/// <summary>Node to TermJournal; null: the journals' content counts. Answered by <see cref="LossStored"/>.</summary>
+/// <summary>
+/// Node to TermJournal: record a loss, or with null accept it. Answered by <see cref="LossStored" />.
+/// </summary>
 internal sealed record StoreLoss(LostRows? Lost) : INoSerializationVerificationNeeded;
 
 internal sealed record LossStored(LostRows? Lost) : INoSerializationVerificationNeeded;
@@ -91,7 +93,7 @@ internal sealed record CreateLog(StorageId Storage) : INoSerializationVerificati
 internal sealed record LogCreated(StorageId Storage) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Journal to node: the journal stops. A failed write may still be on disk, so the node starts over from its journals.
+/// Journal to node: the journal stops. A failed write may still be on disk, so the node must replay its journals.
 /// </summary>
 internal sealed record StorageFailed(JournalKind Journal, string What, Exception Cause)
     : INoSerializationVerificationNeeded
@@ -99,7 +101,7 @@ internal sealed record StorageFailed(JournalKind Journal, string What, Exception
     public NodeFault Fault => NodeFault.Of(Journal, $"{Journal} journal: {What}", Cause);
 }
 
-/// <summary>LogJournal to node: old events take room until the next deletion.</summary>
+/// <summary>LogJournal to node: a deletion failed, so old events use disk space until the next one.</summary>
 internal sealed record CompactionFailed(long ToSequenceNr, Exception Cause) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to journal: finish the current write, drop the queue, and stop.</summary>

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Node to TermJournal, when the group uses format 5 and whenever this changes.</summary>
+/// <summary>Node to TermJournal, once the group uses format 5 and whenever the basis changes.</summary>
 internal sealed record StoreBasis(RepairBasis Basis) : INoSerializationVerificationNeeded;
 
 /// <summary>
@@ -12,14 +12,13 @@ internal sealed record StoreBasis(RepairBasis Basis) : INoSerializationVerificat
 internal sealed record RewriteTerm(VoteFloor? Floor, RepairBasis? Basis = null) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to LogJournal, once the floor is stored: this is the whole log, and earlier events are void. Answered by
-/// <see cref="Rewritten"/>.
+/// Node to LogJournal, once the floor is stored: replace the entire log. Answered by <see cref="Rewritten" />.
 /// </summary>
 internal sealed record RewriteLog(StorageId Storage, EntryId Base, IReadOnlyList<LogEntry> Entries)
     : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to SnapshotStore, once the log needs none: no stored snapshot counts. Answered by <see cref="Rewritten"/>.
+/// Node to SnapshotStore, once the log needs no snapshot: discard them all. Answered by <see cref="Rewritten" />.
 /// </summary>
 internal sealed record DropSnapshots : INoSerializationVerificationNeeded
 {
@@ -38,8 +37,8 @@ internal sealed record KeepOldData : INoSerializationVerificationNeeded
 }
 
 /// <summary>
-/// Node to LogJournal and SnapshotStore: it runs, and is in no repair. What does not count any more may go; until now
-/// it may have been the last copy of something.
+/// Node to LogJournal and SnapshotStore: the node runs and no repair is in progress, so obsolete data may be deleted.
+/// Until now it may have been the last copy of something.
 /// </summary>
 internal sealed record ReleaseOldData : INoSerializationVerificationNeeded
 {

@@ -31,7 +31,8 @@ public sealed class AppendQueueTests
             taken = batch.WriteId;
             events.Add(new EntriesAppended(batch.Previous, batch.Entries));
             // After a part of a request the log ends within that request's entries.
-            JournalTestKit.Overlay(events).ShouldBe(script.LogAfter(taken).TakeWhile(entry => entry.Index <= batch.Entries[^1].Index));
+            JournalTestKit.Overlay(events)
+                .ShouldBe(script.LogAfter(taken).TakeWhile(entry => entry.Index <= batch.Entries[^1].Index));
         }
     }, iter: PropertyHunt.Iterations(500));
 
@@ -53,7 +54,8 @@ public sealed class AppendQueueTests
     {
         var entry = JournalTestKit.Entry(1, 1, 100);
         var queue = new AppendQueue(entry.Size * 3);
-        queue.Add(JournalTestKit.Append(1, EntryId.Zero, [.. Enumerable.Range(1, 7).Select(i => JournalTestKit.Entry(i, 1, 100))]));
+        queue.Add(JournalTestKit.Append(1, EntryId.Zero,
+            [.. Enumerable.Range(1, 7).Select(i => JournalTestKit.Entry(i, 1, 100))]));
         queue.Add(JournalTestKit.Append(2, JournalTestKit.Id(7, 1), JournalTestKit.Entry(8, 1, 100)));
 
         var taken = new List<AppendToLog>();
@@ -64,9 +66,9 @@ public sealed class AppendQueueTests
         taken.Select(batch => batch.WriteId).ShouldBe([1, 1, 2]);
     }
 
-    /// <summary>An event can cut the log only at its start.</summary>
+    /// <summary>An event can truncate the log only at its start.</summary>
     [Fact]
-    public void An_event_does_not_cut_what_it_has_just_written()
+    public void An_event_does_not_truncate_its_own_entries()
     {
         var queue = new AppendQueue(int.MaxValue);
         queue.Add(JournalTestKit.Append(1, EntryId.Zero, JournalTestKit.Entry(1, 1), JournalTestKit.Entry(2, 1)));
@@ -82,13 +84,15 @@ public sealed class AppendQueueTests
         var queue = new AppendQueue(int.MaxValue);
         queue.Add(JournalTestKit.Append(1, EntryId.Zero, JournalTestKit.Entry(1, 1)));
         queue.Add(JournalTestKit.Append(2, JournalTestKit.Id(1, 1), JournalTestKit.Entry(2, 1)));
-        queue.Add(JournalTestKit.Append(3, JournalTestKit.Id(2, 1), JournalTestKit.Entry(3, 1)) with { LeaderTerm = new Term(2) });
+        queue.Add(JournalTestKit.Append(3, JournalTestKit.Id(2, 1), JournalTestKit.Entry(3, 1))
+            with { LeaderTerm = new Term(2) });
         queue.Add(JournalTestKit.Append(4, JournalTestKit.Id(3, 1), JournalTestKit.Entry(4, 2)));
 
         var taken = new List<AppendToLog>();
         while (!queue.IsEmpty) taken.Add(queue.Take());
 
-        taken.Select(batch => (batch.LeaderTerm.Value, batch.WriteId, batch.Entries.Count)).ShouldBe([(1, 2, 2), (2, 4, 2)]);
+        taken.Select(batch => (batch.LeaderTerm.Value, batch.WriteId, batch.Entries.Count))
+            .ShouldBe([(1, 2, 2), (2, 4, 2)]);
     }
 
     [Fact]

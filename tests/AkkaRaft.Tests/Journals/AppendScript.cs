@@ -12,14 +12,16 @@ internal sealed class AppendScript
             var log = _logs[^1].Take(Math.Max(0, _logs[^1].Count - cut)).ToList();
             if (cut > 0) term++;
             var previous = log.Count == 0 ? EntryId.Zero : log[^1].Id;
-            LogEntry[] entries = [.. Enumerable.Range(log.Count + 1, count).Select(index => JournalTestKit.Entry(index, term, bytes))];
+            LogEntry[] entries =
+                [.. Enumerable.Range(log.Count + 1, count).Select(index => JournalTestKit.Entry(index, term, bytes))];
             Steps.Add((new AppendToLog(Steps.Count + 1, previous, entries), diskWrites));
             _logs.Add([.. log, .. entries]);
         }
     }
 
     public static Gen<AppendScript> Gen { get; } =
-        CsCheck.Gen.Select(CsCheck.Gen.Int[-4, 6], CsCheck.Gen.Int[1, 4], CsCheck.Gen.Int[0, 300], CsCheck.Gen.Int[0, 3])
+        CsCheck.Gen.Select(CsCheck.Gen.Int[-4, 6], CsCheck.Gen.Int[1, 4], CsCheck.Gen.Int[0, 300],
+            CsCheck.Gen.Int[0, 3])
             .Select((cut, count, bytes, luck) => (Math.Max(0, cut), count, bytes, luck == 0))
             .Array[1, 25].Select(choices => new AppendScript(choices));
 
@@ -28,5 +30,6 @@ internal sealed class AppendScript
     public IReadOnlyList<LogEntry> LogAfter(long writeId) => _logs[(int)writeId];
 
     public override string ToString() =>
-        string.Join("; ", Steps.Select(s => $"{s.Request.Previous} + {s.Request.Entries.Count}{(s.DiskWrites ? ", write" : "")}"));
+        string.Join("; ",
+            Steps.Select(s => $"{s.Request.Previous} + {s.Request.Entries.Count}{(s.DiskWrites ? ", write" : "")}"));
 }

@@ -45,7 +45,7 @@ internal sealed class FaultyDisk : IDisposable
     }
 
     /// <summary>How often the highest sequence number was read.</summary>
-    public int Looks => Volatile.Read(ref _looks);
+    public int Polls => Volatile.Read(ref _looks);
 
     public int HeldWrites => _held.Count;
 
@@ -70,7 +70,8 @@ internal sealed class FaultyDisk : IDisposable
     public static FaultyDisk Find(string name) => All[name];
 
     public HeldWrite NextWrite() =>
-        _held.TryTake(out var write, TimeSpan.FromSeconds(10)) ? write : throw new TimeoutException("The journal was given no write within 10 s.");
+        _held.TryTake(out var write, TimeSpan.FromSeconds(10))
+            ? write : throw new TimeoutException("The journal was given no write within 10 s.");
 
     public IReadOnlyList<JournalEvent> Events(string persistenceId)
     {
@@ -114,7 +115,8 @@ internal sealed class FaultyDisk : IDisposable
         if (FailsDeletions) return Task.FromException(new IOException("nothing can be deleted"));
         lock (_lock)
         {
-            if (HeldWrites > 0) return Task.FromException(new InvalidOperationException("a deletion came beside a write"));
+            if (HeldWrites > 0)
+                return Task.FromException(new InvalidOperationException("a deletion came beside a write"));
             _highest[persistenceId] = Of(persistenceId)[^1].SequenceNr;
             _deletions.Add(Of(persistenceId).RemoveAll(stored => stored.SequenceNr <= toSequenceNr));
         }
@@ -126,7 +128,8 @@ internal sealed class FaultyDisk : IDisposable
     internal long HighestOf(string persistenceId)
     {
         Interlocked.Increment(ref _looks);
-        lock (_lock) return Of(persistenceId) is [.., var last] ? last.SequenceNr : _highest.GetValueOrDefault(persistenceId);
+        lock (_lock)
+            return Of(persistenceId) is [.., var last] ? last.SequenceNr : _highest.GetValueOrDefault(persistenceId);
     }
 
     internal void Store(IEnumerable<AtomicWrite> writes)
@@ -150,11 +153,13 @@ internal sealed class FaultyDisk : IDisposable
 
 internal sealed class HeldWrite(FaultyDisk disk, IReadOnlyList<AtomicWrite> writes)
 {
-    readonly TaskCompletionSource<IImmutableList<Exception>?> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly TaskCompletionSource<IImmutableList<Exception>?> _completion =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task<IImmutableList<Exception>?> Completion => _completion.Task;
 
-    public JournalEvent Event => (JournalEvent)((IEnumerable<IPersistentRepresentation>)writes.Single().Payload).Single().Payload;
+    public JournalEvent Event =>
+        (JournalEvent)((IEnumerable<IPersistentRepresentation>)writes.Single().Payload).Single().Payload;
 
     public void Store()
     {
@@ -182,7 +187,8 @@ internal sealed class HeldWrite(FaultyDisk disk, IReadOnlyList<AtomicWrite> writ
         Fail(why);
     }
 
-    public void Reject(string why) => _completion.SetResult([.. writes.Select(_ => (Exception)new InvalidOperationException(why))]);
+    public void Reject(string why) =>
+        _completion.SetResult([.. writes.Select(_ => (Exception)new InvalidOperationException(why))]);
 }
 
 public sealed class FaultyJournal : AsyncWriteJournal
@@ -192,18 +198,23 @@ public sealed class FaultyJournal : AsyncWriteJournal
     public FaultyJournal(Config config) => _disk = FaultyDisk.Find(config.GetString("disk"));
 
     public override async Task ReplayMessagesAsync(
-        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+            Action<IPersistentRepresentation> recoveryCallback)
     {
         await _disk.Replays;
-        foreach (var stored in _disk.Read(persistenceId).Where(e => e.SequenceNr >= fromSequenceNr && e.SequenceNr <= toSequenceNr)) recoveryCallback(stored);
+        foreach (var stored in _disk.Read(persistenceId)
+            .Where(e => e.SequenceNr >= fromSequenceNr && e.SequenceNr <= toSequenceNr)) recoveryCallback(stored);
     }
 
-    public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
+    public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr,
+        CancellationToken cancellationToken) =>
         Task.FromResult(_disk.HighestOf(persistenceId));
 
-    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
+    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages,
+        CancellationToken cancellationToken) =>
         _disk.Write([.. messages])!;
 
-    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
+    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr,
+        CancellationToken cancellationToken) =>
         _disk.Delete(persistenceId, toSequenceNr);
 }

@@ -6,7 +6,8 @@ using static AkkaRaft.Tests.Journals.JournalTestKit;
 namespace AkkaRaft.Tests.Journals;
 
 /// <summary>What Akka.Persistence asks of a journal, as its own JournalSpec does.</summary>
-public sealed class JournalContractTests(JournalContractTests.Plugins plugins) : IClassFixture<JournalContractTests.Plugins>
+public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
+    : IClassFixture<JournalContractTests.Plugins>
 {
     const string Writer = "5b8e1ee2-3c1b-4c0e-9d3e-0f6f5a1c2d3e";
     const long All = long.MaxValue;
@@ -39,7 +40,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     [InlineData(RaftJournalStore.Sqlite, 2, 4, 1, "2")]
     [InlineData(RaftJournalStore.Sqlite, 2, 4, 0, "")]
     [InlineData(RaftJournalStore.Sqlite, 3, 2, All, "")]
-    public void A_replay_gives_the_events_that_it_is_asked_for(RaftJournalStore store, long from, long to, long max, string expected)
+    public void A_replay_gives_the_events_that_it_is_asked_for(RaftJournalStore store, long from, long to, long max,
+        string expected)
     {
         var journal = plugins[store];
         journal.Write(_id, 1, 2, 3, 4);
@@ -50,7 +52,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     }
 
     [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void An_actor_without_events_begins_at_nothing(RaftJournalStore store) => plugins[store].Replay(_id).ShouldBe(("", 0));
+    public void An_actor_without_events_has_sequence_number_zero(RaftJournalStore store) =>
+        plugins[store].Replay(_id).ShouldBe(("", 0));
 
     [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
     public void Deleted_events_are_gone_and_the_highest_number_stays(RaftJournalStore store)
@@ -68,7 +71,7 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     }
 
     [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void A_restart_finds_what_was_there(RaftJournalStore store)
+    public void Events_survive_a_restart(RaftJournalStore store)
     {
         var journal = plugins[store];
         journal.Write(_id, 1, 2, 3);
@@ -88,7 +91,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     {
         var journal = plugins[store];
 
-        journal.Write([new AtomicWrite(Event(1, "a-1")), new AtomicWrite(Event(2, new Unwritable())), new AtomicWrite(Event(3, "a-3"))]);
+        journal.Write([new AtomicWrite(Event(1, "a-1")), new AtomicWrite(Event(2, new Unwritable())),
+            new AtomicWrite(Event(3, "a-3"))]);
 
         journal.Probe.ExpectMsg<WriteMessagesSuccessful>();
         journal.Probe.ExpectMsg<WriteMessageSuccess>().Persistent.SequenceNr.ShouldBe(1);
@@ -134,7 +138,7 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     {
         var journal = plugins[RaftJournalStore.Log];
         object[] events = [.. Enumerable.Range(1, 40).Select(number => number == 30
-            ? new MovedEvent(RaftJournalSerializer.Id, "EA", [255])
+            ? new SerializedEvent(RaftJournalSerializer.Id, "EA", [255])
             : (object)new string('x', 5000))];
         journal.Write(events.Select((one, place) => new AtomicWrite(Event(place + 1, one))));
         journal.Probe.ExpectMsg<WriteMessagesSuccessful>();
@@ -155,7 +159,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
     {
         readonly Dictionary<RaftJournalStore, Host> _hosts = [];
 
-        internal Host this[RaftJournalStore store] => _hosts.TryGetValue(store, out var host) ? host : _hosts[store] = new Host(store);
+        internal Host this[RaftJournalStore store] =>
+            _hosts.TryGetValue(store, out var host) ? host : _hosts[store] = new Host(store);
 
         public void Dispose()
         {
@@ -189,9 +194,11 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
 
         public void Write(string id, params long[] numbers)
         {
-            Write([new AtomicWrite(numbers.Select(number => (IPersistentRepresentation)new Persistent($"a-{number}", number, id, "", false, ActorRefs.NoSender, Writer)).ToImmutableList())]);
+            Write([new AtomicWrite(numbers.Select(number => (IPersistentRepresentation)new Persistent($"a-{number}",
+                number, id, "", false, ActorRefs.NoSender, Writer)).ToImmutableList())]);
             Probe.ExpectMsg<WriteMessagesSuccessful>();
-            foreach (var number in numbers) Probe.ExpectMsg<WriteMessageSuccess>().Persistent.SequenceNr.ShouldBe(number);
+            foreach (var number in numbers)
+                Probe.ExpectMsg<WriteMessageSuccess>().Persistent.SequenceNr.ShouldBe(number);
         }
 
         public void Write(IEnumerable<AtomicWrite> writes) => Plugin.Tell(new WriteMessages([.. writes], Probe, 1));
@@ -233,7 +240,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins) :
         {
             _host = new JournalHost(Akka.Configuration.Config.Empty);
             Raft.Get(_host.System);
-            _storage = StorageChoice.Open(_host.System, RaftSettings.Create(_host.System).WithDataDir(_data.Path).WithClusterId(JournalTestKit.Cluster).WithGroupId(JournalTestKit.Group)
+            _storage = StorageChoice.Open(_host.System, RaftSettings.Create(_host.System).WithDataDir(_data.Path)
+                .WithClusterId(JournalTestKit.Cluster).WithGroupId(JournalTestKit.Group)
                 .WithNodeId(ThisNode).WithJournalStore(_store), isRestoring: false);
             _storage.AddTo(_host.System);
             Plugin = Persistence.Instance.Apply(_host.System).JournalFor(_storage.JournalPluginId);

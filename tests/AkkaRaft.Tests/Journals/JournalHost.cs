@@ -3,7 +3,8 @@ namespace AkkaRaft.Tests.Journals;
 /// <summary>Stands for one process of a node.</summary>
 internal sealed class JournalHost : IDisposable
 {
-    static readonly Config Quietly = ConfigurationFactory.ParseString("akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
+    static readonly Config Quietly = ConfigurationFactory.ParseString(
+        "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
 
     readonly Akka.TestKit.Xunit2.TestKit _kit;
 
@@ -18,18 +19,22 @@ internal sealed class JournalHost : IDisposable
 
     public TestProbe Node { get; }
 
-    public (IActorRef Term, IActorRef Log, TermJournalRecovered TermState, LogJournalRecovered LogState) Recover(JournalOptions options, NodeId? node = null)
+    public (IActorRef Term, IActorRef Log, TermJournalRecovered TermState,
+        LogJournalRecovered LogState) Recover(JournalOptions options, NodeId? node = null)
     {
-        var term = Node.ChildActorOf(TermJournal.Props(JournalTestKit.Cluster, JournalTestKit.Group, node ?? JournalTestKit.ThisNode, options));
+        var term = Node.ChildActorOf(
+            TermJournal.Props(JournalTestKit.Cluster, JournalTestKit.Group, node ?? JournalTestKit.ThisNode, options));
         var termState = Node.ExpectMsg<TermJournalRecovered>(TimeSpan.FromSeconds(30));
-        var log = Node.ChildActorOf(LogJournal.Props(JournalTestKit.Cluster, JournalTestKit.Group, node ?? JournalTestKit.ThisNode, options));
+        var log = Node.ChildActorOf(
+            LogJournal.Props(JournalTestKit.Cluster, JournalTestKit.Group, node ?? JournalTestKit.ThisNode, options));
         return (term, log, termState, Node.ExpectMsg<LogJournalRecovered>(TimeSpan.FromSeconds(30)));
     }
 
     public (IActorRef Term, IActorRef Log) FirstStart(JournalOptions options)
     {
         var (term, log, termState, logState) = Recover(options);
-        if (termState.Identity is not null || logState.Storage is not null) throw new InvalidOperationException("The journals are not new.");
+        if (termState.Identity is not null || logState.Storage is not null)
+            throw new InvalidOperationException("The journals are not new.");
         term.Tell(new StoreIdentity(JournalTestKit.Identity));
         Node.ExpectMsg<IdentityStored>();
         log.Tell(new CreateLog(JournalTestKit.Storage));
@@ -39,7 +44,8 @@ internal sealed class JournalHost : IDisposable
 
     public void Dispose()
     {
-        if (!System.Terminate().Wait(TimeSpan.FromSeconds(20))) throw new TimeoutException("The actor system did not end within 20 s.");
+        if (!System.Terminate().Wait(TimeSpan.FromSeconds(20)))
+            throw new TimeoutException("The actor system did not end within 20 s.");
         _kit.Dispose();
     }
 }

@@ -12,13 +12,16 @@ public sealed class JournalPolicyTests
     [InlineData("my.journal")]
     public void An_in_memory_journal_is_refused_unless_allowed_by_name(string pluginId)
     {
-        using var system = ActorSystem.Create("policy", $"my.journal.class = \"{typeof(DerivedMemoryJournal).AssemblyQualifiedName}\"");
+        using var system = ActorSystem.Create("policy",
+            $"my.journal.class = \"{typeof(DerivedMemoryJournal).AssemblyQualifiedName}\"");
 
-        var refused = Should.Throw<ConfigurationException>(() => JournalPolicy.Check(system, pluginId, allowInMemory: false));
+        var refused =
+            Should.Throw<ConfigurationException>(() => JournalPolicy.Check(system, pluginId, allowInMemory: false));
 
         refused.Message.ShouldContain("akka.raft.journal.plugin-id");
         refused.Message.ShouldContain("akka.raft.journal.allow-in-memory = on");
-        JournalPolicy.Check(system, pluginId, allowInMemory: true).ShouldBe(pluginId.Length == 0 ? "akka.persistence.journal.inmem" : pluginId);
+        JournalPolicy.Check(system, pluginId, allowInMemory: true)
+            .ShouldBe(pluginId.Length == 0 ? "akka.persistence.journal.inmem" : pluginId);
     }
 
     [Theory]
@@ -30,7 +33,8 @@ public sealed class JournalPolicyTests
     {
         using var system = WithSql(setting);
 
-        var refused = Should.Throw<ConfigurationException>(() => JournalPolicy.Check(system, "akka.persistence.journal.sql", allowInMemory: false));
+        var refused = Should.Throw<ConfigurationException>(() =>
+            JournalPolicy.Check(system, "akka.persistence.journal.sql", allowInMemory: false));
 
         var value = setting.Length == 0 ? "repair-by-discard-old" : setting.Split(" = ")[1];
         refused.Message.ShouldContain($"akka.persistence.journal.sql.replay-filter.mode = \"{value}\"");
@@ -42,7 +46,8 @@ public sealed class JournalPolicyTests
     {
         using var system = WithSql("replay-filter.mode = fail");
 
-        JournalPolicy.Check(system, "akka.persistence.journal.sql", allowInMemory: false).ShouldBe("akka.persistence.journal.sql");
+        JournalPolicy.Check(system, "akka.persistence.journal.sql", allowInMemory: false)
+            .ShouldBe("akka.persistence.journal.sql");
     }
 
     [Fact]
@@ -50,12 +55,14 @@ public sealed class JournalPolicyTests
     {
         using var system = ActorSystem.Create("policy");
 
-        Should.Throw<ConfigurationException>(() => JournalPolicy.Check(system, "akka.persistence.journal.absent", allowInMemory: false))
+        Should.Throw<ConfigurationException>(() =>
+            JournalPolicy.Check(system, "akka.persistence.journal.absent", allowInMemory: false))
             .Message.ShouldContain("akka.persistence.journal.absent");
     }
 
     static ActorSystem WithSql(string setting) => ActorSystem.Create(
-        "policy", $"akka.persistence.journal.sql {{ class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"\n {setting} }}");
+        "policy",
+            $"akka.persistence.journal.sql {{ class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"\n {setting} }}");
 
     [Theory]
     [InlineData("akka.persistence.snapshot-store.local", "does not sync")]
@@ -65,20 +72,23 @@ public sealed class JournalPolicyTests
     {
         using var system = ActorSystem.Create("policy");
 
-        var refused = Should.Throw<ConfigurationException>(() => JournalPolicy.SnapshotPlugin(system, Settings($"snapshot.plugin-id = \"{pluginId}\""), own: null));
+        var refused = Should.Throw<ConfigurationException>(() =>
+            JournalPolicy.SnapshotPlugin(system, Settings($"snapshot.plugin-id = \"{pluginId}\""), own: null));
 
         refused.Message.ShouldContain("akka.raft.snapshot.plugin-id");
         refused.Message.ShouldContain(why);
     }
 
     [Fact]
-    public void The_nodes_own_snapshot_store_is_taken_unless_one_is_named_and_none_beside_a_journal_of_the_applications()
+    public void The_default_snapshot_store_is_the_nodes_own_or_none_with_an_applications_journal()
     {
         using var system = ActorSystem.Create("policy");
 
         JournalPolicy.SnapshotPlugin(system, Settings("data-dir = x"), own: "own").ShouldBe("own");
-        JournalPolicy.SnapshotPlugin(system, Settings("journal.plugin-id = akka.persistence.journal.sql"), own: null).ShouldBeNull();
-        JournalPolicy.SnapshotPlugin(system, Settings("journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }"), own: null)
+        JournalPolicy.SnapshotPlugin(system, Settings("journal.plugin-id = akka.persistence.journal.sql"), own: null)
+            .ShouldBeNull();
+        JournalPolicy.SnapshotPlugin(system,
+            Settings("journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }"), own: null)
             .ShouldBe("akka.persistence.snapshot-store.inmem");
     }
 

@@ -8,22 +8,26 @@ public abstract class JournalTestKit : Akka.TestKit.Xunit2.TestKit
     internal static readonly StorageId Storage = new("0123456789abcdef0123456789abcdef");
     internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(150);
 
-    internal static readonly NodeIdentity Identity = new(Cluster, Group, ThisNode, Storage, new Configuration([new Member(ThisNode, "127.0.0.1:4052")]));
-    internal static readonly string LogId = NodeJournal.PersistenceIdOf(JournalKind.Log, Cluster, Group, ThisNode);
-    internal static readonly string TermId = NodeJournal.PersistenceIdOf(JournalKind.Term, Cluster, Group, ThisNode);
+    internal static readonly NodeIdentity Identity =
+        new(Cluster, Group, ThisNode, Storage, new Configuration([new Member(ThisNode, "127.0.0.1:4052")]));
+    internal static readonly string LogId = PersistenceIds.Of(JournalKind.Log, Cluster, Group, ThisNode);
+    internal static readonly string TermId = PersistenceIds.Of(JournalKind.Term, Cluster, Group, ThisNode);
 
     protected JournalTestKit(Config config) : base(config.WithFallback(Quietly))
     {
     }
 
-    static Config Quietly => ConfigurationFactory.ParseString("akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
+    static Config Quietly => ConfigurationFactory.ParseString(
+        "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
 
     internal static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 
     internal static LogEntry Entry(long index, long term, int bytes = 0) => new CommandEntry(
-        Id(index, term), DateTimeOffset.UnixEpoch.AddMilliseconds(index), new Payload(1, "c", Enumerable.Repeat((byte)term, bytes).ToArray()));
+        Id(index, term), DateTimeOffset.UnixEpoch.AddMilliseconds(index),
+            new Payload(1, "c", Enumerable.Repeat((byte)term, bytes).ToArray()));
 
-    internal static AppendToLog Append(long writeId, EntryId previous, params LogEntry[] entries) => new(writeId, previous, entries);
+    internal static AppendToLog Append(long writeId, EntryId previous, params LogEntry[] entries) =>
+        new(writeId, previous, entries);
 
     internal static List<LogEntry> Overlay(IEnumerable<JournalEvent> events)
     {
@@ -33,9 +37,11 @@ public abstract class JournalTestKit : Akka.TestKit.Xunit2.TestKit
         return log;
     }
 
-    internal IActorRef StartLog(TestProbe node, JournalOptions options) => node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, options));
+    internal IActorRef StartLog(TestProbe node, JournalOptions options) =>
+        node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, options));
 
-    internal IActorRef StartTerm(TestProbe node, JournalOptions options) => node.ChildActorOf(TermJournal.Props(Cluster, Group, ThisNode, options));
+    internal IActorRef StartTerm(TestProbe node, JournalOptions options) =>
+        node.ChildActorOf(TermJournal.Props(Cluster, Group, ThisNode, options));
 
     internal IActorRef CreatedLog(TestProbe node, JournalOptions options)
     {
@@ -80,7 +86,8 @@ public abstract class JournalTestKit : Akka.TestKit.Xunit2.TestKit
                     ended = true;
                     break;
                 default:
-                    throw new ShouldAssertException($"After a failure nothing may be said, but the journal said {message}.");
+                    throw new ShouldAssertException(
+                        $"After a failure nothing may be said, but the journal said {message}.");
             }
 
             return failure is not null && ended;

@@ -5,13 +5,14 @@ namespace AkkaRaft.Tests.Journals;
 public sealed class JournalThrottleTests
 {
     [Fact]
-    public void Writes_take_as_long_as_the_rate_says_one_after_the_other()
+    public void Consecutive_writes_are_delayed_according_to_the_rate()
     {
         var time = new FakeTimeProvider();
         var throttle = new JournalThrottle(1000, time);
         time.Advance(TimeSpan.FromSeconds(10));
 
-        throttle.DelayOf(500).TotalMilliseconds.ShouldBe(450, "what was not used is not saved up, but for a timer's lateness");
+        throttle.DelayOf(500)
+            .TotalMilliseconds.ShouldBe(450, "what was not used is not saved up, but for a timer's lateness");
         throttle.DelayOf(500).TotalMilliseconds.ShouldBe(950);
         time.Advance(TimeSpan.FromSeconds(1));
 
@@ -19,7 +20,8 @@ public sealed class JournalThrottleTests
     }
 
     [Fact]
-    public void Without_a_rate_nothing_is_held_back() => new JournalThrottle(0, new FakeTimeProvider()).DelayOf(1_000_000).ShouldBe(TimeSpan.Zero);
+    public void Without_a_rate_nothing_is_held_back() =>
+        new JournalThrottle(0, new FakeTimeProvider()).DelayOf(1_000_000).ShouldBe(TimeSpan.Zero);
 }
 
 public sealed class SlowedJournalTests : JournalTestKit

@@ -24,7 +24,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact, Trait("RaftBug", "B61")]
-    public void Events_that_hold_nothing_behind_the_compacted_entry_are_deleted_and_no_others()
+    public void Only_events_without_entries_after_the_compacted_one_are_deleted()
     {
         var journal = CreatedLog(_node, _disk.Options);
         Appends(journal, 1, EntryId.Zero, Entry(1, 1), Entry(2, 1));
@@ -40,7 +40,7 @@ public sealed class LogCompactionTests : JournalTestKit
 
     /// <summary>The first event that names the history is deleted some day.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void The_log_keeps_which_history_it_is_of()
+    public void The_log_stores_its_history()
     {
         var journal = CreatedLog(_node, _disk.Options);
         journal.Tell(new KeepHistory(0xfeed));
@@ -56,7 +56,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact]
-    public void A_later_history_takes_the_place_of_an_earlier_one()
+    public void A_later_history_replaces_an_earlier_one()
     {
         var replay = new LogReplay();
         replay.Add(new LogStarted(Storage), 1);
@@ -84,23 +84,24 @@ public sealed class LogCompactionTests : JournalTestKit
         Replayed(journal, Id(1, 1), Entry(2, 1), Entry(3, 1), Entry(4, 1), Entry(5, 1));
     }
 
-    /// <summary>A crash between two deletions leaves the old mark without its entries.</summary>
+    /// <summary>A crash between two deletions leaves the old compaction event without its entries.</summary>
     [Theory, Trait("RaftBug", "B61"), InlineData(true), InlineData(false)]
-    public void An_older_compactions_mark_whose_entries_are_deleted_is_no_damage_if_a_newer_one_stands_for_them(bool isStoodFor)
+    public void A_gap_after_an_old_compaction_is_valid_only_if_a_newer_one_covers_it(bool isCovered)
     {
         var replay = new LogReplay();
         replay.Add(new LogCompacted(Storage, Id(142, 11)), 20).ShouldBeNull();
-        replay.Add(new EntriesAppended(Id(146, 11), [Entry(147, 11)]), 21).ShouldBeNull();   // 143 to 146 were in event 19
-        if (isStoodFor) replay.Add(new LogCompacted(Storage, Id(146, 11)), 22).ShouldBeNull();
+        replay.Add(new EntriesAppended(Id(146, 11), [Entry(147, 11)]), 21)
+            .ShouldBeNull();   // 143 to 146 were in event 19
+        if (isCovered) replay.Add(new LogCompacted(Storage, Id(146, 11)), 22).ShouldBeNull();
 
         var damage = replay.End(out var log);
 
-        if (!isStoodFor) damage.ShouldNotBeNull().ShouldContain("no snapshot covers them");
+        if (!isCovered) damage.ShouldNotBeNull().ShouldContain("no snapshot covers them");
         else (damage, log.Base, log.Entries.Single().Id).ShouldBe((null, Id(146, 11), Id(147, 11)));
     }
 
     [Fact, Trait("RaftBug", "B55")]
-    public void What_a_new_beginning_made_void_may_be_deleted_in_part()
+    public void Events_before_a_log_restart_may_be_partly_deleted()
     {
         var replay = new LogReplay();
         replay.Add(new LogCompacted(Storage, Id(142, 11)), 20).ShouldBeNull();
@@ -113,7 +114,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact]
-    public void A_gap_in_a_log_of_which_nothing_was_deleted_is_damage()
+    public void A_gap_in_a_log_without_deletions_is_corruption()
     {
         var replay = new LogReplay();
         replay.Add(new LogStarted(Storage), 1).ShouldBeNull();
@@ -124,7 +125,7 @@ public sealed class LogCompactionTests : JournalTestKit
 
     /// <summary>Large deletions block SQLite's writes for hundreds of milliseconds.</summary>
     [Fact]
-    public void Events_are_deleted_a_few_at_a_time_and_never_beside_a_write()
+    public void Events_are_deleted_a_few_at_a_time_and_never_during_a_write()
     {
         var journal = CreatedLog(_node, _disk.Options);
         for (var i = 1; i <= 100; i++) Appends(journal, i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1));
@@ -139,23 +140,26 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact]
-    public void Of_large_events_no_more_are_deleted_at_once_than_make_up_a_few_MiB()
+    public void A_deletion_of_large_events_is_limited_to_a_few_MiB()
     {
         var journal = CreatedLog(_node, _disk.Options);
-        for (var i = 1; i <= 10; i++) Appends(journal, i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, bytes: 1 << 20));
+        for (var i = 1; i <= 10; i++)
+            Appends(journal, i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, bytes: 1 << 20));
 
         journal.Tell(new CompactLog(Id(10, 1)));
 
-        AwaitAssert(() => _disk.Deletions.ShouldBe([3, 2, 2, 2, 2], "the beginning, which has no entries, goes with the first two"));
+        AwaitAssert(() =>
+            _disk.Deletions.ShouldBe([3, 2, 2, 2, 2], "the beginning, which has no entries, goes with the first two"));
     }
 
     /// <summary>Other files share the disk.</summary>
     [Fact]
-    public void No_more_is_deleted_in_a_second_than_the_disk_bears()
+    public void Deletion_is_rate_limited()
     {
         var time = new FakeTimeProvider();
         var journal = CreatedLog(_node, _disk.Options with { Time = time });
-        for (var i = 1; i <= 10; i++) Appends(journal, i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, bytes: 1 << 20));
+        for (var i = 1; i <= 10; i++)
+            Appends(journal, i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, bytes: 1 << 20));
 
         journal.Tell(new CompactLog(Id(10, 1)));
         AwaitAssert(() => _disk.Deletions.ShouldBe([3]));
@@ -171,11 +175,12 @@ public sealed class LogCompactionTests : JournalTestKit
     {
         var journal = CreatedLog(_node, _disk.Options with { Time = new FakeTimeProvider() });
         _disk.HoldsWrites = true;
-        for (var i = 1; i <= 9; i++) journal.Tell(Append(i, i == 1 ? EntryId.Zero : Id(i - 1, i - 1), Entry(i, i, bytes: 1 << 20)));
+        for (var i = 1; i <= 9; i++)
+            journal.Tell(Append(i, i == 1 ? EntryId.Zero : Id(i - 1, i - 1), Entry(i, i, bytes: 1 << 20)));
         journal.Tell(new CompactLog(Id(4, 4)));
         for (var i = 10; i <= 13; i++) journal.Tell(Append(i, Id(i - 1, i - 1), Entry(i, i, bytes: 1 << 20)));
 
-        // Nine entries, the mark, and two of the four entries after it; the last one is held.
+        // Nine entries, the compaction, and two of the four entries after it; the last one is held.
         for (var i = 1; i <= 12; i++) _disk.NextWrite().Store();
         _disk.NextWrite();
 
@@ -183,7 +188,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact]
-    public void Deletion_goes_on_when_there_is_always_something_to_write()
+    public void Deletion_continues_under_constant_writes()
     {
         var journal = CreatedLog(_node, _disk.Options);
         _disk.HoldsWrites = true;
@@ -209,7 +214,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact]
-    public void Events_that_cannot_be_deleted_are_told_of_and_do_no_harm()
+    public void A_failed_deletion_is_reported_and_harmless()
     {
         _disk.FailsDeletions = true;
         var journal = CreatedLog(_node, _disk.Options);
@@ -223,7 +228,7 @@ public sealed class LogCompactionTests : JournalTestKit
     }
 
     [Fact, Trait("RaftBug", "B55")]
-    public void A_log_that_begins_anew_has_nothing_of_what_was_before()
+    public void A_restarted_log_has_no_earlier_entries()
     {
         var journal = CreatedLog(_node, _disk.Options);
         Appends(journal, 1, EntryId.Zero, Entry(1, 1), Entry(2, 1), Entry(3, 1));
@@ -233,12 +238,12 @@ public sealed class LogCompactionTests : JournalTestKit
         Appends(journal, 3, Id(2, 5), Entry(3, 6));
         journal.Tell(new CompactLog(Id(2, 5)));
 
-        AwaitAssert(() => _disk.Deletions.ShouldBe([3], "whatever was before is void, and the mark says where it begins"));
+        AwaitAssert(() => _disk.Deletions.ShouldBe([3], "the restart voids all earlier events"));
         Replayed(journal, Id(2, 5), Entry(3, 6));
     }
 
     [Fact, Trait("RaftBug", "B30"), Trait("RaftBug", "B53")]
-    public void Any_log_that_is_compacted_and_begun_anew_replays_to_what_it_was()
+    public void Any_compacted_and_restarted_log_replays_to_what_it_was()
     {
         var run = 0;
         Gen.Select(Gen.Int[0, 9], Gen.Int[0, 6], Gen.Int[1, 4]).Array[1, 60].Sample(steps =>
@@ -256,15 +261,17 @@ public sealed class LogCompactionTests : JournalTestKit
             {
                 if (kind < 6)
                 {
-                    // Entries in a snapshot are never cut.
+                    // Entries in a snapshot are never truncated.
                     var cut = kind < 2 ? (int)Math.Clamp(LastOf().Index - floor, 0, a) : 0;
                     if (cut > 0) term++;
                     log.RemoveRange(log.Count - cut, cut);
                     var previous = LastOf();
-                    LogEntry[] entries = [.. Enumerable.Range(1, b).Select(i => Entry(previous.Index.Value + i, term, bytes: 100))];
+                    LogEntry[] entries =
+                        [.. Enumerable.Range(1, b).Select(i => Entry(previous.Index.Value + i, term, bytes: 100))];
                     log.AddRange(entries);
                     journal.Tell(Append(++write, previous, entries));
-                    _node.FishForMessage(message => message is Written { Input: EntriesPersisted done } && done.Last == entries[^1].Id);
+                    _node.FishForMessage(message =>
+                        message is Written { Input: EntriesPersisted done } && done.Last == entries[^1].Id);
                 }
                 else if (kind < 9)
                 {
@@ -283,7 +290,8 @@ public sealed class LogCompactionTests : JournalTestKit
                     log.Clear();
                     journal.Tell(new RestartLog(++write, from));
                     journal.Tell(new CompactLog(from));
-                    _node.FishForMessage(message => message is Written { Input: EntriesPersisted done } && done.Last == from);
+                    _node.FishForMessage(message =>
+                        message is Written { Input: EntriesPersisted done } && done.Last == from);
                 }
             }
 
@@ -299,25 +307,29 @@ public sealed class LogCompactionTests : JournalTestKit
         }, iter: 150, threads: 1);
     }
 
-    public static TheoryData<string> DamagedLogs => [.. Damaged.Keys];
+    public static TheoryData<string> CorruptLogs => [.. Corrupted.Keys];
 
-    static readonly Dictionary<string, JournalEvent[]> Damaged = new()
+    static readonly Dictionary<string, JournalEvent[]> Corrupted = new()
     {
         ["nothing stands for what is gone"] = [Stored(Id(2, 1), Entry(3, 1))],
-        ["what is left begins behind the compacted entry"] = [Stored(Id(3, 1), Entry(4, 1)), new LogCompacted(Storage, Id(2, 1))],
+        ["what is left begins behind the compacted entry"] =
+            [Stored(Id(3, 1), Entry(4, 1)), new LogCompacted(Storage, Id(2, 1))],
         ["the compacted entry is another one"] = [Stored(Id(2, 1), Entry(3, 1)), new LogCompacted(Storage, Id(3, 2))],
         ["what is left follows another entry"] = [Stored(Id(2, 1), Entry(3, 1)), new LogCompacted(Storage, Id(2, 2))],
-        ["entries do not follow the compacted one"] = [new LogCompacted(Storage, Id(2, 2)), Stored(Id(2, 1), Entry(3, 3))],
-        ["two storages"] = [Stored(Id(2, 1), Entry(3, 1)), new LogCompacted(Storage, Id(2, 1)), new LogCompacted(new StorageId(new string('f', 32)), Id(3, 1))],
+        ["entries do not follow the compacted one"] =
+            [new LogCompacted(Storage, Id(2, 2)), Stored(Id(2, 1), Entry(3, 3))],
+        ["two storages"] = [Stored(Id(2, 1), Entry(3, 1)), new LogCompacted(Storage, Id(2, 1)),
+            new LogCompacted(new StorageId(new string('f', 32)), Id(3, 1))],
     };
 
-    [Theory, MemberData(nameof(DamagedLogs))]
-    public void A_damaged_compacted_log_fails_recovery_loudly(string what)
+    [Theory, MemberData(nameof(CorruptLogs))]
+    public void A_corrupt_compacted_log_fails_recovery_loudly(string what)
     {
         var sequenceNr = 5;
-        foreach (var stored in Damaged[what]) _disk.Plant(LogId, sequenceNr++, stored);
+        foreach (var stored in Corrupted[what]) _disk.Plant(LogId, sequenceNr++, stored);
 
-        ExpectFailure(_node, StartLog(_node, _disk.Options), JournalKind.Log).Cause.ShouldBeOfType<RaftInvariantException>();
+        ExpectFailure(_node, StartLog(_node, _disk.Options), JournalKind.Log)
+            .Cause.ShouldBeOfType<RaftInvariantException>();
     }
 
     static EntriesAppended Stored(EntryId previous, params LogEntry[] entries) => new(previous, entries);

@@ -87,7 +87,7 @@ public sealed class LogJournalTests : JournalTestKit
     }
 
     [Fact, Trait("RaftBug", "B38"), Trait("RaftBug", "B39")]
-    public void The_ack_of_a_cut_entry_names_that_entry_and_no_other()
+    public void The_ack_of_a_truncated_entry_names_that_entry_and_no_other()
     {
         var journal = CreatedLog(_node, _disk.Options);
         _disk.HoldsWrites = true;
@@ -112,14 +112,14 @@ public sealed class LogJournalTests : JournalTestKit
 
     /// <summary>So a crash leaves a log that the node had.</summary>
     [Fact, Trait("RaftBug", "B30"), Trait("RaftBug", "B38")]
-    public void Any_appends_and_cuts_replay_to_the_log_that_was_acknowledged()
+    public void Any_appends_and_truncations_replay_to_the_log_that_was_acknowledged()
     {
         _disk.HoldsWrites = true;
         var run = 0;
         AppendScript.Gen.Sample(script =>
         {
             var node = NodeId.Parse($"n{run++}");
-            var id = NodeJournal.PersistenceIdOf(JournalKind.Log, Cluster, Group, node);
+            var id = PersistenceIds.Of(JournalKind.Log, Cluster, Group, node);
             var props = LogJournal.Props(Cluster, Group, node, _disk.Options with { MaxEventBytes = 600 });
             var journal = _node.ChildActorOf(props);
             _node.ExpectMsg<LogJournalRecovered>().Entries.ShouldBeEmpty();
@@ -195,7 +195,7 @@ public sealed class LogJournalTests : JournalTestKit
     }
 
     [Fact]
-    public void Finishing_waits_for_the_write_under_way_and_drops_the_rest()
+    public void Finishing_waits_for_the_write_in_flight_and_drops_the_rest()
     {
         var journal = CreatedLog(_node, _disk.Options);
         _disk.HoldsWrites = true;
@@ -226,7 +226,7 @@ public sealed class LogJournalTests : JournalTestKit
     }
 
     [Fact]
-    public void An_oversized_request_is_written_whole_and_alone()
+    public void An_oversized_request_is_written_completely_and_alone()
     {
         var journal = CreatedLog(_node, _disk.Options with { MaxEventBytes = 1000 });
         _disk.HoldsWrites = true;
@@ -290,12 +290,14 @@ public sealed class LogJournalTests : JournalTestKit
         _disk.Events(LogId).ShouldBeEmpty();
     }
 
-    public static TheoryData<string> DamagedLogs => [.. Damaged.Keys];
+    public static TheoryData<string> CorruptLogs => [.. Corrupted.Keys];
 
-    static readonly Dictionary<string, JournalEvent[]> Damaged = new()
+    static readonly Dictionary<string, JournalEvent[]> Corrupted = new()
     {
-        ["a gap in the indexes"] = [new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(Id(2, 1), Entry(3, 1))],
-        ["a previous entry of another term"] = [new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(Id(1, 2), Entry(2, 2))],
+        ["a gap in the indexes"] =
+            [new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(Id(2, 1), Entry(3, 1))],
+        ["a previous entry of another term"] =
+            [new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(Id(1, 2), Entry(2, 2))],
         ["entries out of order"] = [new LogStarted(Storage), Stored(EntryId.Zero, Entry(2, 1), Entry(1, 1))],
         ["terms that fall"] = [new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 2), Entry(2, 1))],
         ["an event without entries"] = [new LogStarted(Storage), Stored(EntryId.Zero)],
@@ -305,11 +307,11 @@ public sealed class LogJournalTests : JournalTestKit
     };
 
     [Theory]
-    [MemberData(nameof(DamagedLogs))]
-    public void A_damaged_log_fails_recovery_loudly(string what)
+    [MemberData(nameof(CorruptLogs))]
+    public void A_corrupt_log_fails_recovery_loudly(string what)
     {
         var sequenceNr = 1;
-        foreach (var stored in Damaged[what]) _disk.Plant(LogId, sequenceNr++, stored);
+        foreach (var stored in Corrupted[what]) _disk.Plant(LogId, sequenceNr++, stored);
 
         var journal = StartLog(_node, _disk.Options);
 
@@ -323,14 +325,16 @@ public sealed class LogJournalTests : JournalTestKit
     {
         JournalEvent[] events =
         [
-            new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(EntryId.Zero, Entry(1, 2)), Stored(EntryId.Zero, Entry(1, 3)),
+            new LogStarted(Storage), Stored(EntryId.Zero, Entry(1, 1)), Stored(EntryId.Zero, Entry(1, 2)),
+                Stored(EntryId.Zero, Entry(1, 3)),
         ];
         for (var i = 0; i < events.Length; i++) _disk.Plant(LogId, i + 1, events[i]);
         _disk.Forget(LogId, missing);
 
         var journal = StartLog(_node, _disk.Options);
 
-        ExpectFailure(_node, journal, JournalKind.Log).Cause.ShouldBeOfType<RaftInvariantException>().Message.ShouldContain($"follows event {missing - 1}");
+        ExpectFailure(_node, journal, JournalKind.Log).Cause.ShouldBeOfType<RaftInvariantException>()
+            .Message.ShouldContain($"follows event {missing - 1}");
     }
 
     [Fact]

@@ -20,7 +20,8 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
             log.Tell(Append(1, EntryId.Zero, Entry(1, 1, 10), Entry(2, 1, 20), Entry(3, 1)));
             host.Node.ExpectWritten<EntriesPersisted>().ShouldBe(new EntriesPersisted(1, Id(3, 1)));
             log.Tell(Append(2, Id(1, 1), Entry(2, 2, 1_000_000)));
-            host.Node.ExpectWritten<EntriesPersisted>(TimeSpan.FromSeconds(10)).ShouldBe(new EntriesPersisted(2, Id(2, 2)));
+            host.Node.ExpectWritten<EntriesPersisted>(TimeSpan.FromSeconds(10))
+                .ShouldBe(new EntriesPersisted(2, Id(2, 2)));
         }
 
         using (var host = new JournalHost(Shipped()))
@@ -70,7 +71,8 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
         {
             connection.Open();
             using var command = connection.CreateCommand();
-            command.CommandText = $"UPDATE journal SET writer_uuid = 'another' WHERE persistence_id = '{LogId}' AND sequence_number = 2";
+            command.CommandText =
+                $"UPDATE journal SET writer_uuid = 'another' WHERE persistence_id = '{LogId}' AND sequence_number = 2";
             command.ExecuteNonQuery().ShouldBe(1);
         }
 
@@ -120,10 +122,12 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
     // The key in the file names the plug-in, and the node replaces it by its own.
     static JournalOptions Options(JournalHost host) => new()
     {
-        JournalPluginId = SqlPlugins.InPlaceOf(host.System,
-            JournalPolicy.Check(host.System, host.System.Settings.Config.GetString("akka.raft.journal.plugin-id"), allowInMemory: false)),
+        JournalPluginId = SqlPlugins.Replace(host.System,
+            JournalPolicy.Check(host.System, host.System.Settings.Config.GetString("akka.raft.journal.plugin-id"),
+                allowInMemory: false)),
     };
 
-    Config Shipped() => ConfigurationFactory.ParseString($"akka.persistence.journal.sql.connection-string = \"{_connection}\"")
+    Config Shipped() =>
+        ConfigurationFactory.ParseString($"akka.persistence.journal.sql.connection-string = \"{_connection}\"")
         .WithFallback(ConfigurationFactory.ParseString(RepositoryRoot.Read("hocon", "postgresql.conf")));
 }

@@ -22,7 +22,8 @@ public sealed class PostgresServer : IAsyncLifetime
         _binaries = Build.Prerequisites.PostgreSqlFolder!;
         CreateFolder();
         AppDomain.CurrentDomain.ProcessExit += StopAtExit;
-        Run(Path.Combine(_binaries, "initdb"), "-D", Path.Combine(_folder, "data"), "-U", "raft", "-A", "trust", "-E", "UTF8", "--no-locale");
+        Run(Path.Combine(_binaries, "initdb"), "-D", Path.Combine(_folder, "data"), "-U", "raft", "-A", "trust", "-E",
+            "UTF8", "--no-locale");
         _port = FreePort.Next();
         try
         {
@@ -62,7 +63,8 @@ public sealed class PostgresServer : IAsyncLifetime
 
     public void Down() => Control("stop", "-m", "fast");
 
-    public void Up() => Control("start", "-l", Path.Combine(_folder, "server.log"), "-o", $"-h 127.0.0.1 -p {_port} -k {_folder}");
+    public void Up() =>
+        Control("start", "-l", Path.Combine(_folder, "server.log"), "-o", $"-h 127.0.0.1 -p {_port} -k {_folder}");
 
     public void Run(string database, string statements)
     {
@@ -82,7 +84,8 @@ public sealed class PostgresServer : IAsyncLifetime
     }
 
     void Control(string verb, params string[] arguments) =>
-        Run(Path.Combine(_binaries!, "pg_ctl"), [verb, "-w", "-t", "60", "-D", Path.Combine(_folder, "data"), .. arguments]);
+        Run(Path.Combine(_binaries!, "pg_ctl"),
+            [verb, "-w", "-t", "60", "-D", Path.Combine(_folder, "data"), .. arguments]);
 
     // PostgreSQL refuses to run as root.
     static void Run(string program, params string[] arguments)
@@ -98,14 +101,17 @@ public sealed class PostgresServer : IAsyncLifetime
         try
         {
             var line = string.Join(' ', arguments.Prepend(program).Select(a => $"'{a}'"));
-            using var process = Process.Start(new ProcessStartInfo("sh", ["-c", $"exec {line} >'{log}' 2>&1 </dev/null"]) { WorkingDirectory = "/" })!;
+            using var process = Process.Start(new ProcessStartInfo("sh",
+                ["-c", $"exec {line} >'{log}' 2>&1 </dev/null"]) { WorkingDirectory = "/" })!;
             if (!process.WaitForExit(TimeSpan.FromMinutes(3)))
             {
                 process.Kill(entireProcessTree: true);
-                throw new TimeoutException($"{line} did not end within 3 minutes. Its output:\n{File.ReadAllText(log)}");
+                throw new TimeoutException(
+                    $"{line} did not end within 3 minutes. Its output:\n{File.ReadAllText(log)}");
             }
 
-            if (process.ExitCode != 0) throw new InvalidOperationException($"{line} ended with exit code {process.ExitCode}:\n{File.ReadAllText(log)}");
+            if (process.ExitCode != 0) throw new InvalidOperationException(
+                $"{line} ended with exit code {process.ExitCode}:\n{File.ReadAllText(log)}");
         }
         finally
         {

@@ -51,16 +51,18 @@ public sealed class SqliteJournalTests : IDisposable
         storage.AddTo(host.System);
         host.FirstStart(Options(storage));
 
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
+        using var connection =
+            new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
         connection.Open();
         using var index = connection.CreateCommand();
-        index.CommandText = "SELECT group_concat(name) FROM pragma_index_info((SELECT name FROM pragma_index_list('journal') WHERE \"unique\"))";
+        index.CommandText = "SELECT group_concat(name) FROM "
+            + "pragma_index_info((SELECT name FROM pragma_index_list('journal') WHERE \"unique\"))";
         index.ExecuteScalar().ShouldBe("persistence_id,sequence_number");
     }
 
-    /// <summary>A cut of the log and its new entries are always together.</summary>
+    /// <summary>A truncation of the log and its new entries are stored atomically.</summary>
     [Fact, Trait("RaftBug", "B30"), Trait("RaftBug", "B05")]
-    public void A_write_ahead_log_torn_anywhere_replays_whole_writes_only()
+    public void A_write_ahead_log_torn_anywhere_replays_only_complete_writes()
     {
         var script = new List<AppendToLog>
         {
@@ -70,7 +72,8 @@ public sealed class SqliteJournalTests : IDisposable
             Append(4, Id(1, 3), Entry(2, 3, 9000)),
         };
         List<IReadOnlyList<LogEntry>> logs =
-            [[], .. script.Select((_, i) => Overlay(script.Take(i + 1).Select(w => new EntriesAppended(w.Previous, w.Entries))))];
+            [[], .. script.Select((_, i) =>
+                Overlay(script.Take(i + 1).Select(w => new EntriesAppended(w.Previous, w.Entries))))];
         using var crashed = new TempFolder();
         long emptyLog;
         using (var storage = Open(_data.Path))
@@ -89,7 +92,8 @@ public sealed class SqliteJournalTests : IDisposable
 
             // The process still runs; the copy has what is on its disk now.
             var kept = Directory.CreateDirectory(Path.Combine(crashed.Path, "kept")).FullName;
-            foreach (var file in new[] { "journal.db", "journal.db-wal" }) File.Copy(Path.Combine(storage.Folder, file), Path.Combine(kept, file));
+            foreach (var file in new[] { "journal.db", "journal.db-wal" })
+                File.Copy(Path.Combine(storage.Folder, file), Path.Combine(kept, file));
         }
 
         var wal = new FileInfo(Path.Combine(crashed.Path, "kept", "journal.db-wal")).Length;
@@ -99,8 +103,10 @@ public sealed class SqliteJournalTests : IDisposable
         {
             var folder = Path.Combine(crashed.Path, $"cut{cut}");
             var group = Directory.CreateDirectory(Path.Combine(folder, Group.Value)).FullName;
-            foreach (var file in Directory.GetFiles(Path.Combine(crashed.Path, "kept"))) File.Copy(file, Path.Combine(group, Path.GetFileName(file)));
-            using (var torn = File.OpenWrite(Path.Combine(group, "journal.db-wal"))) torn.SetLength(wal - (wal - emptyLog) * cut / cuts);
+            foreach (var file in Directory.GetFiles(Path.Combine(crashed.Path, "kept")))
+                File.Copy(file, Path.Combine(group, Path.GetFileName(file)));
+            using (var torn = File.OpenWrite(Path.Combine(group, "journal.db-wal")))
+                torn.SetLength(wal - (wal - emptyLog) * cut / cuts);
 
             using var storage = Open(folder);
             using var host = new JournalHost(Akka.Configuration.Config.Empty);
@@ -108,7 +114,8 @@ public sealed class SqliteJournalTests : IDisposable
             var (_, _, termState, logState) = host.Recover(Options(storage));
 
             var state = logs.FindIndex(log => log.SequenceEqual(logState.Entries));
-            state.ShouldBeGreaterThanOrEqualTo(0, $"cut {cut}: [{string.Join(' ', logState.Entries.Select(e => e.Id))}] was never the log");
+            state.ShouldBeGreaterThanOrEqualTo(0,
+                $"cut {cut}: [{string.Join(' ', logState.Entries.Select(e => e.Id))}] was never the log");
             if (logState.Entries.Count > 0) termState.Term.ShouldBeGreaterThanOrEqualTo(logState.Entries[^1].Term);
             seen.Add(state);
         }
@@ -164,7 +171,9 @@ public sealed class SqliteJournalTests : IDisposable
             host.Node.ExpectWritten<EntriesPersisted>();
         }
 
-        Sql(storage, $"UPDATE journal SET writer_uuid = 'another' WHERE persistence_id = '{LogId}' AND sequence_number = 2").ShouldBe(1);
+        Sql(storage,
+            $"UPDATE journal SET writer_uuid = 'another' WHERE persistence_id = '{LogId}' AND sequence_number = 2")
+                .ShouldBe(1);
         using var again = new JournalHost(storage.Config);
         var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options(storage)));
 
@@ -173,8 +182,9 @@ public sealed class SqliteJournalTests : IDisposable
 
     [Theory]
     [InlineData("DELETE FROM journal WHERE persistence_id = 'raft/orders/main/2/log' AND sequence_number = 2")]
-    [InlineData("UPDATE journal SET message = x'00' WHERE persistence_id = 'raft/orders/main/2/log' AND sequence_number = 2")]
-    public void A_damaged_database_fails_recovery(string damage)
+    [InlineData(
+        "UPDATE journal SET message = x'00' WHERE persistence_id = 'raft/orders/main/2/log' AND sequence_number = 2")]
+    public void A_corrupt_database_fails_recovery(string damage)
     {
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
@@ -194,15 +204,17 @@ public sealed class SqliteJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_log_of_many_large_events_replays_whole()
+    public void A_log_of_many_large_events_replays_completely()
     {
         const int events = 200;
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
         {
             var (_, log) = host.FirstStart(Options(storage));
-            for (var i = 1; i <= events; i++) log.Tell(Append(i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, 100_000)));
-            host.Node.FishForMessage(m => m is Written { Input: EntriesPersisted { WriteId: events } }, TimeSpan.FromSeconds(60));
+            for (var i = 1; i <= events; i++)
+                log.Tell(Append(i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, 100_000)));
+            host.Node.FishForMessage(m =>
+                m is Written { Input: EntriesPersisted { WriteId: events } }, TimeSpan.FromSeconds(60));
         }
 
         using var again = new JournalHost(storage.Config);
@@ -217,7 +229,8 @@ public sealed class SqliteJournalTests : IDisposable
 
     static int Sql(NodeStorage storage, string text)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
+        using var connection =
+            new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = text;

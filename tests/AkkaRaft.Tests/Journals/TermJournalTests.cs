@@ -42,7 +42,7 @@ public sealed class TermJournalTests : JournalTestKit
     }
 
     [Fact, Trait("RaftBug", "B05")]
-    public void After_many_changes_all_is_written_anew_and_what_was_before_is_deleted()
+    public void After_many_changes_the_state_is_rewritten_and_earlier_events_are_deleted()
     {
         var journal = IdentifiedTerm(_node, _disk.Options);
         for (var term = 1; term <= 100; term++)
@@ -118,7 +118,8 @@ public sealed class TermJournalTests : JournalTestKit
         ExpectFailure(_node, journal, JournalKind.Term);
         StartTerm(_node, _disk.Options);
         _node.ExpectMsg<TermJournalRecovered>().ShouldBe(
-            stored ? new TermJournalRecovered(Identity, new Term(6), Three) : new TermJournalRecovered(Identity, new Term(5), One));
+            stored ? new TermJournalRecovered(Identity, new Term(6), Three) : new TermJournalRecovered(Identity,
+                new Term(5), One));
     }
 
     [Fact, Trait("RaftBug", "B95")]
@@ -137,7 +138,7 @@ public sealed class TermJournalTests : JournalTestKit
     }
 
     [Fact]
-    public void Finishing_waits_for_the_write_under_way_and_drops_the_rest()
+    public void Finishing_waits_for_the_write_in_flight_and_drops_the_rest()
     {
         var journal = IdentifiedTerm(_node, _disk.Options);
         _disk.HoldsWrites = true;
@@ -162,7 +163,8 @@ public sealed class TermJournalTests : JournalTestKit
         ["a term that falls"] = Change(4),
         ["a vote taken back"] = Change(5),
         ["a second vote in one term"] = Change(5, Three),
-        ["another identity"] = new StoreIdentity(Identity with { Storage = new StorageId("fedcba9876543210fedcba9876543210") }),
+        ["another identity"] =
+            new StoreIdentity(Identity with { Storage = new StorageId("fedcba9876543210fedcba9876543210") }),
     };
 
     /// <summary>Raft 5.2.</summary>
@@ -204,24 +206,25 @@ public sealed class TermJournalTests : JournalTestKit
         _disk.Events(TermId).ShouldBeEmpty();
     }
 
-    public static TheoryData<string> DamagedTerms => [.. Damaged.Keys];
+    public static TheoryData<string> CorruptTerms => [.. Corrupted.Keys];
 
-    static readonly Dictionary<string, JournalEvent[]> Damaged = new()
+    static readonly Dictionary<string, JournalEvent[]> Corrupted = new()
     {
         ["a term that falls"] = [new IdentityRecorded(Identity), Stored(2), Stored(1)],
         ["a second vote in one term"] = [new IdentityRecorded(Identity), Stored(2, One), Stored(2, Three)],
         ["a term before the identity"] = [Stored(1)],
-        ["two identities"] = [new IdentityRecorded(Identity), new IdentityRecorded(Identity with { Storage = new StorageId("fedcba9876543210fedcba9876543210") })],
+        ["two identities"] = [new IdentityRecorded(Identity),
+            new IdentityRecorded(Identity with { Storage = new StorageId("fedcba9876543210fedcba9876543210") })],
         ["another node's identity"] = [new IdentityRecorded(Identity with { Node = Three })],
         ["an event of the log journal"] = [new IdentityRecorded(Identity), new LogStarted(Storage)],
     };
 
     [Theory]
-    [MemberData(nameof(DamagedTerms))]
-    public void A_damaged_term_journal_fails_recovery_loudly(string what)
+    [MemberData(nameof(CorruptTerms))]
+    public void A_corrupt_term_journal_fails_recovery_loudly(string what)
     {
         var sequenceNr = 1;
-        foreach (var stored in Damaged[what]) _disk.Plant(TermId, sequenceNr++, stored);
+        foreach (var stored in Corrupted[what]) _disk.Plant(TermId, sequenceNr++, stored);
 
         var journal = StartTerm(_node, _disk.Options);
 
@@ -243,7 +246,7 @@ public sealed class TermJournalTests : JournalTestKit
 
     /// <summary>The file is written first, so it can exist before the journal knows of it.</summary>
     [Fact]
-    public void An_unreadable_vote_file_is_not_taken_for_none()
+    public void An_unreadable_vote_file_is_not_taken_for_a_missing_one()
     {
         _disk.Plant(TermId, 1, new IdentityRecorded(Identity));
         _disk.Plant(TermId, 2, Stored(1, One));

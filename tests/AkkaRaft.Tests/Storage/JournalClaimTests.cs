@@ -4,16 +4,16 @@ namespace AkkaRaft.Tests.Journals;
 
 public sealed class JournalClaimTests
 {
-    static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(600);
+    static readonly TimeSpan Validity = TimeSpan.FromMilliseconds(600);
     static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
     readonly FakeTimeProvider _time = new();
     readonly JournalClaim _claim;
 
-    public JournalClaimTests() => _claim = new JournalClaim(7, Patience, _time) { IsWatched = true };
+    public JournalClaimTests() => _claim = new JournalClaim(7, Validity, _time) { IsWatched = true };
 
     [Fact]
-    public void A_process_speaks_for_as_long_as_both_journals_were_seen_lately()
+    public void A_process_may_send_while_both_journals_were_polled_recently()
     {
         _claim.IsCurrent.ShouldBeFalse();
         Begin(JournalKind.Term);
@@ -21,7 +21,7 @@ public sealed class JournalClaimTests
         Begin(JournalKind.Log);
         _claim.IsCurrent.ShouldBeTrue();
 
-        _time.Advance(Patience - Moment);
+        _time.Advance(Validity - Moment);
         _claim.Saw(JournalKind.Log, _claim.Now);
         _claim.IsCurrent.ShouldBeTrue();
         _time.Advance(2 * Moment);
@@ -32,11 +32,11 @@ public sealed class JournalClaimTests
 
     /// <summary>However late the answer comes.</summary>
     [Fact]
-    public void A_look_counts_from_its_beginning()
+    public void A_poll_counts_from_when_it_began()
     {
         Begin(JournalKind.Term, JournalKind.Log);
         var asked = _claim.Now;
-        _time.Advance(Patience + Moment);
+        _time.Advance(Validity + Moment);
 
         _claim.Saw(JournalKind.Term, asked);
         _claim.Saw(JournalKind.Log, asked);
@@ -45,7 +45,7 @@ public sealed class JournalClaimTests
     }
 
     [Fact]
-    public void Who_has_seen_another_process_is_silent_until_the_journal_is_found_to_be_its_own()
+    public void After_seeing_another_process_it_is_silent_until_it_reclaims_the_journal()
     {
         Begin(JournalKind.Term, JournalKind.Log);
 
@@ -57,16 +57,16 @@ public sealed class JournalClaimTests
     }
 
     [Fact]
-    public void The_process_before_may_speak_and_store_snapshots_until_it_must_have_seen_the_first_mark()
+    public void The_previous_process_may_send_and_store_snapshots_until_it_must_have_seen_the_start_id()
     {
         Begin(JournalKind.Term);
-        _claim.OthersSpeakFor.ShouldBe(Patience, Moment);
-        _claim.WaitForSnapshots.ShouldBe(Patience, Moment);
-        _time.Advance(Patience / 2);
+        _claim.OthersSpeakFor.ShouldBe(Validity, Moment);
+        _claim.WaitForSnapshots.ShouldBe(Validity, Moment);
+        _time.Advance(Validity / 2);
         Begin(JournalKind.Log);
-        _claim.OthersSpeakFor.ShouldBe(Patience / 2, Moment);
+        _claim.OthersSpeakFor.ShouldBe(Validity / 2, Moment);
 
-        _time.Advance((Patience / 2) - Moment);
+        _time.Advance((Validity / 2) - Moment);
         _claim.Saw(JournalKind.Term, _claim.Now);
         _claim.Saw(JournalKind.Log, _claim.Now);
         _claim.WaitForSnapshots.ShouldBeGreaterThan(TimeSpan.Zero);
@@ -74,12 +74,12 @@ public sealed class JournalClaimTests
 
         _claim.OthersSpeakFor.ShouldBe(TimeSpan.Zero);
         _claim.WaitForSnapshots.ShouldBe(TimeSpan.Zero);
-        _time.Advance(Patience);
+        _time.Advance(Validity);
         _claim.WaitForSnapshots.ShouldBe(_claim.LookInterval, "another process may have begun");
     }
 
     [Fact]
-    public void Nobody_is_waited_for_where_there_was_nobody()
+    public void Empty_journals_need_no_wait_for_a_previous_process()
     {
         _claim.Begin(JournalKind.Term, _claim.Now, isEmpty: true);
         _claim.Begin(JournalKind.Log, _claim.Now, isEmpty: true);
@@ -89,7 +89,7 @@ public sealed class JournalClaimTests
     }
 
     [Fact]
-    public void A_locked_folder_needs_no_looks()
+    public void A_locked_folder_needs_no_polls()
     {
         var claim = new JournalClaim();
 
@@ -101,10 +101,11 @@ public sealed class JournalClaimTests
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void What_was_confirmed_is_told_when_a_journal_holds_less(JournalKind shorter)
+    internal void A_journal_that_holds_less_than_was_confirmed_is_a_loss(JournalKind shorter)
     {
         _claim.Confirm(JournalKind.Term, 5, new TermChanged(new Term(4), null));
-        _claim.Confirm(JournalKind.Log, 9, new EntriesAppended(EntryId.Zero, [JournalTestKit.Entry(1, 1), JournalTestKit.Entry(2, 4)]));
+        _claim.Confirm(JournalKind.Log, 9,
+            new EntriesAppended(EntryId.Zero, [JournalTestKit.Entry(1, 1), JournalTestKit.Entry(2, 4)]));
 
         Find(JournalKind.Term, shorter == JournalKind.Term ? 4 : 5, term: shorter == JournalKind.Term ? 3 : 4, last: 0);
         Find(JournalKind.Log, shorter == JournalKind.Log ? 8 : 9, term: 0, last: shorter == JournalKind.Log ? 1 : 2);
@@ -116,7 +117,8 @@ public sealed class JournalClaimTests
     [Fact]
     public void A_journal_that_holds_as_much_or_more_has_lost_nothing()
     {
-        _claim.Confirm(JournalKind.Log, 9, new EntriesAppended(EntryId.Zero, [JournalTestKit.Entry(1, 1), JournalTestKit.Entry(2, 4)]));
+        _claim.Confirm(JournalKind.Log, 9,
+            new EntriesAppended(EntryId.Zero, [JournalTestKit.Entry(1, 1), JournalTestKit.Entry(2, 4)]));
 
         Find(JournalKind.Log, 9, term: 0, last: 2);
         Find(JournalKind.Log, 10, term: 0, last: 1);
@@ -131,5 +133,6 @@ public sealed class JournalClaimTests
 
     void Find(JournalKind kind, long number, long term, long last) => _claim.Find(kind, number, kind == JournalKind.Term
         ? new TermJournalRecovered(null, new Term(term), null)
-        : new LogJournalRecovered(null, [.. Enumerable.Range(1, (int)last).Select(index => JournalTestKit.Entry(index, 1))]));
+        : new LogJournalRecovered(null,
+            [.. Enumerable.Range(1, (int)last).Select(index => JournalTestKit.Entry(index, 1))]));
 }

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>This process must not use a journal, though data and database are sound.</summary>
-internal sealed class JournalRefusedException(string what, string wayOut) : Exception(what)
+/// <summary>This process must not use the journal, and retrying cannot help. It carries the remedy.</summary>
+internal sealed class JournalRefusedException(string what, string remedy) : Exception(what)
 {
-    public string Remedy => wayOut;
+    public string Remedy => remedy;
 }

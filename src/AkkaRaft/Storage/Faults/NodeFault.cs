@@ -4,19 +4,19 @@ namespace AkkaRaft.Storage;
 
 internal enum FaultType
 {
-    /// <summary>It may pass: a full disk, a database that restarts.</summary>
+    /// <summary>A retry may succeed, as after a full disk or a database restart.</summary>
     Transient,
 
-    /// <summary>The disk failed to read stored bytes. If that lasts, they are lost.</summary>
+    /// <summary>The disk failed to read stored bytes. If the error persists, they are lost.</summary>
     ReadError,
 
-    /// <summary>Stored bytes are wrong or gone.</summary>
+    /// <summary>Stored bytes are corrupt or missing.</summary>
     Corrupt,
 
-    /// <summary>They were, and the storage itself writes them again from another copy.</summary>
+    /// <summary>Stored bytes were corrupt or missing, and the storage rewrites them from another copy.</summary>
     Rewritten,
 
-    /// <summary>Only an operator can end it: a missing right, data of a newer release, a second process.</summary>
+    /// <summary>It needs an operator: a missing privilege, data of a newer release, a second process.</summary>
     Permanent,
 }
 
@@ -28,7 +28,7 @@ internal sealed record NodeFault(JournalKind Component, FaultType Kind, string W
     {
         ReadErrorException => FaultType.ReadError,
         InvalidDataException => FaultType.Corrupt,
-        _ => StorageFailure.Remedy(cause) is null ? FaultType.Transient : FaultType.Permanent,
+        _ => StorageFailure.Classify(cause) == FailureCause.Transient ? FaultType.Transient : FaultType.Permanent,
     }, what, cause);
 
     public static NodeFault Of(JournalKind component, MissingEvents missing) =>

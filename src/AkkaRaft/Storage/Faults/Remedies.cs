@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>What an operator can do about a node that cannot repair itself.</summary>
+/// <summary>Advice for the operator of a node that cannot repair itself.</summary>
 internal static class Remedies
 {
     public const string OfLostEnd =
@@ -10,7 +10,27 @@ internal static class Remedies
 
     public const string OfReadError = "The data may be intact: check the disk and its mount, and start again.";
 
-    /// <summary>The journals can still be read up to the damage.</summary>
+    /// <summary>For journals that are intact up to the corruption.</summary>
     public const string OfCorruption =
         OfLostEnd + " If the group uses format 5, recover keeps what precedes the corruption.";
+
+    public static string? Of(FailureCause cause) => cause switch
+    {
+        FailureCause.Corrupt => "The stored data is corrupt. " + SnapshotErrors.Remedies,
+        FailureCause.Undecodable => SnapshotErrors.Remedies,
+        FailureCause.MissingPrivilege =>
+            "The database's user lacks a right. It needs SELECT, INSERT, UPDATE and DELETE on the tables \"journal\" "
+            + "and \"snapshot\". It needs the right to create tables only if the node is to create them: otherwise "
+            + "their owner creates them once, with hocon/postgresql.sql or hocon/sqlserver.sql.",
+        FailureCause.WrongSchema =>
+            "The tables are missing, or are not those of Akka.Persistence.Sql. Create them once with "
+            + "hocon/postgresql.sql or hocon/sqlserver.sql, in the database and schema that the plug-in's block names.",
+        FailureCause.Misconfigured =>
+            "The plug-in cannot work as it is configured: correct its block in the configuration, and check that the "
+            + "application references the database's driver.",
+        FailureCause.ReadOnlyFile =>
+            "Let the user that this process runs as write to the data folder, and check that it is not mounted "
+            + "read-only.",
+        _ => null,
+    };
 }

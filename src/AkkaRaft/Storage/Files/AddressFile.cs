@@ -1,28 +1,19 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>A moved member; void once the log has another address than <paramref name="From"/>.</summary>
+/// <summary>A member's new address. It applies only while the log has the address <paramref name="From" />.</summary>
 internal sealed record MovedMember(NodeId Id, string From, string To);
 
 /// <summary>
-/// Members' new addresses, from an operator (<see cref="RaftOfflineNode.ChangeAddresses"/>), until the log has them:
-/// without a leader the log cannot change. They are no log entry: in a log that lags, a hand-written one would share
-/// index and term with another. They decide nothing. The node only looks for peers there
-/// (<see cref="Node.AddressHints"/>), and the next leader writes the addresses to the log.
+/// Members' new addresses from an operator (<c>RaftOfflineNode.ChangeAddresses</c>), kept until the log has them. The
+/// log cannot change without a leader, and an entry added offline to a lagging log would share its index and term with
+/// another entry. The addresses are only hints for finding peers; the next leader writes them to the log.
 /// </summary>
-internal sealed class AddressFile
+internal sealed class AddressFile(string path)
 {
     const string Head = "# Members that are elsewhere than the log says: id=address, and the address that it has. "
         + "Made by recover; goes when the log has them.";
 
-    readonly string _path;
-
-    AddressFile(string path)
-    {
-        _path = path;
-        Moved = Read(path);
-    }
-
-    public IReadOnlyList<MovedMember> Moved { get; private set; }
+    public IReadOnlyList<MovedMember> Moved { get; private set; } = Read(path);
 
     /// <summary>Null for a node without a data folder.</summary>
     /// <exception cref="RaftStorageException">The file cannot be read.</exception>
@@ -34,21 +25,21 @@ internal sealed class AddressFile
         return new AddressFile(Path.Combine(folder, $"addresses~{settings.ClusterId}~{settings.NodeId}"));
     }
 
-    /// <summary>Replaces the content, durably and whole.</summary>
+    /// <summary>Replaces the content, durably and atomically.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public void Store(IReadOnlyList<MovedMember> moved)
     {
-        var folder = Path.GetDirectoryName(_path)!;
+        var folder = Path.GetDirectoryName(path)!;
         if (moved.Count > 0)
         {
             DurableFolder.Create(folder);
             var lines = moved.Select(member => $"{member.Id}={member.To} {member.From}").Prepend(Head);
-            DurableFile.Replace(_path, CheckedFile.Seal(lines));
+            DurableFile.Replace(path, CheckedFile.Seal(lines));
         }
-        else if (FileErrors.Exists(_path))
+        else if (FileErrors.Exists(path))
         {
-            DurableFolder.Unmark(_path);
+            DurableFolder.DeleteFile(path);
         }
 
         Moved = moved;

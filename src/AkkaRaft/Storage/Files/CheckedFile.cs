@@ -3,7 +3,7 @@ using System.IO.Hashing;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Small files that are read and replaced as a whole, with a checksum.</summary>
+/// <summary>Small files with a checksum, which are always read and replaced completely.</summary>
 internal static class CheckedFile
 {
     /// <summary>Begins the last line of a text. Release 0.2 ignores that line, and writes none.</summary>
@@ -38,7 +38,7 @@ internal static class CheckedFile
     /// <summary>The content that was sealed; <paramref name="path"/> is for the error.</summary>
     /// <exception cref="InvalidDataException">It is corrupt.</exception>
     public static ReadOnlySpan<byte> Unseal(ReadOnlySpan<byte> bytes, string path) =>
-        // No content is empty, and four zeros are the checksum of nothing.
+        // Content is never empty. Four zero bytes would otherwise pass as the checksum of empty content.
         bytes.Length > sizeof(uint)
         && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32.HashToUInt32(bytes[sizeof(uint)..])
             ? bytes[sizeof(uint)..]

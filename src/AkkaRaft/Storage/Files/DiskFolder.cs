@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Dispatch;
 using Microsoft.Win32.SafeHandles;
 
@@ -7,7 +6,7 @@ namespace AkkaRaft.Storage;
 /// <summary>A folder of the operating system.</summary>
 internal sealed class DiskFolder(string path) : IDiskFolder
 {
-    /// <summary>Each such piece of a new file is synced: the log's syncs would wait behind one of all.</summary>
+    /// <summary>A new file is synced in pieces of this size: one large sync would delay the WAL's syncs.</summary>
     static readonly byte[] Zeros = new byte[1024 * 1024];
 
     public string Path => path;
@@ -16,7 +15,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
     {
         try
         {
-            return [.. Directory.EnumerateFiles(path).Select(FileName)];
+            return [.. Directory.EnumerateFiles(path).Select(file => System.IO.Path.GetFileName(file))];
         }
         catch (DirectoryNotFoundException)
         {
@@ -26,75 +25,55 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
     public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
     {
-        // At once: who lists the folder from now on takes another name.
-        if (!Try(() => new DiskFile(PathOf(name), FileMode.CreateNew), out var file)) return;
-        // On a thread of the pool: nobody who writes waits for it.
+        // Synchronously, so that anyone who lists the folder from now on chooses another name.
+        DiskFile file = null!;
+        if (Fails(() => file = new DiskFile(PathOf(name), FileMode.CreateNew))) return;
+        // On the thread pool, so that no writer waits for it.
         ThreadPool.UnsafeQueueUserWorkItem(_ =>
         {
-            if (Try(() => Fill(file, name, length, head), out var filled)) done(filled, null);
+            if (!Fails(() => Fill(file, name, length, head))) done(file, null);
         }, null);
 
-        bool Try(Func<DiskFile> what, [NotNullWhen(true)] out DiskFile? made)
+        bool Fails(Action step)
         {
-            made = null;
-            try
-            {
-                made = what();
-                return true;
-            }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-            {
-                done(null, new IOException($"The file {PathOf(name)} cannot be made: {FileErrors.Words(failure)}. "
-                    + FileErrors.Remedy(failure), failure));
-                return false;
-            }
+            if (FileErrors.Try(step) is not { } failure) return false;
+            done(null, new IOException($"The file {PathOf(name)} cannot be created: {FileErrors.Words(failure)}. "
+                + FileErrors.Remedy(failure), failure));
+            return true;
         }
     }
 
     public IDiskFile Open(string name) => new DiskFile(PathOf(name), FileMode.Open);
 
     public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done) =>
-        done(FailureOf(() => ReplaceNow(name, content.Span)));
+        done(FileErrors.Try(() => ReplaceNow(name, content.Span)));
 
-    public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) => done(FailureOf(() =>
-    {
-        using var file = new DiskFile(PathOf(name), FileMode.Open);
-        file.Write(sector.Span, 0);
-        file.SyncData();
-    }));
+    public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) =>
+        done(FileErrors.Try(() =>
+        {
+            using var file = new DiskFile(PathOf(name), FileMode.Open);
+            file.Write(sector.Span, 0);
+            file.SyncData();
+        }));
 
     public void ReplaceNow(string name, ReadOnlySpan<byte> content) => DurableFile.Replace(PathOf(name), content);
 
     public void Delete(string name) => File.Delete(PathOf(name));
 
-    static Exception? FailureOf(Action write)
-    {
-        try
-        {
-            write();
-            return null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return failure;
-        }
-    }
-
-    DiskFile Fill(DiskFile file, string name, long length, ReadOnlyMemory<byte> head)
+    void Fill(DiskFile file, string name, long length, ReadOnlyMemory<byte> head)
     {
         try
         {
             // Zeros, not a hole: a later sync then has no blocks to reserve and no metadata to write.
             for (var at = 0L; at < length; at += Zeros.Length)
             {
-                if (at > 0) file.SyncWhole();
+                if (at > 0) file.SyncAll();
                 file.Write(Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, length - at)), at);
             }
 
             file.Write(head.Span, 0);
-            file.SyncWhole();
+            file.SyncAll();
             DurableFolder.Sync(path);
-            return file;
         }
         catch
         {
@@ -105,8 +84,6 @@ internal sealed class DiskFolder(string path) : IDiskFolder
     }
 
     string PathOf(string name) => System.IO.Path.Combine(path, name);
-
-    static string FileName(string file) => System.IO.Path.GetFileName(file);
 
     sealed class DiskFile(string path, FileMode mode) : IDiskFile
     {
@@ -158,7 +135,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
         public void SyncData() => DurableFile.SyncData(_handle, path);
 
-        public void SyncWhole() => DurableFile.Sync(_handle, path);
+        public void SyncAll() => DurableFile.Sync(_handle, path);
 
         public void Dispose() => _handle.Dispose();
     }

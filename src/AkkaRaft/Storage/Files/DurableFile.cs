@@ -10,10 +10,10 @@ internal static class DurableFile
     // errno.h, the same on Linux and macOS.
     const int Interrupted = 4;
 
-    // fcntl.h of macOS, where fsync leaves the bytes in the disk's cache. Some file systems there do not know it.
+    // fcntl.h of macOS, where fsync leaves the bytes in the disk's cache. Some file systems do not support it.
     const int FullSync = 51;
 
-    // What these answer: EINVAL, ENOTTY, ENOTSUP, EOPNOTSUPP.
+    // The errors of those file systems: EINVAL, ENOTTY, ENOTSUP, EOPNOTSUPP.
     static readonly int[] NoFullSync = [22, 25, 45, 102];
 
     /// <exception cref="IOException">Written bytes may be lost.</exception>
@@ -23,16 +23,16 @@ internal static class DurableFile
         Sync(file.SafeFileHandle, file.Name);
     }
 
-    /// <summary>With the file's size and other metadata.</summary>
+    /// <summary>Syncs the content and the metadata, such as the size.</summary>
     /// <exception cref="IOException">Written bytes may be lost.</exception>
     public static void Sync(SafeFileHandle file, string name) => Sync(file, name, Fsync);
 
-    /// <summary>For bytes inside a file that had its size and its blocks before.</summary>
+    /// <summary>Syncs only the content. The file's size and blocks must be durable already.</summary>
     /// <exception cref="IOException">Written bytes may be lost.</exception>
     public static void SyncData(SafeFileHandle file, string name) =>
         Sync(file, name, OperatingSystem.IsLinux() ? Fdatasync : Fsync);
 
-    /// <summary>Replaces a small file, durably and whole: after a power cut the old or the new one is there.</summary>
+    /// <summary>Replaces a small file, durably and atomically.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content)
@@ -65,7 +65,7 @@ internal static class DurableFile
                 + $"{new Win32Exception(Marshal.GetLastPInvokeError()).Message}.", Marshal.GetLastPInvokeError());
     }
 
-    /// <summary>A signal may end a sync before it is done.</summary>
+    /// <summary>Retries a call that a signal has interrupted.</summary>
     internal static int Repeated(Func<int> call)
     {
         while (true)

@@ -13,13 +13,13 @@ internal static class DurableFolder
 {
     const int ReadOnly = 0;
 
-    // errno.h: what a file system without a sync of folders answers. EINVAL, and ENOTSUP of this system.
+    // errno.h: EINVAL and ENOTSUP, from a file system that cannot sync folders.
     static readonly int[] NotSupported = [22, OperatingSystem.IsLinux() ? 95 : 45];
 
-    // A fact of the machine's mounts, so the process keeps it. Those who sync have no logger.
+    // Static, because it depends only on the machine's mounts, and the callers of Sync have no logger.
     static readonly ConcurrentDictionary<string, int> Unsynced = new(StringComparer.Ordinal);
 
-    /// <summary>Syncs an existing folder too: an earlier start may have been cut off.</summary>
+    /// <summary>Also syncs an existing folder, since an earlier start may have crashed before its sync.</summary>
     /// <exception cref="IOException">A folder cannot be made or synced.</exception>
     public static void Create(string fullPath)
     {
@@ -38,7 +38,7 @@ internal static class DurableFolder
 
     /// <summary>Creates an empty file durably.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
-    public static void Mark(string path)
+    public static void CreateFile(string path)
     {
         File.Create(path).Dispose();
         Sync(Path.GetDirectoryName(path)!);
@@ -46,7 +46,7 @@ internal static class DurableFolder
 
     /// <summary>Deletes the file durably.</summary>
     /// <exception cref="IOException">It cannot be deleted.</exception>
-    public static void Unmark(string path)
+    public static void DeleteFile(string path)
     {
         File.Delete(path);
         Sync(Path.GetDirectoryName(path)!);

@@ -48,12 +48,12 @@ internal static class DurableRename
         {
             var error = move(WriteThrough | (overwrite ? ReplaceExisting : 0));
             if (error == 0) return;
-            var mayPass = error is AccessDenied or SharingViolation or LockViolation;
-            if (!mayPass || retry == Retries)
+            var isTransient = error is AccessDenied or SharingViolation or LockViolation;
+            if (!isTransient || retry == Retries)
             {
                 throw new IOException(
                     $"The file {from} cannot be renamed to {to}: {new Win32Exception(error).Message.TrimEnd('.')}."
-                    + (mayPass ? $" It was retried {Retries} times. Check the permissions, and exclude the folder "
+                    + (isTransient ? $" It was retried {Retries} times. Check the permissions, and exclude the folder "
                         + "from virus scanners and other programs that keep its files open." : ""),
                     Win32Facility | error);
             }

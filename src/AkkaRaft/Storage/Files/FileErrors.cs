@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>Tells the causes of a file error apart by its number, and what to do.</summary>
+/// <summary>Classifies file errors by their error number, and gives advice for them.</summary>
 internal static class FileErrors
 {
     // errno.h: Linux first, then macOS and the BSDs.
@@ -11,7 +11,21 @@ internal static class FileErrors
 
     public static bool IsHeld(IOException failure) => Is(failure, Locked, 0x20, 0x21);
 
-    /// <summary>Unlike <see cref="File.Exists"/>, it does not say no when it cannot tell.</summary>
+    /// <summary>Runs a file operation, and returns its I/O or access error; null if it succeeds.</summary>
+    public static Exception? Try(Action operation)
+    {
+        try
+        {
+            operation();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure;
+        }
+    }
+
+    /// <summary>Unlike <see cref="File.Exists" />, it throws if it cannot tell.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static bool Exists(string path)
@@ -27,11 +41,11 @@ internal static class FileErrors
         }
     }
 
-    /// <summary>What to do, or a guess.</summary>
+    /// <summary>Advice for an operator, with a guess if the cause is unknown.</summary>
     public static string Remedy(Exception failure) => KnownRemedy(failure) ??
         "Check that the path is correct, and that no part of it is a file instead of a folder.";
 
-    /// <summary>What to do; null if the cause is unknown.</summary>
+    /// <summary>Advice for an operator; null if the cause is unknown.</summary>
     public static string? KnownRemedy(Exception failure) => failure switch
     {
         PathTooLongException => "Choose a shorter path.",
@@ -39,7 +53,7 @@ internal static class FileErrors
         IOException io when Is(io, ReadOnly, 0x13) =>
             "The file system is mounted read-only: mount it for writing, or name another folder.",
         IOException io when Is(io, Full, 0x27, 0x70) =>
-            "Make room there: the disk, or this user's share of it, is full.",
+            "Free some space there: the disk, or this user's quota, is full.",
         IOException io when Is(io, TooManyFiles, 0x04) =>
             "Let this process open more files (ulimit -n), or find out what keeps so many open.",
         IOException io when IsHeld(io) =>

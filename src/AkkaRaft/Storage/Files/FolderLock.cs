@@ -13,23 +13,10 @@ internal sealed class FolderLock : IDisposable
     public static FolderLock Take(string folder)
     {
         var path = Path.Combine(folder, FileName);
-        FileStream held;
-        try
-        {
-            held = Hold(path);
-        }
-        catch (IOException inUse) when (FileErrors.IsHeld(inUse))
-        {
-            throw new RaftStorageException(
-                $"The data folder {folder} is in use: another node, in this process or another one, holds its lock "
-                + $"file {FileName}. Two writers would destroy the log. Nothing was changed. Stop the other node, or "
-                + "give this one a data folder of its own (akka.raft.data-dir).", inUse);
-        }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
-        {
-            throw NotWritten(folder, unusable);
-        }
-
+        var held = TryHold(path, folder, out var inUse) ?? throw new RaftStorageException(
+            $"The data folder {folder} is in use: another node, in this process or another one, holds its lock "
+            + $"file {FileName}. Two writers would destroy the log. Nothing was changed. Stop the other node, or "
+            + "give this one a data folder of its own (akka.raft.data-dir).", inUse);
         try
         {
             RefuseWithoutLocks(path, folder);
@@ -46,28 +33,21 @@ internal sealed class FolderLock : IDisposable
     /// <summary>Keeps the file: deleting it could delete the next owner's lock.</summary>
     public void Dispose() => _held.Dispose();
 
-    static RaftStorageException NotWritten(string folder, Exception cause) =>
-        new($"The data folder {folder} cannot be written: {FileErrors.Words(cause)}. Nothing was changed. "
-            + $"{FileErrors.Remedy(cause)}", cause);
-
-    static FileStream Hold(string path) => new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    /// <summary>Returns null if the lock is held already.</summary>
+    static FileStream? TryHold(string path, string folder, out Exception? failure)
+    {
+        FileStream? held = null;
+        failure = FileErrors.Try(() => held = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+        if (failure is null || (failure is IOException error && FileErrors.IsHeld(error))) return held;
+        throw new RaftStorageException($"The data folder {folder} cannot be written: {FileErrors.Words(failure)}. "
+            + $"Nothing was changed. {FileErrors.Remedy(failure)}", failure);
+    }
 
     // Some file systems, and DOTNET_SYSTEM_IO_DISABLEFILELOCKING, ignore locks: test that a second open fails.
     static void RefuseWithoutLocks(string path, string folder)
     {
-        try
-        {
-            using var second = Hold(path);
-        }
-        catch (IOException kept) when (FileErrors.IsHeld(kept))
-        {
-            return;
-        }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
-        {
-            throw NotWritten(folder, unusable);
-        }
-
+        using var second = TryHold(path, folder, out _);
+        if (second is null) return;
         throw new RaftStorageException(
             $"The data folder {folder} cannot be locked: the file system, or the setting "
             + "DOTNET_SYSTEM_IO_DISABLEFILELOCKING, ignores file locks, so a second process could write there too. "

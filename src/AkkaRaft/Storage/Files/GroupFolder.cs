@@ -23,22 +23,16 @@ internal sealed class GroupFolder : IDisposable
     {
         // Absolute: SQLite must find no keyword in it, such as ":memory:", "file:" or "|DataDirectory|".
         var path = PathOf(dataFolder, group);
-        try
-        {
-            DurableFolder.Create(path);
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
-        {
+        if (FileErrors.Try(() => DurableFolder.Create(path)) is { } broken)
             throw new RaftStorageException(
                 $"The data folder {path} of node \"{node}\" cannot be created: {FileErrors.Words(broken)}. "
                 + $"{FileErrors.Remedy(broken)} It is named by akka.raft.data-dir.", broken);
-        }
 
         var folderLock = FolderLock.Take(path);
         try
         {
             var unfinished = System.IO.Path.Combine(path, UnfinishedName);
-            if (isRestoring) DurableFolder.Mark(unfinished);
+            if (isRestoring) DurableFolder.CreateFile(unfinished);
             else if (FileErrors.Exists(unfinished)) throw Unfinished(path, node);
             return new GroupFolder(path, folderLock);
         }
@@ -49,7 +43,7 @@ internal sealed class GroupFolder : IDisposable
         }
     }
 
-    public void Restored() => DurableFolder.Unmark(System.IO.Path.Combine(Path, UnfinishedName));
+    public void Restored() => DurableFolder.DeleteFile(System.IO.Path.Combine(Path, UnfinishedName));
 
     public void Dispose() => _lock.Dispose();
 

@@ -21,7 +21,7 @@ internal interface IDataFolder
     IDiskFolder Snapshots(GroupId group);
 
     /// <summary>For a group's folder without a <see cref="LogMarker"/>: whether an operator emptied it.</summary>
-    /// <exception cref="RaftStorageException">This user may not look there.</exception>
+    /// <exception cref="RaftStorageException">Access is denied.</exception>
     bool IsEmptied(GroupId group);
 }
 
@@ -51,7 +51,7 @@ internal sealed class DataFolder(string path) : IDataFolder
     public bool IsEmptied(GroupId group)
     {
         var folder = GroupFolder.PathOf(path, group);
-        // A link to a disk that is not mounted says nothing.
+        // A link to an unmounted disk is no proof that the folder was emptied.
         return !NodeStorage.Exists(folder)
             && (Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null);
     }

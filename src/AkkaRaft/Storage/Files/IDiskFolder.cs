@@ -1,10 +1,10 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// A folder on a disk, as the log and the snapshots use it. The simulation implements it, too: there a power cut keeps
-/// any part of what was not synced.
+/// A folder on a disk, as the WAL and the snapshots use it. The simulation implements it too, with power failures that
+/// keep any part of what was not synced.
 /// </summary>
-/// <remarks>An answer may come before its method returns, and from any thread.</remarks>
+/// <remarks>A callback may run before its method returns, and on any thread.</remarks>
 internal interface IDiskFolder
 {
     /// <summary>For messages.</summary>
@@ -15,8 +15,8 @@ internal interface IDiskFolder
     IReadOnlyList<string> List();
 
     /// <summary>
-    /// Makes a file of zeros that begins with <paramref name="head"/>. When <paramref name="done"/> gets it, the file,
-    /// its size and its name are durable. Fails if there is a file of that name.
+    /// Creates a zero-filled file that begins with <paramref name="head" />. When <paramref name="done" /> gets it, its
+    /// content, size and name are durable. Fails if the file exists.
     /// </summary>
     void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done);
 
@@ -24,9 +24,7 @@ internal interface IDiskFolder
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     IDiskFile Open(string name);
 
-    /// <summary>
-    /// Replaces a small file by one with this content, durably: after a power cut the old one or the new one is there.
-    /// </summary>
+    /// <summary>Replaces a small file, durably and atomically.</summary>
     void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done);
 
     /// <summary>
@@ -40,7 +38,7 @@ internal interface IDiskFolder
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     void ReplaceNow(string name, ReadOnlySpan<byte> content);
 
-    /// <summary>After a power cut the file may be there again. Files that are open can still be read.</summary>
+    /// <summary>Not durable: the file may reappear after a power failure. Open files stay readable.</summary>
     /// <exception cref="IOException">It cannot be deleted.</exception>
     void Delete(string name);
 
@@ -63,12 +61,12 @@ internal interface IDiskFile : IDisposable
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
     /// <summary>
-    /// Makes all that was written durable. After a failure nobody knows what is on the disk, and a later success says
-    /// nothing about these bytes.
+    /// Makes all earlier writes durable. After a failure their state on disk is unknown, and a later successful sync
+    /// proves nothing about them.
     /// </summary>
-    /// <returns>The result if it is there already; else null, and <paramref name="later"/> gets it.</returns>
+    /// <returns>The result if the sync has completed; else null, and <paramref name="later" /> gets it.</returns>
     SyncResult? Sync(Action<SyncResult> later);
 }
 
-/// <summary>No failure: what was written is durable.</summary>
+/// <summary>Without a failure, the earlier writes are durable.</summary>
 internal readonly record struct SyncResult(Exception? Failure);

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Where a node keeps its data in its data folder. Dispose it after the journals have stopped.</summary>
+/// <summary>A node's storage engine in its data folder. Dispose it after the journals have stopped.</summary>
 internal interface INodeStorage : IDisposable
 {
     /// <summary>The group's folder.</summary>

@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Decides where a node keeps its data in its data folder.</summary>
+/// <summary>Opens a node's data folder with the storage engine that it needs: the WAL or SQLite.</summary>
 internal static class StorageChoice
 {
-    /// <summary>Data that may move does so first, unless <paramref name="isOffline"/>.</summary>
+    /// <summary>First migrates SQLite data to the WAL if that is due, unless <paramref name="isOffline" />.</summary>
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     public static INodeStorage Open(ActorSystem system, RaftSettings settings, bool isRestoring, bool isOffline = false)
     {
@@ -16,18 +16,18 @@ internal static class StorageChoice
         {
             var files = simulated.Group(settings.GroupId);
             return LogStorage.Open(system, simulated,
-                ReadMark(settings, files, owner) ?? LogMarker.Begin(files, owner, setup.Entropy), null, isOffline);
+                ReadMarker(settings, files, owner) ?? LogMarker.Begin(files, owner, setup.Entropy), null, isOffline);
         }
 
         var folder = GroupFolder.Open(settings.DataDir, settings.GroupId, settings.NodeId, isRestoring);
         try
         {
             var isEmpty = !NodeStorage.Exists(folder.Path);
-            if (FindLog(settings, folder, owner, setup.Entropy) is { } mark)
-                return OpenLog(system, settings, folder, mark, isEmpty && mark.State == LogMarkerState.New, isOffline);
-            if (!isOffline && UsesLog(settings) && SqliteMove.Run(system, settings, folder, owner) is { } moved)
-                return moved;
-            return NodeStorage.Open(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
+            if (FindLog(settings, folder, owner, setup.Entropy) is { } marker)
+                return OpenLog(system, settings, folder, marker, isEmpty, isOffline);
+            if (!isOffline && UsesLog(settings)
+                && new SqliteMigration(system, settings, folder).Run(owner) is { } migrated) return migrated;
+            return new NodeStorage(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
         }
         catch
         {
@@ -36,16 +36,16 @@ internal static class StorageChoice
         }
     }
 
-    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker mark, bool isNew,
-        bool isOffline)
+    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker marker,
+        bool isEmpty, bool isOffline)
     {
         try
         {
-            return LogStorage.Open(system, new DataFolder(settings.DataDir), mark, folder, isOffline);
+            return LogStorage.Open(system, new DataFolder(settings.DataDir), marker, folder, isOffline);
         }
-        catch (RaftStorageException) when (isNew)
+        catch (RaftStorageException) when (isEmpty && marker.State == LogMarkerState.New)
         {
-            // Another process may have the log: the node can still begin in SQLite.
+            // Another process may hold the WAL. Undo, so that the node can still start with SQLite.
             File.Delete(NodeStorage.FileIn(folder.Path));
             File.Delete(Path.Combine(folder.Path, LogMarker.FileName));
             throw;
@@ -59,37 +59,37 @@ internal static class StorageChoice
     static LogMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
         var file = NodeStorage.FileIn(folder.Path);
-        var mark = ReadMark(settings, folder.Files, owner);
-        if (mark?.State == LogMarkerState.Moving)
+        var marker = ReadMarker(settings, folder.Files, owner);
+        if (marker?.State == LogMarkerState.Moving)
         {
-            if (!new SqliteJournalFile(file).IsGivenUp()) return null;
-            // Only this was missing.
-            mark = mark with { State = LogMarkerState.There };
-            mark.Store(folder.Files);
+            if (!new SqliteJournalFile(file).IsMigrated()) return null;
+            // The migration was complete except for this update.
+            marker = marker with { State = LogMarkerState.There };
+            marker.Store(folder.Files);
         }
 
         var isNew = !NodeStorage.Exists(folder.Path);
-        if (mark is null)
+        if (marker is null)
         {
             if (!isNew || !UsesLog(settings)) return null;
-            mark = LogMarker.Begin(folder.Files, owner, entropy);
+            marker = LogMarker.Begin(folder.Files, owner, entropy);
         }
 
         if (isNew || (MovedFile.HasItsSize(file) && !MovedFile.IsAt(file))) MovedFile.Store(file);
-        else if (!MovedFile.IsAt(file) && !new SqliteJournalFile(file).IsGivenUp()) throw InTwoPlaces(settings, file);
-        return mark;
+        else if (!MovedFile.IsAt(file) && !new SqliteJournalFile(file).IsMigrated()) throw InBothStores(settings, file);
+        return marker;
     }
 
-    static LogMarker? ReadMark(RaftSettings settings, IDiskFolder files, string owner) =>
-        LogMarker.Read(files) is not { } mark ? null
-        : mark.Owner == owner ? mark
-        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMarker.FileName), mark.Owner,
+    static LogMarker? ReadMarker(RaftSettings settings, IDiskFolder files, string owner) =>
+        LogMarker.Read(files) is not { } marker ? null
+        : marker.Owner == owner ? marker
+        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMarker.FileName), marker.Owner,
             owner);
 
-    static RaftStorageException InTwoPlaces(RaftSettings settings, string file) => new(
+    static RaftStorageException InBothStores(RaftSettings settings, string file) => new(
         $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the write-ahead log "
         + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
         + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
-        + $"{LogMarker.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete the "
-        + "file.");
+        + $"{LogMarker.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete "
+        + "the file.");
 }

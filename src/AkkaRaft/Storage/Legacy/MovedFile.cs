@@ -1,12 +1,12 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The file in which releases before format 4 look for a node's journal. Here it only says that the data is in the log:
-/// such a release then refuses to start, and does not begin anew.
+/// A stub of the SQLite file in which releases before format 4 look for a node's journal. It makes such a release
+/// refuse to start, instead of starting empty, when the data is in the WAL.
 /// </summary>
 internal static class MovedFile
 {
-    /// <summary>In place of the owner. Earlier releases say that the file "was made for" this.</summary>
+    /// <summary>Stored as the owner. Earlier releases print that the file "was made for" this.</summary>
     public const string Owner = "a later release of AkkaRaft, which keeps the data of this node in the folder +log "
         + "beside its own: start that release again";
 
@@ -21,7 +21,7 @@ internal static class MovedFile
     /// <summary>Whether the file is as <see cref="Store"/> wrote it; cheaper than asking SQLite.</summary>
     public static bool IsAt(string path) => HasItsSize(path) && File.ReadAllBytes(path).SequenceEqual(Content.Value);
 
-    /// <summary>A journal has larger pages than this whole file, so a file of this size holds no data.</summary>
+    /// <summary>The stub is smaller than one page of a journal, so a file of its size holds no data.</summary>
     public static bool HasItsSize(string path) => new FileInfo(path).Length == Content.Value.Length;
 
     /// <exception cref="IOException">It cannot be written.</exception>

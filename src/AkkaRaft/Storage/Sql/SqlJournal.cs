@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Akka.Configuration;
 using Akka.Persistence.Sql;
@@ -10,7 +9,7 @@ using LinqToDB;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>See <see cref="SqlPlugins"/>.</summary>
+/// <summary>Akka.Persistence.Sql's journal, with the checks that Raft needs; see <see cref="SqlPlugins" />.</summary>
 internal sealed class SqlJournal : SqlWriteJournal
 {
     readonly JournalConfig _config;
@@ -18,7 +17,7 @@ internal sealed class SqlJournal : SqlWriteJournal
     readonly SqlTables _tables;
     readonly Func<ulong> _entropy = RaftSetup.Of(Context.System).Entropy;
 
-    volatile bool _refusesDoubles;
+    volatile bool _hasUniqueIndex;
 
     public SqlJournal(Config plugin)
         : base(SqlPlugins.Changed(plugin))
@@ -28,15 +27,15 @@ internal sealed class SqlJournal : SqlWriteJournal
         if (SqlPlugins.OptionsOf(Context.System, _config.PluginId) is { } options)
             _config = _config.WithDataOptions(options);
         _connections = new AkkaPersistenceDataConnectionFactory(_config);
-        _tables = new SqlTables(_connections, SqlPlugins.MakesTables(plugin));
+        _tables = new SqlTables(_connections, SqlPlugins.MayCreateTables(plugin));
     }
 
     /// <summary>Each replay asks this before any write, so a failure here reaches the journal's actor.</summary>
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        await _tables.Ensure<JournalRow>(Make, cancellationToken);
-        if (!_refusesDoubles) await RequireUniqueNumbers(persistenceId, cancellationToken);
+        await _tables.Ensure<JournalRow>(Create, cancellationToken);
+        if (!_hasUniqueIndex) await RequireUniqueNumbers(persistenceId, cancellationToken);
         var highest = await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
         // Only a replay begins at 0.
         for (var kept = 0L; fromSequenceNr == 0 && highest > kept;)
@@ -50,14 +49,13 @@ internal sealed class SqlJournal : SqlWriteJournal
         return highest;
     }
 
-    // The rows that we read may be on this server alone: a time-out, an operator or a crash can cut a commit's wait for
-    // its standby. A standby that confirms this commit has all earlier ones.
+    // The rows that we read may exist on this server only: a timeout, an operator or a crash can end a commit's wait
+    // for its standby. A standby that confirms this new commit has all earlier ones too.
     async Task Commit(string persistenceId, CancellationToken cancellation)
     {
         var row = new JournalRow { PersistenceId = $"{persistenceId}/seen", SequenceNumber = (long)(_entropy() >> 1) };
         await using var connection = _connections.GetConnection();
-        const IsolationLevel level = IsolationLevel.ReadCommitted;
-        await using var transaction = await connection.BeginTransactionAsync(level, cancellation);
+        await using var transaction = await connection.BeginTransactionAsync(SqlTables.Isolation, cancellation);
         await connection.InsertAsync(row, cancellation);
         await connection.GetTable<JournalRow>()
             .Where(stored => stored.PersistenceId == row.PersistenceId && stored.SequenceNumber == row.SequenceNumber)
@@ -66,14 +64,13 @@ internal sealed class SqlJournal : SqlWriteJournal
     }
 
     /// <summary>
-    /// Only the unique index keeps two processes from writing one journal, and tables made by hand may lack it. Tries
-    /// it, and rolls back.
+    /// Only the unique index keeps two processes from writing one journal, and hand-made tables may lack it. This
+    /// inserts a duplicate to test it, and rolls back.
     /// </summary>
     async Task RequireUniqueNumbers(string persistenceId, CancellationToken cancellation)
     {
         await using var connection = _connections.GetConnection();
-        const IsolationLevel level = IsolationLevel.ReadCommitted;
-        await using var transaction = await connection.BeginTransactionAsync(level, cancellation);
+        await using var transaction = await connection.BeginTransactionAsync(SqlTables.Isolation, cancellation);
         var row = new JournalRow { PersistenceId = $"{persistenceId}/is-unique", SequenceNumber = 1 };
         await connection.InsertAsync(row, cancellation);
         try
@@ -82,8 +79,8 @@ internal sealed class SqlJournal : SqlWriteJournal
         }
         catch (DbException)
         {
-            // As it must be. After a broken connection the next command fails.
-            _refusesDoubles = true;
+            // The expected error. If it was a broken connection instead, the rollback fails.
+            _hasUniqueIndex = true;
             return;
         }
         finally
@@ -99,7 +96,7 @@ internal sealed class SqlJournal : SqlWriteJournal
             + $"{table.ColumnNames.SequenceNumber}), as Akka.Persistence.Sql does.");
     }
 
-    async Task Make(AkkaDataConnection connection, CancellationToken cancellation)
+    async Task Create(AkkaDataConnection connection, CancellationToken cancellation)
     {
         const TableOptions missing = TableOptions.CreateIfNotExists;
         await connection.CreateTableAsync<JournalRow>(missing, _config.GenerateJournalFooter(), cancellation);

@@ -8,21 +8,21 @@ using LinqToDB;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Replaces an application's Akka.Persistence.Sql plug-ins for a server by the node's own. These create only missing
-/// tables (<see cref="SqlTables"/>), and no driver's time-out ends a commit.
+/// Replaces the Akka.Persistence.Sql plug-ins for a database server with the node's own subclasses. These create only
+/// missing tables (<see cref="SqlTables" />), and never let the driver time out a commit.
 /// </summary>
 internal static class SqlPlugins
 {
     const string Suffix = "~raft";
 
     /// <summary>Returns <paramref name="plugin"/> itself if it needs no replacement.</summary>
-    public static string InPlaceOf(ActorSystem system, string plugin)
+    public static string Replace(ActorSystem system, string plugin)
     {
         var block = system.Settings.Config.GetConfig(plugin);
         var ours = Type.GetType(block?.GetString("class", "") ?? "", throwOnError: false) is not { } type ? null
             : type == typeof(SqlWriteJournal) ? typeof(SqlJournal)
             : type == typeof(SqlSnapshotStore) ? typeof(SqlSnapshots) : null;
-        if (ours is null || IsOver("SQLite", block!)) return plugin;
+        if (ours is null || IsFor("SQLite", block!)) return plugin;
 
         // Only Akka.Persistence.Sql can read these options.
         if (system.Settings.Setup.Get<DataOptionsSetup>().HasValue) return plugin;
@@ -37,10 +37,10 @@ internal static class SqlPlugins
     public static Config Changed(Config plugin)
     {
         var changed = ConfigurationFactory.ParseString("auto-initialize = off");
-        if (IsOver("PostgreSQL", plugin) && plugin.GetString("connection-string", "") is { Length: > 0 } connection)
+        if (IsFor("PostgreSQL", plugin) && plugin.GetString("connection-string", "") is { Length: > 0 } connection)
         {
-            // A time-out does not undo a commit that waits for a synchronous standby: the server reports success for
-            // what only it has. The last of two equal keys counts.
+            // A timeout does not undo a commit that waits for a synchronous standby: the server then reports success
+            // for rows that only it has. Of two equal keys, the last one wins.
             var unlimited = NodeStorage.Quoted($"{connection.TrimEnd(';', ' ')};Command Timeout=0");
             changed = ConfigurationFactory.ParseString($"connection-string = {unlimited}").WithFallback(changed);
         }
@@ -48,13 +48,13 @@ internal static class SqlPlugins
         return changed.WithFallback(plugin);
     }
 
-    public static bool MakesTables(Config plugin) => plugin.GetBoolean("auto-initialize", true);
+    public static bool MayCreateTables(Config plugin) => plugin.GetBoolean("auto-initialize", true);
 
     /// <summary>Options that the application set in code.</summary>
     public static DataOptions? OptionsOf(ActorSystem system, string? plugin) =>
         plugin is not null && system.Settings.Setup.Get<MultiDataOptionsSetup>() is { HasValue: true } setup
         && setup.Value.TryGetDataOptionsFor(plugin, out var options) ? options : null;
 
-    static bool IsOver(string database, Config plugin) =>
+    static bool IsFor(string database, Config plugin) =>
         plugin.GetString("provider-name", "").StartsWith(database, StringComparison.OrdinalIgnoreCase);
 }

@@ -8,7 +8,9 @@ using LinqToDB;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>See <see cref="SqlPlugins"/>.</summary>
+/// <summary>
+/// Akka.Persistence.Sql's snapshot store, but it creates only missing tables; see <see cref="SqlPlugins" />.
+/// </summary>
 internal sealed class SqlSnapshots : SqlSnapshotStore
 {
     readonly SnapshotConfig _config;
@@ -21,7 +23,7 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
         _config = new SnapshotConfig(config);
         if (SqlPlugins.OptionsOf(Context.System, _config.PluginId) is { } options)
             _config = _config.WithDataOptions(options);
-        _tables = new SqlTables(new AkkaPersistenceDataConnectionFactory(_config), SqlPlugins.MakesTables(plugin));
+        _tables = new SqlTables(new AkkaPersistenceDataConnectionFactory(_config), SqlPlugins.MayCreateTables(plugin));
     }
 
     protected override async Task<SelectedSnapshot?> LoadAsync(
@@ -41,10 +43,10 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
     // SQL Server stores the time as a date, other databases as a number.
     Task Ensure(CancellationToken cancellation) =>
         _config.ProviderName.StartsWith("SqlServer", StringComparison.OrdinalIgnoreCase)
-        ? _tables.Ensure<DateTimeSnapshotRow>(Make<DateTimeSnapshotRow>, cancellation)
-        : _tables.Ensure<LongSnapshotRow>(Make<LongSnapshotRow>, cancellation);
+        ? _tables.Ensure<DateTimeSnapshotRow>(Create<DateTimeSnapshotRow>, cancellation)
+        : _tables.Ensure<LongSnapshotRow>(Create<LongSnapshotRow>, cancellation);
 
-    Task Make<TRow>(AkkaDataConnection connection, CancellationToken cancellation)
+    Task Create<TRow>(AkkaDataConnection connection, CancellationToken cancellation)
         where TRow : class => connection.CreateTableAsync<TRow>(
             TableOptions.CreateIfNotExists, _config.GenerateSnapshotFooter(), cancellation);
 }

@@ -11,13 +11,15 @@ namespace AkkaRaft.Storage;
 /// They lock the tables, wait for a long reader such as a dump, and hold up all writes. They need more rights than a
 /// node, and nothing reports their failure.
 /// </summary>
-internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections, bool makes)
+internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections, bool mayCreate)
 {
-    bool _exist = !makes;
+    public const IsolationLevel Isolation = IsolationLevel.ReadCommitted;
+
+    bool _exist = !mayCreate;
 
     /// <summary><typeparamref name="TRow"/> is a row of the table that is created first.</summary>
     public async Task Ensure<TRow>(
-        Func<AkkaDataConnection, CancellationToken, Task> make, CancellationToken cancellation)
+        Func<AkkaDataConnection, CancellationToken, Task> create, CancellationToken cancellation)
         where TRow : class
     {
         if (_exist) return;
@@ -25,7 +27,7 @@ internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections
         {
             try
             {
-                await Make(make, cancellation);
+                await Create(create, cancellation);
             }
             catch (DbException)
             {
@@ -53,12 +55,11 @@ internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections
     }
 
     // In one transaction: a journal without its unique index is unsafe.
-    async Task Make(Func<AkkaDataConnection, CancellationToken, Task> make, CancellationToken cancellation)
+    async Task Create(Func<AkkaDataConnection, CancellationToken, Task> create, CancellationToken cancellation)
     {
         await using var connection = connections.GetConnection();
-        const IsolationLevel level = IsolationLevel.ReadCommitted;
-        await using var transaction = await connection.BeginTransactionAsync(level, cancellation);
-        await make(connection, cancellation);
+        await using var transaction = await connection.BeginTransactionAsync(Isolation, cancellation);
+        await create(connection, cancellation);
         await transaction.CommitAsync(cancellation);
     }
 }

@@ -4,11 +4,11 @@ using System.Numerics;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// What a batch says of itself, so that a torn write can be told from corruption (<see cref="LogTail"/>). It is stored
-/// as the state of a stream of group 0, which no group is, with more bytes behind: release 0.2 ignores both.
+/// Metadata of a batch that distinguishes a torn write from corruption (<see cref="LogTail" />). It is stored as a
+/// stream record of the unused group 0 with trailing bytes; release 0.2 ignores both.
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
-/// <param name="Blankness">That of the batch as it was written (<see cref="BlanknessOf"/>).</param>
+/// <param name="Blankness">The batch's blankness as it was written (<see cref="BlanknessOf" />).</param>
 internal readonly record struct BatchNote(bool IsClosing, int Blankness)
 {
     public const int SectorBytes = 512;

@@ -2,11 +2,11 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>The events of one persistent actor, and where in the log they are.</summary>
-internal sealed class EventStream
+/// <summary>The in-memory index of one persistent actor's events in the WAL.</summary>
+internal sealed class EventStream(ulong group, string name)
 {
     // A queue: deleted events leave at the front.
-    EventLocation[] _places = [];
+    EventLocation[] _locations = [];
     int _first;
     int _count;
     bool _isSorted = true;
@@ -14,41 +14,34 @@ internal sealed class EventStream
     // The last entry of the Raft log after this event.
     (long Sequence, EntryId Entry)? _last;
 
-    public EventStream(ulong group, string name)
-    {
-        Group = group;
-        Name = name;
-        Key = KeyOf(group, name);
-    }
+    public ulong Group => group;
 
-    public ulong Group { get; }
+    public string Name => name;
 
-    public string Name { get; }
-
-    /// <summary>Group and name as each record has them.</summary>
-    public byte[] Key { get; }
+    /// <summary>Group and name, encoded as in each record.</summary>
+    public byte[] Key { get; } = KeyOf(group, name);
 
     /// <summary>The highest number that was ever stored; deletions do not lower it.</summary>
     public long Highest { get; private set; }
 
     public long DeletedTo { get; private set; }
 
-    /// <summary>The highest number that was requested.</summary>
+    /// <summary>The highest number that was requested, including writes in flight.</summary>
     public long Requested { get; set; }
 
     /// <summary>The last batch that was written for this stream.</summary>
     public long LastBatch { get; set; }
 
-    /// <summary>Whether batches still name it, so that the loss of its last one is noticed.</summary>
+    /// <summary>Whether new batches still repeat its state, so that the loss of its last batch is detected.</summary>
     public bool IsRecent { get; set; }
 
-    /// <summary>What is missing, and where the log is damaged; null if the stream is whole.</summary>
+    /// <summary>What is missing, and where the WAL is corrupt; null if the stream is intact.</summary>
     public string? Damage { get; private set; }
 
     /// <summary>The last event that was missing when the log was read.</summary>
     public long MissingTo { get; private set; }
 
-    public ReadOnlySpan<EventLocation> Events => _places.AsSpan(_first, _count);
+    public ReadOnlySpan<EventLocation> Events => _locations.AsSpan(_first, _count);
 
     public static byte[] KeyOf(ulong group, string name)
     {
@@ -60,40 +53,40 @@ internal sealed class EventStream
         return key;
     }
 
-    /// <summary>While the log is read events come in any order, and twice after a copy: the later one counts.</summary>
-    public void Add(EventLocation place)
+    /// <summary>During a scan, events come in any order, and twice if they were moved: the later copy wins.</summary>
+    public void Add(EventLocation location)
     {
-        if (_first + _count == _places.Length) Grow();
-        if (_count > 0 && place.Sequence <= _places[_first + _count - 1].Sequence) _isSorted = false;
-        _places[_first + _count++] = place;
-        place.Segment.Live += place.Length;
-        Highest = Math.Max(Highest, place.Sequence);
+        if (_first + _count == _locations.Length) Grow();
+        if (_count > 0 && location.Sequence <= _locations[_first + _count - 1].Sequence) _isSorted = false;
+        _locations[_first + _count++] = location;
+        location.Segment.Live += location.Length;
+        Highest = Math.Max(Highest, location.Sequence);
     }
 
-    /// <summary>The event stands elsewhere now, unless it was deleted meanwhile.</summary>
+    /// <summary>Records an event's new location, unless it was deleted meanwhile.</summary>
     public void Move(EventLocation from, EventLocation to)
     {
         var at = Find(from.Sequence);
-        if (at < 0 || _places[at] != from) return;
-        _places[at] = to;
+        if (at < 0 || _locations[at] != from) return;
+        _locations[at] = to;
         from.Segment.Live -= from.Length;
         to.Segment.Live += to.Length;
     }
 
-    public bool Has(EventLocation place) => Find(place.Sequence) is var at and >= 0 && _places[at] == place;
+    public bool Has(EventLocation location) => Find(location.Sequence) is var at and >= 0 && _locations[at] == location;
 
-    /// <summary>What a record says of the stream as a whole.</summary>
+    /// <summary>Applies a stream record: the highest number, and the deleted prefix.</summary>
     public void Raise(long highest, long deletedTo)
     {
         Highest = Math.Max(Highest, highest);
         DeletedTo = Math.Max(DeletedTo, deletedTo);
         if (DeletedTo >= MissingTo) Damage = null;
         if (!_isSorted) return;
-        while (_count > 0 && _places[_first].Sequence <= DeletedTo) RemoveFirst();
+        while (_count > 0 && _locations[_first].Sequence <= DeletedTo) RemoveFirst();
     }
 
     /// <summary>
-    /// After this event the Raft log ends with this entry. Later batches repeat that, so a node knows what it may have
+    /// Records where the Raft log ends after this event. Later batches repeat it, so a node knows what it may have
     /// acknowledged even if the event is lost.
     /// </summary>
     public void NoteLastEntry(long sequence, EntryId entry)
@@ -111,27 +104,27 @@ internal sealed class EventStream
     }
 
     /// <summary>
-    /// After all was read: puts the events in order. Numbers that are missing were lost at <paramref name="damages"/>;
-    /// unless <paramref name="isKnown"/>, others may be missing, too. <paramref name="nextFile"/> is the number
-    /// of the next segment.
+    /// Sorts the events after a scan, and attributes missing numbers to <paramref name="corruptions" />. Unless
+    /// <paramref name="isEndKnown" />, later events may be missing too. <paramref name="nextFile" /> is the number of
+    /// the next segment.
     /// </summary>
-    public void Settle(Func<string> damages, bool isKnown, int nextFile)
+    public void EndScan(Func<string> corruptions, bool isEndKnown, int nextFile)
     {
         if (!_isSorted) Sort();
         Raise(Highest, DeletedTo);
         var next = DeletedTo + 1;
-        foreach (var place in Events)
+        foreach (var location in Events)
         {
-            if (place.Sequence != next) break;
+            if (location.Sequence != next) break;
             next++;
         }
 
-        if (next <= Highest) Damage = $"event {next} of {Name} is missing or corrupt: {damages()}";
-        if (!isKnown)
+        if (next <= Highest) Damage = $"event {next} of {Name} is missing or corrupt: {corruptions()}";
+        if (!isEndKnown)
         {
-            Damage ??= $"events of {Name} after event {Highest} may be missing: {damages()}";
-            // The following numbers count as lost, so each later start knows it too. No earlier run can have used a
-            // number beyond them: if the lost events become readable again, they come before all new ones.
+            Damage ??= $"events of {Name} after event {Highest} may be missing: {corruptions()}";
+            // Skip numbers, so that each later start finds a gap too. No earlier run can have used a number this high,
+            // so if the lost events become readable again, they sort before all new ones.
             Highest = Math.Max(Highest + (1L << 32), (long)nextFile << 33);
         }
 
@@ -140,7 +133,7 @@ internal sealed class EventStream
         for (var at = _count - 1; at >= 0 && Events[at].Sequence == MissingTo; at--) MissingTo--;
     }
 
-    /// <summary>The first event from this number on.</summary>
+    /// <summary>The index of the first event with at least this number.</summary>
     public int IndexFrom(long sequence)
     {
         var at = Find(sequence);
@@ -149,39 +142,39 @@ internal sealed class EventStream
 
     void Sort()
     {
-        var sorted = Events.ToArray().Select((place, order) => (place, order))
-            .OrderBy(one => one.place.Sequence).ThenBy(one => one.order).Select(one => one.place).ToArray();
+        var sorted = Events.ToArray().Select((location, order) => (location, order))
+            .OrderBy(one => one.location.Sequence).ThenBy(one => one.order).Select(one => one.location).ToArray();
         (_first, _count, _isSorted) = (0, 0, true);
-        foreach (var place in sorted)
+        foreach (var location in sorted)
         {
-            if (_count > 0 && _places[_count - 1].Sequence == place.Sequence)
+            if (_count > 0 && _locations[_count - 1].Sequence == location.Sequence)
             {
                 _count--;
-                _places[_count].Segment.Live -= _places[_count].Length;
+                _locations[_count].Segment.Live -= _locations[_count].Length;
             }
 
-            _places[_count++] = place;
+            _locations[_count++] = location;
         }
 
-        Array.Clear(_places, _count, _places.Length - _count);
+        Array.Clear(_locations, _count, _locations.Length - _count);
     }
 
     void RemoveFirst()
     {
-        ref var place = ref _places[_first];
-        place.Segment.Live -= place.Length;
-        place = default;   // else it would keep its segment
+        ref var location = ref _locations[_first];
+        location.Segment.Live -= location.Length;
+        location = default;   // drops the reference to its segment
         _first++;
         if (--_count == 0) _first = 0;
     }
 
     void Grow()
     {
-        const int least = 4;
-        var target = _first > _places.Length / 2 ? _places : new EventLocation[Math.Max(least, 2 * _places.Length)];
-        Array.Copy(_places, _first, target, 0, _count);
-        if (target == _places) Array.Clear(_places, _count, _first);
-        (_places, _first) = (target, 0);
+        var capacity = _locations.Length;
+        var target = _first > capacity / 2 ? _locations : new EventLocation[Math.Max(4, 2 * capacity)];
+        Array.Copy(_locations, _first, target, 0, _count);
+        if (target == _locations) Array.Clear(_locations, _count, _first);
+        (_locations, _first) = (target, 0);
     }
 
     int Find(long sequence)
@@ -190,8 +183,8 @@ internal sealed class EventStream
         while (low <= high)
         {
             var middle = (low + high) >>> 1;
-            if (_places[middle].Sequence == sequence) return middle;
-            if (_places[middle].Sequence < sequence) low = middle + 1;
+            if (_locations[middle].Sequence == sequence) return middle;
+            if (_locations[middle].Sequence < sequence) low = middle + 1;
             else high = middle - 1;
         }
 

@@ -5,12 +5,11 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Serializes events into the log.</summary>
+/// <summary>Serializes events into the WAL's next batch.</summary>
 internal sealed class EventWriter(ActorSystem system)
 {
     /// <summary>
-    /// In place of the serializer: the event was rejected. Its number counts all the same, for the actor goes on behind
-    /// it.
+    /// The serializer id of a rejected event. Its sequence number is used up, because the actor continues after it.
     /// </summary>
     public const int Rejected = -1;
 
@@ -18,10 +17,10 @@ internal sealed class EventWriter(ActorSystem system)
     readonly List<PooledBytes> _pooled = [];
 
     /// <summary>
-    /// Adds all events of an atomic write or none of them. Returns the reasons for those that were rejected, this one
-    /// included; null while there are none.
+    /// Adds all events of an atomic write, or rejects them all. Returns the request's rejections so far, by ordinal;
+    /// null while there are none.
     /// </summary>
-    public List<Exception?>? Add(AtomicWrite write, int place, EventStream stream, SegmentLog log,
+    public List<Exception?>? Add(AtomicWrite write, int ordinal, EventStream stream, SegmentLog log,
         List<Exception?>? rejections)
     {
         var events = (IEnumerable<IPersistentRepresentation>)write.Payload;
@@ -29,7 +28,7 @@ internal sealed class EventWriter(ActorSystem system)
         _events.Clear();
         try
         {
-            foreach (var one in events) _events.Add(Written(one.Payload));
+            foreach (var one in events) _events.Add(Serialize(one.Payload));
         }
         catch (Exception unwritable)
         {
@@ -47,7 +46,7 @@ internal sealed class EventWriter(ActorSystem system)
         _pooled.ForEach(bytes => bytes.Dispose());
         _pooled.Clear();
         if (rejection is null && rejections is null) return null;
-        rejections ??= [.. Enumerable.Repeat<Exception?>(null, place)];
+        rejections ??= [.. Enumerable.Repeat<Exception?>(null, ordinal)];
         rejections.Add(rejection);
         return rejections;
     }
@@ -59,13 +58,13 @@ internal sealed class EventWriter(ActorSystem system)
         _ => null,
     };
 
-    (int Serializer, string Manifest, ReadOnlyMemory<byte> Payload) Written(object payload)
+    (int Serializer, string Manifest, ReadOnlyMemory<byte> Payload) Serialize(object payload)
     {
-        if (payload is MovedEvent moved) return (moved.Serializer, moved.Manifest, moved.Payload);
+        if (payload is SerializedEvent moved) return (moved.Serializer, moved.Manifest, moved.Payload);
         var serializer = system.Serialization.FindSerializerFor(payload);
         if (serializer is RaftJournalSerializer ours && payload is EntriesAppended appended)
         {
-            // Under load an array for each would be a large object, and these bring full garbage collections.
+            // Under load, an array per event would go to the large object heap and cause full garbage collections.
             _pooled.Add(RaftJournalSerializer.ToPooled(appended));
             return (ours.Identifier, ours.Manifest(appended), _pooled[^1].Bytes);
         }
@@ -75,5 +74,6 @@ internal sealed class EventWriter(ActorSystem system)
     }
 }
 
-/// <summary>An event as another journal has stored it.</summary>
-internal sealed record MovedEvent(int Serializer, string Manifest, byte[] Payload) : INoSerializationVerificationNeeded;
+/// <summary>An event in its stored form.</summary>
+internal sealed record SerializedEvent(int Serializer, string Manifest, byte[] Payload)
+    : INoSerializationVerificationNeeded;

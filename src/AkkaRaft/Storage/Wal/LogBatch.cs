@@ -9,7 +9,7 @@ namespace AkkaRaft.Storage;
 /// </summary>
 internal sealed class LogBatch
 {
-    /// <summary>Checksum, length, number, the log's mark.</summary>
+    /// <summary>Checksum, length, batch number, WAL id.</summary>
     public const int HeadBytes = 24;
 
     /// <summary>Sequence, serializer, length of the manifest, length of the writer.</summary>
@@ -21,7 +21,7 @@ internal sealed class LogBatch
     const int EmptyBytes = HeadBytes + NoteBytes;
     const int RecordBytes = LogRecord.HeadBytes + 1;
     const int FirstBytes = 16 * 1024;
-    const int MostKept = 4 * 1024 * 1024;
+    const int MaxKeptBytes = 4 * 1024 * 1024;
 
     byte[] _bytes = new byte[FirstBytes];
 
@@ -29,7 +29,7 @@ internal sealed class LogBatch
 
     public bool IsEmpty => Length == EmptyBytes;
 
-    /// <summary>Returns the record's place in the batch.</summary>
+    /// <summary>Returns the record's offset in the batch.</summary>
     public int AddEvent(EventStream stream, long sequence, int serializer, string manifest, string writer,
         ReadOnlySpan<byte> payload)
     {
@@ -70,12 +70,12 @@ internal sealed class LogBatch
         End(at);
     }
 
-    public static int MostBytesOf(EventStream stream) => RecordBytes + stream.Key.Length + (4 * sizeof(long));
+    public static int MaxBytesOf(EventStream stream) => RecordBytes + stream.Key.Length + (4 * sizeof(long));
 
-    public static int MostBytesOf(string owner) =>
+    public static int MaxBytesOf(string owner) =>
         RecordBytes + sizeof(ulong) + 1 + Encoding.UTF8.GetByteCount(owner);
 
-    /// <summary>Adds a record as it stands elsewhere in the log.</summary>
+    /// <summary>Adds a copy of a record from elsewhere in the WAL.</summary>
     public int AddCopy(ReadOnlySpan<byte> record)
     {
         var at = Length;
@@ -83,14 +83,14 @@ internal sealed class LogBatch
         return at;
     }
 
-    /// <summary>What is to be written. A closing batch has no event and no deletion.</summary>
+    /// <summary>Returns the bytes to write. A closing batch has no event and no deletion.</summary>
     public ReadOnlySpan<byte> Finish(long number, ulong log, bool isClosing)
     {
         var note = new BatchNote(isClosing, Blankness);
         if (note != default)
         {
-            // A second copy, so that no flipped bit hides it. It also fills the last sector, whatever number it holds:
-            // the loss of a last sector with a single bit in it would look like corruption.
+            // A second copy of the note, so that one flipped bit cannot hide it. It also puts several set bits into the
+            // last sector: the loss of a last sector with a single set bit would look like corruption.
             Take(NoteBytes);
             Put(note, Length - NoteBytes);
             Put(note = note with { Blankness = Blankness }, Length - NoteBytes);
@@ -108,10 +108,10 @@ internal sealed class LogBatch
     {
         Length = EmptyBytes;
         // A single large event must not keep its memory.
-        if (_bytes.Length > MostKept) _bytes = new byte[FirstBytes];
+        if (_bytes.Length > MaxKeptBytes) _bytes = new byte[FirstBytes];
     }
 
-    /// <summary>Returns length, number and the log's mark of the batch that begins there; null if none does.</summary>
+    /// <summary>Returns the length, number and WAL id of the batch that begins there; null if none does.</summary>
     public static (int Length, long Number, ulong Log)? ReadHead(ReadOnlySpan<byte> from)
     {
         if (from.Length < HeadBytes

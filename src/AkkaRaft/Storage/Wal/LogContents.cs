@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>The groups and streams of a log.</summary>
+/// <summary>The in-memory index of a WAL: its groups and their streams.</summary>
 internal sealed class LogContents
 {
     readonly Dictionary<(ulong Group, string Name), EventStream> _streams = [];
@@ -21,7 +21,11 @@ internal sealed class LogContents
         return _streams[(group, name)] = new EventStream(group, name);
     }
 
-    /// <summary>The stream of a record; null if nobody needs it.</summary>
+    /// <summary>Null if the WAL has no such stream.</summary>
+    public EventStream? Find(ulong group, JournalKind kind) =>
+        _streams.GetValueOrDefault((group, PersistenceIds.NameOf(kind)));
+
+    /// <summary>The stream of a record; null if it is unknown or was removed.</summary>
     public EventStream? Find(LogRecord record)
     {
         if (_last is null || !record.Key.SequenceEqual(_last.Key))
@@ -31,26 +35,23 @@ internal sealed class LogContents
 
     public void Name(ulong group, string owner) => _groups[group] = owner;
 
-    /// <summary>Forgets the groups whose data nobody needs, by owner and number.</summary>
+    /// <summary>Removes the abandoned groups. The predicate gets a group's owner and number.</summary>
     public void Remove(Func<string, ulong, bool> isAbandoned)
     {
         foreach (var (number, _) in _groups.Where(group => isAbandoned(group.Value, group.Key)).ToList())
-            Remove(number);
-    }
-
-    void Remove(ulong group)
-    {
-        _groups.Remove(group);
-        foreach (var (key, stream) in _streams.Where(known => known.Key.Group == group).ToList())
         {
-            stream.DeleteAll();
-            _streams.Remove(key);
-        }
+            _groups.Remove(number);
+            foreach (var (key, stream) in _streams.Where(known => known.Key.Group == number).ToList())
+            {
+                stream.DeleteAll();
+                _streams.Remove(key);
+            }
 
-        _last = null;
+            _last = null;
+        }
     }
 
-    /// <summary>Takes in what a record says; <paramref name="at"/> is its offset in the segment.</summary>
+    /// <summary>Adds a record to the index; <paramref name="at" /> is its offset in the segment.</summary>
     public void Read(LogRecord record, LogSegment segment, int at)
     {
         if (record.Kind == LogRecordKind.Group)
@@ -73,17 +74,19 @@ internal sealed class LogContents
             stream.NoteLastEntry(highest, new EntryId(new LogIndex(Number(record, 2)), new Term(Number(record, 3))));
     }
 
-    static long Number(LogRecord record, int place) =>
-        BinaryPrimitives.ReadInt64LittleEndian(record.Rest[(place * sizeof(long))..]);
+    static long Number(LogRecord record, int ordinal) =>
+        BinaryPrimitives.ReadInt64LittleEndian(record.Rest[(ordinal * sizeof(long))..]);
 
-    /// <summary>With this a segment begins: earlier ones can go without it.</summary>
-    public void Tell(LogBatch batch)
+    /// <summary>
+    /// Adds the state of all groups and streams. Each segment begins with it, so that earlier ones can be deleted.
+    /// </summary>
+    public void WriteCheckpoint(LogBatch batch)
     {
         foreach (var (group, owner) in _groups) batch.AddGroup(group, owner);
         foreach (var stream in _streams.Values) batch.AddStream(stream, stream.Highest, stream.DeletedTo);
     }
 
-    /// <summary>At least the bytes of <see cref="Tell"/>.</summary>
-    public int BytesToTell =>
-        _groups.Values.Sum(owner => LogBatch.MostBytesOf(owner)) + _streams.Values.Sum(LogBatch.MostBytesOf);
+    /// <summary>An upper bound on the size of <see cref="WriteCheckpoint" />.</summary>
+    public int CheckpointBytes =>
+        _groups.Values.Sum(owner => LogBatch.MaxBytesOf(owner)) + _streams.Values.Sum(LogBatch.MaxBytesOf);
 }

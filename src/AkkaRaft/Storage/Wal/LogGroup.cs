@@ -2,22 +2,22 @@ namespace AkkaRaft.Storage;
 
 /// <summary>One node of a group in a <see cref="LogStore"/>.</summary>
 /// <param name="Owner">Cluster, group and node.</param>
-/// <param name="Number">In each of its records: who empties the group's folder gets another one.</param>
+/// <param name="Number">The random id in each of its records. A node whose folder was emptied gets a new one.</param>
 internal sealed record LogGroup(string Owner, ulong Number)
 {
-    /// <summary>Whether its first record is durable: then the log must have something of it.</summary>
+    /// <summary>Whether its first record is durable, so that the WAL must have data of it.</summary>
     public bool HasBegun { get; set; }
 
-    /// <summary>Whether its folder says so, with a checksum.</summary>
-    public bool IsMarked { get; set; }
+    /// <summary>Whether its <see cref="LogMarker" /> records that, with a checksum.</summary>
+    public bool HasMarker { get; set; }
 
-    /// <summary>Offline work sees what is left of corrupt journals, though no node could start on them.</summary>
+    /// <summary>Offline work may read what is left of corrupt journals, on which no node could start.</summary>
     public bool IsOffline { get; init; }
 
     /// <inheritdoc cref="VoteFile.Read(IDiskFolder)" />
     public Func<VoteCopy?> ReadVote { get; init; } = () => null;
 
-    /// <summary>Called when its first record is durable, before anybody hears of that.</summary>
-    /// <exception cref="IOException">That cannot be noted.</exception>
+    /// <summary>Called when its first record is durable, before that is acknowledged.</summary>
+    /// <exception cref="IOException">The marker file cannot be written.</exception>
     public Action WhenBegun { get; init; } = () => { };
 }

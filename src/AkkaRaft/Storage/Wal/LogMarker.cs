@@ -5,16 +5,16 @@ internal enum LogMarkerState
     /// <summary>Nothing is stored yet.</summary>
     New,
 
-    /// <summary>The data is on its way from SQLite, and counts there.</summary>
+    /// <summary>The data is being migrated from SQLite, which is still authoritative.</summary>
     Moving,
 
-    /// <summary>The data is in the log.</summary>
+    /// <summary>The data is in the WAL.</summary>
     There,
 }
 
 /// <summary>
-/// The file in a group's folder that says that its data is in the log of the data folder, and under which number. Who
-/// empties the folder has a group without data.
+/// The marker file in a group's folder. It records that the node's data is in the shared WAL, and under which number.
+/// Emptying the folder therefore abandons that data.
 /// </summary>
 internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState State)
 {
@@ -23,10 +23,10 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
     /// <summary>False for a file of release 0.2, which has no checksum.</summary>
     public bool IsChecked { get; init; } = true;
 
-    /// <summary>Why the file was of no use, if this is from the <see cref="VoteFile"/>.</summary>
+    /// <summary>If this was rebuilt from the <see cref="VoteFile" />: what was wrong with the marker file.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>Null if there is none. If the file is corrupt or gone, the vote file says the same.</summary>
+    /// <summary>Null if there is none. A corrupt or missing marker is rebuilt from the vote file.</summary>
     /// <exception cref="RaftStorageException">It cannot be read.</exception>
     public static LogMarker? Read(IDiskFolder folder)
     {
@@ -35,8 +35,8 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
         {
             if (CheckedFile.ReadAll(folder, FileName) is not { } bytes) return FromVote($"{path} is gone");
             // The file gets its checksum before there is a vote file.
-            var mark = Parse(bytes);
-            return mark.IsChecked ? mark : FromVote($"{path} has lost its checksum") ?? mark;
+            var marker = Parse(bytes);
+            return marker.IsChecked ? marker : FromVote($"{path} has lost its checksum") ?? marker;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or FormatException or KeyNotFoundException or ArgumentException or OverflowException
@@ -56,14 +56,20 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
 
     public static string OwnerOf(ClusterId cluster, GroupId group, NodeId node) => $"{cluster}/{group}/{node}";
 
-    /// <summary>Stores the mark of a node without data.</summary>
+    public static (ClusterId Cluster, GroupId Group, NodeId Node) IdsOf(string owner)
+    {
+        var ids = owner.Split('/');
+        return (new ClusterId(ids[0]), new GroupId(ids[1]), new NodeId(ids[2]));
+    }
+
+    /// <summary>Stores the marker of a node without data.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static LogMarker Begin(IDiskFolder folder, string owner, Func<ulong> entropy)
     {
-        var mark = new LogMarker(owner, Math.Max(1, entropy()), LogMarkerState.New);
-        mark.Store(folder);
-        return mark;
+        var marker = new LogMarker(owner, Math.Max(1, entropy()), LogMarkerState.New);
+        marker.Store(folder);
+        return marker;
     }
 
     /// <summary>Durable when it returns.</summary>

@@ -12,13 +12,13 @@ internal enum LogRecordKind : byte
     /// <summary>The highest number of a stream, and up to where its events are deleted.</summary>
     Stream,
 
-    /// <summary>Whose data has this group's number.</summary>
+    /// <summary>The owner of a group number.</summary>
     Group,
 }
 
 /// <summary>
-/// A record of a batch: length, checksum, kind, group, name, and the rest by kind. It says nothing of its place, so a
-/// copy elsewhere is as good.
+/// A record of a batch: length, checksum, kind, group, name, and a body that depends on the kind. It does not depend on
+/// its offset, so it can be copied unchanged.
 /// </summary>
 internal readonly ref struct LogRecord
 {
@@ -43,7 +43,7 @@ internal readonly ref struct LogRecord
 
     int RestAt => NameAt + 1 + Whole[NameAt];
 
-    /// <summary>False if no whole record begins there.</summary>
+    /// <summary>False if no intact record begins there.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out LogRecord record)
     {
         record = default;
@@ -51,17 +51,17 @@ internal readonly ref struct LogRecord
         var length = BinaryPrimitives.ReadInt32LittleEndian(from);
         if (length <= NameAt || length > from.Length
             || from[HeadBytes] is 0 or > (byte)LogRecordKind.Group) return false;
-        var whole = from[..length];
-        if (Crc32.HashToUInt32(whole[HeadBytes..]) != BinaryPrimitives.ReadUInt32LittleEndian(whole[4..])) return false;
-        record = new LogRecord { Whole = whole };
+        var bytes = from[..length];
+        if (Crc32.HashToUInt32(bytes[HeadBytes..]) != BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])) return false;
+        record = new LogRecord { Whole = bytes };
         return record.RestAt <= length;
     }
 
-    /// <summary>The record that <see cref="TryRead"/> has found whole there.</summary>
+    /// <summary>Reads a record that <see cref="TryRead" /> has already verified.</summary>
     public static LogRecord ReadAgain(ReadOnlySpan<byte> from) =>
         new() { Whole = from[..BinaryPrimitives.ReadInt32LittleEndian(from)] };
 
-    /// <summary>Writes length and checksum of a record whose other bytes are there.</summary>
+    /// <summary>Writes the length and checksum of an otherwise complete record.</summary>
     public static void Seal(Span<byte> record)
     {
         BinaryPrimitives.WriteInt32LittleEndian(record, record.Length);

@@ -1,35 +1,35 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Reads a log as a crash or a power cut left it. Of what nobody was told of only the last batch can be torn: it is
-/// dropped whole (<see cref="LogTail"/>). Anything else that cannot be read was stored once, and is damage.
+/// Reads a WAL as a crash or a power failure left it. Only the last batch can be torn; it was never acknowledged, and
+/// is dropped entirely (<see cref="LogTail" />). Anything else that is unreadable was once stored, and is corrupt.
 /// </summary>
 internal sealed class LogScan
 {
-    /// <summary>Each batch names the streams that so many batches before it wrote to.</summary>
-    public const int BatchesNamed = 16;
+    /// <summary>Each batch repeats the state of the streams that this many preceding batches wrote to.</summary>
+    public const int RecentBatches = 16;
 
-    const int MostPlacesTold = 4;
+    const int MaxReported = 4;
 
     readonly IDiskFolder _folder;
     readonly List<LogSegment> _segments = [];
     readonly List<string> _unused = [];
 
-    // Something is in them, but no batch begins there.
+    // Files that have data, but no valid batch head.
     readonly List<string> _headless = [];
 
-    readonly List<string> _damages = [];
+    readonly List<string> _corruptions = [];
 
-    // Blocks that cannot be read. They are damage if a later batch follows in the same file.
+    // Unreadable blocks. They are corrupt, and not torn, if a later batch follows in the same file.
     readonly List<(int From, int To)> _unreadable = [];
 
-    // A file begins with the names of all groups. Of these others, earlier files have only remains.
+    // The groups that the newest checkpoint omits. They were removed, so earlier files have only part of their data.
     readonly HashSet<ulong> _unnamed = [];
 
-    // Corrupt ends of files. Their intact records count unless a later batch follows, which says what counts.
+    // Corrupt ends of files. Their intact records count, unless a later batch supersedes them.
     readonly List<(LogSegment Segment, int At, byte[] Bytes)> _tails = [];
 
-    readonly List<(EventStream Stream, EventLocation Place)> _lastEvents = [];
+    readonly List<(EventStream Stream, EventLocation Location)> _lastEvents = [];
 
     IReadOnlySet<(int Segment, int At)>? _failedWrites;
     byte[] _bytes = [];
@@ -37,7 +37,7 @@ internal sealed class LogScan
     bool _isFirstBatchUnreadable;
     bool _knowsAllStreams = true;
 
-    // Where events may be lost that no intact batch has named since. Only such a batch tells which ones they were.
+    // Where events may have been lost since the last intact batch. Only a later intact batch can tell which ones.
     string? _unaccounted;
 
     LogScan(IDiskFolder folder) => _folder = folder;
@@ -45,13 +45,13 @@ internal sealed class LogScan
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<LogSegment> Segments => _segments;
 
-    /// <summary>Files that nobody needs: no batch is in them.</summary>
+    /// <summary>Files without any batch, which can be deleted.</summary>
     public IReadOnlyList<string> Unused => _unused;
 
     public LogContents Contents { get; } = new();
 
-    /// <summary>The log's random mark; 0 if there is no log.</summary>
-    public ulong Mark { get; private set; }
+    /// <summary>The WAL's random id; 0 if there is no WAL.</summary>
+    public ulong WalId { get; private set; }
 
     /// <summary>The highest number of a file.</summary>
     public int LastFile { get; private set; }
@@ -66,19 +66,19 @@ internal sealed class LogScan
     public bool HasLoss => LostEnd is not null || (!HasBatches && ReadError is not null)
         || Contents.Streams.Any(stream => stream.Damage is not null);
 
-    /// <summary>Those of the last batch. They may be in the operating system's memory only.</summary>
-    public IReadOnlyList<(EventStream Stream, EventLocation Place)> LastEvents => _lastEvents;
+    /// <summary>The events of the last batch. They may be only in the page cache.</summary>
+    public IReadOnlyList<(EventStream Stream, EventLocation Location)> LastEvents => _lastEvents;
 
     /// <summary>The bytes of a torn last batch.</summary>
     public byte[] Dropped { get; private set; } = [];
 
-    /// <summary>The first one; a block that cannot be read counts as corrupt.</summary>
+    /// <summary>The first read error. A block that cannot be read counts as corrupt.</summary>
     public ReadErrorException? ReadError { get; private set; }
 
-    /// <summary>Where the last batch is torn; null if it is whole.</summary>
-    public string? CutAt { get; private set; }
+    /// <summary>Where the last batch is torn; null if it is intact.</summary>
+    public string? TornAt { get; private set; }
 
-    /// <summary>Where the log breaks off though more was stored; null if nothing says so.</summary>
+    /// <summary>Where the WAL ends although more was stored; null if there is no sign of that.</summary>
     public string? LostEnd { get; private set; }
 
     /// <summary>
@@ -98,9 +98,9 @@ internal sealed class LogScan
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
             foreach (var number in numbers) scan.Read(number);
             scan.SalvageTails();
-            if (SegmentWitness.In(folder) is [.., var newest]) scan.Hear(newest);
+            if (SegmentWitness.In(folder) is [.., var newest]) scan.CheckWitness(newest);
             forget?.Invoke(scan.Contents);
-            scan.Settle();
+            scan.EndScan();
             return scan;
         }
         catch
@@ -136,7 +136,7 @@ internal sealed class LogScan
                 _unused.Add(name);
             else AddHeadless(name);
             // It may have acknowledged batches, and its witness may be missing. Only a later file can rule that out.
-            if (_isFirstBatchUnreadable) LostEnd = _damages[^1];
+            if (_isFirstBatchUnreadable) LostEnd = _corruptions[^1];
         }
         catch
         {
@@ -173,30 +173,29 @@ internal sealed class LogScan
         return target.Length;
     }
 
-    /// <summary>Its first write was torn, or it is damaged: what the other files miss tells.</summary>
+    /// <summary>The file's first write was torn, or the file is corrupt. Gaps in the other files tell which.</summary>
     void AddHeadless(string name)
     {
         _headless.Add(name);
-        AddDamage(name, SegmentLayout.Block);
+        AddCorruption(name, SegmentLayout.Block);
     }
 
     /// <summary>Whether the segment has batches of this log. Its first batch may be torn.</summary>
     bool Accept(ReadOnlySpan<byte> bytes, string name)
     {
-        var head = SegmentLayout.LogOf(bytes, Path.Combine(_folder.Path, name));
+        var head = SegmentLayout.LogOf(bytes, PathOf(name));
         ulong? batches = null;
         for (var at = SegmentLayout.Block; at < bytes.Length && batches is null; at += SegmentLayout.Block)
             batches = LogBatch.ReadHead(bytes[at..])?.Log;
         // Its only batch has a corrupt head.
         if (head is not null && bytes.Length > SegmentLayout.Block
             && LogTail.Of(bytes[SegmentLayout.Block..], null) != TailState.Torn) batches ??= head;
-        if (batches is not { } mark) return false;
-        if (Mark == 0) Mark = mark;
-        if (Mark != mark || (head ?? mark) != mark)
-            throw new RaftInvariantException($"{Path.Combine(_folder.Path, name)} belongs to a different write-ahead "
-                + "log than the files before it. Nothing was changed. Restore the entire folder. If its nodes have "
-                + "repaired themselves while the earlier files were unreadable or missing, move those out of the "
-                + "folder.");
+        if (batches is not { } walId) return false;
+        if (WalId == 0) WalId = walId;
+        if (WalId != walId || (head ?? walId) != walId)
+            throw new RaftInvariantException($"{PathOf(name)} belongs to a different write-ahead log than the files "
+                + "before it. Nothing was changed. Restore the entire folder. If its nodes have repaired themselves "
+                + "while the earlier files were unreadable or missing, move those out of the folder.");
         return true;
     }
 
@@ -207,20 +206,20 @@ internal sealed class LogScan
         (int At, int Length)? broken = null;
         for (var at = SegmentLayout.Block; at < bytes.Length;)
         {
-            if (LogBatch.ReadHead(bytes[at..]) is not var (length, number, mark) || mark != Mark || number <= before)
+            if (LogBatch.ReadHead(bytes[at..]) is not var (length, number, walId) || walId != WalId || number <= before)
             {
                 at = Skip(bytes, at, at + SegmentLayout.Block);
                 continue;
             }
 
-            // This batch began when all before it was stored.
+            // This batch began only after all earlier ones were synced, so none of them is torn.
             Salvage(segment, bytes);
             var gone = before > 0 ? number - before - 1
                 : Math.Min(number - LastNumber - 1, (at / SegmentLayout.Block) - 1);
             if (gone > 0) Miss(segment, gone);
             before = LastNumber = number;
             var end = (int)Math.Min(bytes.Length, at + (long)SegmentLayout.Blocks(length));
-            if (length > bytes.Length - at || !IsWhole(bytes.Slice(at, length)))
+            if (length > bytes.Length - at || !IsIntact(bytes.Slice(at, length)))
             {
                 broken = (at, length);
                 at = Skip(bytes, at, end);
@@ -238,25 +237,25 @@ internal sealed class LogScan
         }
 
         if (_unreadable is not [var (from, _), ..]) return;
-        Doubt(segment, from);
+        Quarantine(segment, from);
         ReadTail(segment, bytes, broken?.At ?? segment.End, broken?.Length);
     }
 
     void ReadTail(LogSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
     {
         var state = LogTail.Of(bytes[at..], length);
-        // A short write that is followed by an error can end inside a sector, which no crash does. Nothing of it was
-        // acknowledged, and nothing was written behind it. With a read error it may be whole, and would reappear.
+        // A short write followed by an error can end inside a sector, which no crash does. None of it was acknowledged,
+        // and nothing was written after it. But after a read error the batch may be intact, and would reappear.
         if (ReadError is null && _failedWrites?.Contains((segment.Number, at)) == true) state = TailState.Torn;
         var tail = bytes[at..Math.Min(bytes.Length, _unreadable[^1].To)];
         LostEnd ??= _unaccounted;
         if (state == TailState.Torn)
         {
-            (CutAt, Dropped) = (_damages[^1], tail.ToArray());
+            (TornAt, Dropped) = (_corruptions[^1], tail.ToArray());
             return;
         }
 
-        if (state == TailState.Corrupt) LostEnd = _damages[^1];
+        if (state == TailState.Corrupt) LostEnd = _corruptions[^1];
         _lastStored = segment.Number;
         // To the end of the file: the last record may end with blocks of zeros.
         _tails.Add((segment, at, bytes[at..].ToArray()));
@@ -277,13 +276,13 @@ internal sealed class LogScan
     int Skip(ReadOnlySpan<byte> bytes, int from, int to)
     {
         if (!bytes[from..Math.Min(to, bytes.Length)].ContainsAnyExcept((byte)0)) return to;
-        // A record may go over from one block to the next.
+        // A record may span blocks.
         if (_unreadable is [.., var last] && last.To == from) _unreadable[^1] = (last.From, to);
         else _unreadable.Add((from, to));
         return to;
     }
 
-    static bool IsWhole(ReadOnlySpan<byte> batch)
+    static bool IsIntact(ReadOnlySpan<byte> batch)
     {
         for (var at = LogBatch.HeadBytes; at < batch.Length;)
         {
@@ -294,17 +293,17 @@ internal sealed class LogScan
         return true;
     }
 
-    /// <summary>What could not be read was stored once: each record of it that is whole counts.</summary>
+    /// <summary>The unreadable blocks were once stored, so each intact record in them counts.</summary>
     void Salvage(LogSegment segment, ReadOnlySpan<byte> bytes)
     {
         foreach (var (from, to) in _unreadable)
         {
-            Doubt(segment, from);
+            Quarantine(segment, from);
             _tails.Clear();
             _lastStored = segment.Number;
             var batch = bytes[from..Math.Min(to, bytes.Length)];
             if (LogTail.Of(batch, LogBatch.ReadHead(batch)?.Length) != TailState.Salvageable)
-                _unaccounted ??= _damages[^1];
+                _unaccounted ??= _corruptions[^1];
             for (var at = from; at < Math.Min(to, bytes.Length);)
                 at += LogRecord.TryRead(bytes[at..], out _) ? ReadRecord(segment, bytes, at) : 1;
         }
@@ -312,12 +311,14 @@ internal sealed class LogScan
         _unreadable.Clear();
     }
 
-    /// <summary>Whole batches are gone. Who wrote to them is told by later ones, unless there were too many.</summary>
+    /// <summary>
+    /// Entire batches are missing. Later ones name the affected streams, unless too many are missing.
+    /// </summary>
     void Miss(LogSegment segment, long count)
     {
-        if (!segment.IsKept) Doubt(segment, segment.End);
-        _unaccounted ??= _damages[^1];
-        if (count > BatchesNamed) _knowsAllStreams = false;
+        if (!segment.IsKept) Quarantine(segment, segment.End);
+        _unaccounted ??= _corruptions[^1];
+        if (count > RecentBatches) _knowsAllStreams = false;
     }
 
     int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at) =>
@@ -335,43 +336,45 @@ internal sealed class LogScan
     /// <summary>A file begins with the state of all groups and streams.</summary>
     void BeginFile()
     {
-        (_knowsAllStreams, CutAt, LostEnd, Dropped) = (true, null, null, []);
+        (_knowsAllStreams, TornAt, LostEnd, Dropped) = (true, null, null, []);
         _unnamed.UnionWith(Contents.Groups.Keys);
     }
 
-    void Hear(SegmentWitness newest)
+    void CheckWitness(SegmentWitness newest)
     {
         LastFile = Math.Max(LastFile, newest.Segment);
         var found = _segments.Find(segment => segment.Number == newest.Segment);
         if (_lastStored > newest.Segment || (_lastStored == newest.Segment && found?.Bytes >= newest.Bytes)) return;
         // The witness is made when the first batch is synced, so that batch was not torn.
-        if (found is not null) Doubt(found, found.Bytes < newest.Bytes ? found.Bytes : found.End);
-        else _damages.Add($"{Path.Combine(_folder.Path, SegmentLayout.NameOf(newest.Segment))} is gone or unreadable");
-        LostEnd = _damages[^1];
+        if (found is not null) Quarantine(found, found.Bytes < newest.Bytes ? found.Bytes : found.End);
+        else _corruptions.Add($"{PathOf(SegmentLayout.NameOf(newest.Segment))} is gone or unreadable");
+        LostEnd = _corruptions[^1];
     }
 
-    void Settle()
+    void EndScan()
     {
         foreach (var stream in Contents.Streams)
-            stream.Settle(Damages, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group),
+            stream.EndScan(DescribeCorruptions, _knowsAllStreams && LostEnd is null && !_unnamed.Contains(stream.Group),
                 LastFile + 1);
         if (HasLoss) return;
-        // Nothing was lost: what cannot be read was never stored, or stands elsewhere, too.
+        // Nothing was lost: whatever is unreadable was never stored, or has a copy elsewhere.
         _segments.ForEach(segment => segment.IsKept = false);
         _unused.AddRange(_headless);
     }
 
-    void Doubt(LogSegment segment, int at)
+    void Quarantine(LogSegment segment, int at)
     {
         segment.IsKept = true;
-        AddDamage(segment.Name, at);
+        AddCorruption(segment.Name, at);
     }
 
-    void AddDamage(string file, int at) => _damages.Add(string.Create(CultureInfo.InvariantCulture,
-        $"{Path.Combine(_folder.Path, file)} at byte {at}"));
+    void AddCorruption(string file, int at) =>
+        _corruptions.Add(string.Create(CultureInfo.InvariantCulture, $"{PathOf(file)} at byte {at}"));
 
-    string Damages() => _damages.Count == 0
+    string PathOf(string file) => Path.Combine(_folder.Path, file);
+
+    string DescribeCorruptions() => _corruptions.Count == 0
         ? $"a file of {_folder.Path} is missing, or was freed while the group's folder was absent"
-        : string.Join(", ", _damages.Take(MostPlacesTold))
-            + (_damages.Count > MostPlacesTold ? $", and {_damages.Count - MostPlacesTold} more places" : "");
+        : string.Join(", ", _corruptions.Take(MaxReported))
+            + (_corruptions.Count > MaxReported ? $", and {_corruptions.Count - MaxReported} more locations" : "");
 }

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>One pass over a running node's events in the write-ahead log, and over its small files.</summary>
+/// <summary>One pass that verifies a running node's events in the WAL, its vote file and its marker file.</summary>
 internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files, VoteFile vote)
 {
-    readonly Queue<(JournalKind Kind, string Name)> _left = new([(JournalKind.Term, "term"), (JournalKind.Log, "log")]);
+    readonly Queue<JournalKind> _left = new([JournalKind.Term, JournalKind.Log]);
 
     long _next;
     long? _end;
@@ -11,22 +11,19 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
 
     public bool IsDone => _left.Count == 0;
 
-    /// <summary>Verifies about so many bytes. Returns the first fault that it finds.</summary>
+    /// <summary>Verifies about this many bytes, and returns the first fault found.</summary>
     public NodeFault? Step(int bytes)
     {
         if (!_hasListed && FindDeleted() is { } deleted) return deleted;
-        var (kind, name) = _left.Peek();
-        var places = Hold(name, bytes);
+        var kind = _left.Peek();
+        var name = PersistenceIds.NameOf(kind);
+        var locations = Hold(name, bytes);
         try
         {
-            foreach (var place in places)
-            {
-                if (!place.TryRead(new byte[place.Length], out _))
-                    return new NodeFault(kind, FaultType.Corrupt,
-                        $"event {place.Sequence} of {name} is corrupt: {Path.Combine(store.Path, $"{place}")}");
-            }
-
-            if (places.Count > 0) return null;
+            if (locations.Find(one => !one.TryRead(out _)) is { Segment: not null } corrupt)
+                return new NodeFault(kind, FaultType.Corrupt,
+                    $"event {corrupt.Sequence} of {name} is corrupt: {Path.Combine(store.Path, $"{corrupt}")}");
+            if (locations.Count > 0) return null;
             _left.Dequeue();
             (_next, _end) = (0, null);
             return kind == JournalKind.Term ? VerifyFiles() : null;
@@ -37,7 +34,7 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
         }
         finally
         {
-            foreach (var place in places) place.Segment.Release();
+            foreach (var location in locations) location.Segment.Release();
         }
     }
 
@@ -56,7 +53,7 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
     NodeFault? VerifyFiles()
     {
         var mustExist = vote.WasStored;
-        // Twice: a read may meet a write.
+        // Read twice, because the first read may overlap a write.
         if ((VoteFile.TryRead(files) ?? VoteFile.Read(files)) is null && mustExist)
             return new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{vote.Path} is gone");
         if (LogMarker.Read(files) is not { Fault: { } fault } rebuilt) return null;
@@ -67,23 +64,23 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
     // The files are read outside the lock: no write waits for the scrub.
     List<EventLocation> Hold(string name, int bytes)
     {
-        List<EventLocation> places = [];
+        List<EventLocation> locations = [];
         lock (store.Gate)
         {
-            if (store.Log is not { Failure: null } log) return places;
+            if (store.Log is not { Failure: null } log) return locations;
             var stream = log.Contents.Stream(group.Number, name);
-            // Not those written meanwhile: a pass ends however fast the log grows.
+            // Ignore events written meanwhile, so that a pass ends however fast the log grows.
             _end ??= stream.Highest;
-            foreach (var place in stream.Events[stream.IndexFrom(_next)..])
+            foreach (var location in stream.Events[stream.IndexFrom(_next)..])
             {
-                if (bytes <= 0 || place.Sequence > _end || !place.Segment.TryHold()) break;
-                places.Add(place);
+                if (bytes <= 0 || location.Sequence > _end || !location.Segment.TryHold()) break;
+                locations.Add(location);
                 // A disk reads whole blocks.
-                bytes -= SegmentLayout.Blocks(place.Length);
-                _next = place.Sequence + 1;
+                bytes -= SegmentLayout.Blocks(location.Length);
+                _next = location.Sequence + 1;
             }
         }
 
-        return places;
+        return locations;
     }
 }

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>A file of the log.</summary>
+/// <summary>One file of the WAL.</summary>
 internal sealed class LogSegment(int number, IDiskFile file, int bytes)
 {
     int _users = 1;
@@ -17,10 +17,10 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
     /// <summary>Bytes of events here that are not deleted.</summary>
     public long Live { get; set; }
 
-    /// <summary>It is damaged, and an operator may want to see how: it is never deleted.</summary>
+    /// <summary>It is corrupt, and is kept for an operator to examine: it is never deleted.</summary>
     public bool IsKept { get; set; }
 
-    /// <summary>Somebody else has deleted the file. It can be read until it is closed.</summary>
+    /// <summary>Another program has deleted the file. It stays readable until it is closed.</summary>
     public bool IsDeleted { get; set; }
 
     public string Name => SegmentLayout.NameOf(number);
@@ -42,13 +42,15 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
     }
 }
 
-/// <summary>Where an event stands.</summary>
+/// <summary>The location of an event's record in the WAL.</summary>
 internal readonly record struct EventLocation(long Sequence, LogSegment Segment, int Offset, int Length)
 {
     /// <summary>Reads the event's record into a buffer that is large enough; false if it is corrupt.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public bool TryRead(Span<byte> buffer, out LogRecord record) =>
         LogRecord.TryRead(buffer[..Segment.File.Read(buffer[..Length], Offset)], out record);
+
+    public bool TryRead(out LogRecord record) => TryRead(new byte[Length], out record);
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Segment.Name} at byte {Offset}");

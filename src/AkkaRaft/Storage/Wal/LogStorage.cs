@@ -2,90 +2,76 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Journals;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>A node's data: in the log that all groups of the data folder share, and in its own folder.</summary>
-internal sealed class LogStorage : INodeStorage
+/// <summary>
+/// The WAL storage engine. The journals are in the WAL that all groups of the data folder share; the snapshots and the
+/// vote file are in the group's own folder.
+/// </summary>
+internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMarker marker,
+    LogStore store, LogGroup group) : INodeStorage
 {
     /// <summary>No group has such a name.</summary>
     const string LogFolder = "+log";
 
-    readonly GroupFolder? _held;
-    readonly IDiskFolder _files;
-    readonly LogMarker _mark;
-    readonly LogStore _store;
-    readonly LogGroup _group;
+    const string LogSource = "AkkaRaft.Raft";
 
-    LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMarker mark, LogStore store,
-        LogGroup group)
-    {
-        _held = held;
-        _files = files;
-        _mark = mark;
-        _store = store;
-        _group = group;
-        SnapshotFolder = snapshots;
-        JournalPluginId = PluginIdOf(store.Path);
-        Vote = new VoteFile(files, mark.Number);
-    }
+    public string Folder => files.Path;
 
-    public string Folder => _files.Path;
-
-    public string JournalPluginId { get; }
+    public string JournalPluginId { get; } = PluginIdOf(store.Path);
 
     public string? SnapshotPluginId => null;
 
-    public IDiskFolder SnapshotFolder { get; }
+    public IDiskFolder SnapshotFolder => snapshots;
 
     public string SnapshotPath => SnapshotFolder.Path;
 
-    public VoteFile Vote { get; }
+    public VoteFile Vote { get; } = new(files, marker.Number);
 
     /// <summary>Null if <see cref="LogMarker"/> was intact.</summary>
-    public NodeFault? FoundAtOpen => _mark.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
+    public NodeFault? FoundAtOpen =>
+        marker.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
     public static string PluginIdOf(string logFolder) =>
-        $"akka.persistence.journal.raft-log~{NodeStorage.FolderMark(logFolder)}";
+        $"akka.persistence.journal.raft-log~{NodeStorage.FolderHash(logFolder)}";
+
+    /// <summary>Logs under the source that users know, the extension's. That type is in a higher layer.</summary>
+    public static ILoggingAdapter Logger(ActorSystem system) => Logging.GetLogger(system, Type.GetType(LogSource));
 
     public static string FolderIn(string dataFolder) => Path.Combine(Path.GetFullPath(dataFolder), LogFolder);
 
-    /// <param name="system">Its other groups share the log.</param>
-    /// <param name="data">The data folder.</param>
-    /// <param name="mark">What the group's folder says.</param>
-    /// <param name="held">The lock of the group's folder; who gets the storage gives it up.</param>
-    /// <param name="isOffline">No node runs on it.</param>
+    /// <summary>Joins the WAL. The result owns <paramref name="held"/>, the lock of the group's folder.</summary>
     /// <exception cref="RaftStorageException">Another process uses the data folder, or it cannot be
     /// written.</exception>
-    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMarker mark, GroupFolder? held,
+    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMarker marker, GroupFolder? held,
         bool isOffline = false)
     {
-        var files = data.Group(GroupOf(mark.Owner));
+        var files = data.Group(GroupOf(marker.Owner));
         var store = StoreOf(system, data);
-        var group = new LogGroup(mark.Owner, mark.Number)
+        var group = new LogGroup(marker.Owner, marker.Number)
         {
-            HasBegun = mark.State == LogMarkerState.There,
+            HasBegun = marker.State == LogMarkerState.There,
             // A file without a checksum gets one with the first write, when the log has confirmed its number.
-            IsMarked = mark is { State: LogMarkerState.There, IsChecked: true },
+            HasMarker = marker is { State: LogMarkerState.There, IsChecked: true },
             IsOffline = isOffline,
             ReadVote = () => VoteFile.Read(files),
-            // What moves counts when all of it is there.
-            WhenBegun = mark.State == LogMarkerState.Moving ? () => { }
-                : () => (mark with { State = LogMarkerState.There }).Store(files),
+            // Migrated data counts only once it is complete.
+            WhenBegun = marker.State == LogMarkerState.Moving ? () => { }
+                : () => (marker with { State = LogMarkerState.There }).Store(files),
         };
         try
         {
-            var snapshots = data.Snapshots(GroupOf(mark.Owner));
-            if (mark.Fault is { } fault && !isOffline)
+            var snapshots = data.Snapshots(GroupOf(marker.Owner));
+            if (marker.Fault is { } fault && !isOffline)
             {
-                mark.Store(files);
-                Logging.GetLogger(system, typeof(Raft)).Warning("{0}; it was written again from the file {1}. Have "
-                    + "the disk checked.", fault, VoteFile.FileName);
+                marker.Store(files);
+                Logger(system).Warning("{0}; it was written again from the file {1}. Have the disk checked.", fault,
+                    VoteFile.FileName);
             }
 
             store.Join(group, data.LockLog);
-            return new LogStorage(held, files, snapshots, mark, store, group);
+            return new LogStorage(held, files, snapshots, marker, store, group);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
@@ -94,7 +80,7 @@ internal sealed class LogStorage : INodeStorage
         }
     }
 
-    /// <summary>Frees the room of what a move that did not end has copied.</summary>
+    /// <summary>Deletes what an unfinished migration has copied.</summary>
     /// <exception cref="IOException">A file cannot be deleted or written.</exception>
     /// <exception cref="RaftStorageException">Another process uses the data folder.</exception>
     public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker moving)
@@ -113,8 +99,8 @@ internal sealed class LogStorage : INodeStorage
         if (system.Settings.Config.HasPath(JournalPluginId)) return;
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
             {{JournalPluginId}} {
-              class = "{{typeof(SegmentJournal).FullName}}, AkkaRaft"
-              folder = {{NodeStorage.Quoted(_store.Path)}}
+              class = "{{typeof(Journals.SegmentJournal).FullName}}, AkkaRaft"
+              folder = {{NodeStorage.Quoted(store.Path)}}
               plugin-dispatcher = {{RaftDispatcher.Id}}
               recovery-event-timeout = 30s
               replay-filter.mode = fail
@@ -122,31 +108,21 @@ internal sealed class LogStorage : INodeStorage
             """));
     }
 
-    public void Restored() => _held?.Restored();
+    public void Restored() => held?.Restored();
 
-    /// <summary>Notes that all data is in the log now. If that fails, the next start does.</summary>
-    public void Moved()
-    {
-        try
-        {
-            (_mark with { State = LogMarkerState.There }).Store(_files);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // The old file says it, too.
-        }
-    }
+    /// <summary>Records that the migration is complete. If that fails, the next start does, from the SQLite file.</summary>
+    public void Moved() => FileErrors.Try(() => (marker with { State = LogMarkerState.There }).Store(files));
 
-    /// <summary>Verifies the node's files in the data folder, but for its snapshots.</summary>
-    public LogScrub BeginScrub() => new(_store, _group, _files, Vote);
+    /// <summary>Begins to verify the node's files in the data folder, except for its snapshots.</summary>
+    public LogScrub BeginScrub() => new(store, group, files, Vote);
 
-    /// <summary>Gives up the log, and leaves the group's folder to whoever has it.</summary>
-    public void Leave() => _store.Leave(_group);
+    /// <summary>Leaves the WAL, but keeps the lock of the group's folder.</summary>
+    public void Leave() => store.Leave(group);
 
     public void Dispose()
     {
         Leave();
-        _held?.Dispose();
+        held?.Dispose();
     }
 
     /// <summary>Whether the owner's folder has another number, was emptied, or is gone.</summary>
@@ -155,13 +131,13 @@ internal sealed class LogStorage : INodeStorage
         try
         {
             // Without a checksum, another number may be this one with a flipped bit.
-            return LogMarker.Read(data.Group(GroupOf(owner))) is { } mark
-                ? mark.Number != number && (mark.IsChecked || mark.State != LogMarkerState.There)
+            return LogMarker.Read(data.Group(GroupOf(owner))) is { } marker
+                ? marker.Number != number && (marker.IsChecked || marker.State != LogMarkerState.There)
                 : data.IsEmptied(GroupOf(owner));
         }
         catch (RaftStorageException)
         {
-            return false;   // who cannot look there must not throw it away
+            return false;   // keep the data if its folder cannot be read
         }
     }
 

@@ -2,44 +2,45 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
 using AkkaRaft.Dispatch;
-using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The log of one data folder, for all groups of one ActorSystem. The plug-in opens it for the first replay; it closes
-/// when the last group has left.
+/// Shares the WAL of one data folder among the groups of an ActorSystem. The plug-in opens it for the first replay; it
+/// is closed when the last group has left.
 /// </summary>
 internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy)
 {
-    /// <summary>A disk that stands must not hold up the end of a node.</summary>
-    static readonly TimeSpan LongestClose = TimeSpan.FromSeconds(1);
+    /// <summary>A hung disk must not block a node's shutdown.</summary>
+    static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A read error may pass, and a repair discards what it hides: it must last so long.</summary>
-    static readonly TimeSpan ReadErrorPatience = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// A read error may be transient, and a repair discards the unreadable data. So it must first persist this long.
+    /// </summary>
+    static readonly TimeSpan ReadErrorGrace = TimeSpan.FromSeconds(1);
 
-    // By the beginning of their persistence ids.
+    // By the prefix of their persistence ids.
     readonly Dictionary<string, LogGroup> _groups = new(StringComparer.Ordinal);
 
     readonly ConcurrentQueue<LogGroup> _leaving = [];
 
-    // Since the log was last opened successfully.
+    // The batches whose writes have failed since the WAL was last opened successfully.
     readonly HashSet<(int Segment, int At)> _failedWrites = [];
 
-    // The first one while the log is being opened. No refusal is final that may rest on it.
+    // The first read error while the WAL is being opened. A refusal that it may have caused must not be final.
     IOException? _readError;
     IDisposable? _lock;
     bool _isOpening;
     TimeSpan? _readErrorSince;
 
-    /// <summary>Whoever uses <see cref="Log"/> or the groups holds it.</summary>
+    /// <summary>The lock for <see cref="Log" /> and the groups.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>Null before it is opened, and after it was closed.</summary>
     public SegmentLog? Log { get; private set; }
 
-    /// <summary>Says of a group in the log, by owner and number, whether its data is needed no more.</summary>
+    /// <summary>Whether the data of a group, given by owner and number, is no longer needed.</summary>
     public Func<string, ulong, bool> IsAbandoned { get; init; } = (_, _) => false;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -47,13 +48,13 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// <summary>For messages.</summary>
     public string Path => folder.Path;
 
-    /// <summary>A group that uses the log. The first one brings the lock of the folder.</summary>
+    /// <summary>Adds a group. The first one locks the WAL's folder.</summary>
     public void Join(LogGroup group, Func<IDisposable?> takeLock)
     {
         lock (Gate)
         {
             if (_groups.Count == 0) _lock ??= takeLock();
-            _groups[NodeJournal.PersistenceIdsOf(group.Owner)] = group;
+            _groups[PersistenceIds.PrefixOf(group.Owner)] = group;
             if (Log is { } log) Forget(log.Contents);
         }
     }
@@ -62,11 +63,11 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     public void Leave(LogGroup group)
     {
         _leaving.Enqueue(group);
-        // Else the plug-in lets it go when its disk has answered.
-        if (!Gate.TryEnter(LongestClose)) return;
+        // If the lock is not free, the plug-in removes the group when its disk call returns.
+        if (!Gate.TryEnter(CloseTimeout)) return;
         try
         {
-            LetGo();
+            RemoveLeavers();
         }
         finally
         {
@@ -75,8 +76,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     }
 
     /// <summary>
-    /// Frees the room of a group that has left, and whose data counts nowhere. A log with data of others does that with
-    /// its next write; else its files go now, since that write needs room, too.
+    /// Frees the space of a group that has left and whose data is abandoned. If the WAL has other groups' data, its
+    /// next write does that. Otherwise its files are deleted now, since that write would need space too.
     /// </summary>
     public void Discard(string owner, Func<IDisposable> takeLock)
     {
@@ -93,26 +94,26 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
-    /// <summary>Hold the gate. Lets those go who have left; behind the last one the log closes.</summary>
-    public void LetGo()
+    /// <summary>Hold the gate. Removes the groups that have left, and closes the WAL after the last one.</summary>
+    public void RemoveLeavers()
     {
         if (_leaving.IsEmpty) return;
         while (_leaving.TryDequeue(out var group))
         {
-            var ids = NodeJournal.PersistenceIdsOf(group.Owner);
+            var ids = PersistenceIds.PrefixOf(group.Owner);
             if (ReferenceEquals(_groups.GetValueOrDefault(ids), group)) _groups.Remove(ids);
         }
 
         if (_groups.Count == 0 && !_isOpening) Close();
     }
 
-    /// <summary>The plug-in has ended: nobody hears any more what the disk answers.</summary>
+    /// <summary>The plug-in has stopped, so disk operations in flight will never report back.</summary>
     public void Abandon()
     {
         lock (Gate)
         {
             _isOpening = false;
-            LetGo();
+            RemoveLeavers();
             if (_groups.Count == 0) Close();
         }
     }
@@ -125,7 +126,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         return _groups.TryGetValue(persistenceId[..end], out group);
     }
 
-    /// <summary>Hold the gate. Opens the log anew if it has failed.</summary>
+    /// <summary>Hold the gate. Opens the WAL, or reopens it after a failure.</summary>
     public void Open(Action<Action> later, Action<Exception?> done)
     {
         if (_groups.Count == 0)
@@ -168,14 +169,15 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         done(failure);
     }
 
-    /// <summary>Why the log lacks all of a group that had data there; null if it does not.</summary>
+    /// <summary>The error if the WAL has lost all data of a group; else null.</summary>
     public string? WhyLost(LogGroup group, LogContents contents) =>
         group.HasBegun && !contents.Groups.ContainsKey(group.Number)
             ? $"the write-ahead log in {Path} has no data of {group.Owner}, whose folder says that its data is there"
             : null;
 
     /// <summary>
-    /// Opening writes to the log. So it is refused unless some group can go on: what is missing may still be put back.
+    /// Opening writes to the WAL, so it is refused unless some group can start: until then, an operator can still put
+    /// the missing files back.
     /// </summary>
     LogScan Read()
     {
@@ -184,9 +186,9 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         var refusal = Refusal(found);
         var now = Time.GetElapsedTime(0);
         _readErrorSince = found.ReadError is null ? null : _readErrorSince ?? now;
-        var mayPass = now - _readErrorSince < ReadErrorPatience
+        var mayBeTransient = now - _readErrorSince < ReadErrorGrace
             && (found.HasLoss || _groups.Values.Any(group => WhyLost(group, found.Contents) is not null));
-        if (_readError is { } error && (refusal is not null || mayPass)) refusal = error;
+        if (_readError is { } error && (refusal is not null || mayBeTransient)) refusal = error;
         if (refusal is null) return found;
         found.Close();
         throw refusal;
@@ -194,15 +196,15 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     Exception? Refusal(LogScan found)
     {
-        var lost = found.LostEnd ?? (found.HasBatches ? null : "no file of it is there");
+        var lost = found.LostEnd ?? (found.HasBatches ? null : "it has no segment file");
         if (found.Contents.Groups.Count == 0 && !_groups.Values.Any(group => group.HasBegun)) return null;
         if (lost is null)
         {
-            var damages = _groups.Values.Select(group => WhyCannotStart(group, found.Contents)).ToList();
-            return damages.Contains(null) ? null : new JournalRefusedException(damages[0]!, Remedies.OfCorruption);
+            var reasons = _groups.Values.Select(group => WhyCannotStart(group, found.Contents)).ToList();
+            return reasons.Contains(null) ? null : new JournalRefusedException(reasons[0]!, Remedies.OfCorruption);
         }
 
-        // Going on makes the loss permanent for all groups of the log, so offline work never does.
+        // Opening makes the loss permanent for all groups of the WAL, so offline work never does it.
         var repairing = _groups.Values.Where(group => VoteOf(group) is { State.Basis.IsOnlyVoter: false }).ToList();
         return repairing.Exists(group => !group.IsOffline) ? null : new JournalRefusedException(
             $"The end of the write-ahead log in {Path} is missing or corrupt: {lost}", repairing.Count == 0
@@ -212,15 +214,12 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     string? WhyCannotStart(LogGroup group, LogContents contents)
     {
-        var (term, log) = (DamageOf("term"), WhyLost(group, contents) ?? DamageOf("log"));
-        if ((term ?? log) is not { } damage || group.IsOffline) return null;
-        if (VoteOf(group) is not { State: var state }) return damage;
-        return state is { Basis.IsOnlyVoter: true } && !IsRewritten(StreamOf("log")) ? log : null;
-
-        string? DamageOf(string name) => StreamOf(name)?.Damage;
-
-        EventStream? StreamOf(string name) =>
-            contents.Streams.FirstOrDefault(stream => stream.Group == group.Number && stream.Name == name);
+        var logStream = contents.Find(group.Number, JournalKind.Log);
+        var log = WhyLost(group, contents) ?? logStream?.Damage;
+        var corruption = contents.Find(group.Number, JournalKind.Term)?.Damage ?? log;
+        if (corruption is null || group.IsOffline) return null;
+        if (VoteOf(group) is not { State: var state }) return corruption;
+        return state is { Basis.IsOnlyVoter: true } && !IsRewritten(logStream) ? log : null;
     }
 
     VoteCopy? VoteOf(LogGroup group)
@@ -237,16 +236,17 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
-    // A repair has written the log again behind the damage, and the old events are not deleted yet.
+    // Whether a repair has rewritten the log after the corruption; the old events are just not deleted yet.
     static bool IsRewritten(EventStream? log) => log?.Damage is not null
-        && log.Events[log.IndexFrom(log.MissingTo + 1)..].ToArray().Any(place =>
-            place.TryRead(new byte[place.Length], out var record)
+        && log.Events[log.IndexFrom(log.MissingTo + 1)..].ToArray().Any(location =>
+            location.TryRead(out var record)
             && EventRecord.Read(record).Manifest == RaftJournalSerializer.LogRestartedManifest);
 
-    // Another number of a group that runs here is of an earlier node, whose folder was emptied. But that is believed
-    // only if the log knows the new number or need not: else the number in the folder may be the wrong one.
+    // If a running group has another number in the WAL, that data is of an earlier node whose folder was emptied. Trust
+    // this only if the WAL has the new number, or the group has not written yet: otherwise the marker file may be
+    // wrong.
     void Forget(LogContents contents) => contents.Remove((owner, number) =>
-        _groups.TryGetValue(NodeJournal.PersistenceIdsOf(owner), out var known)
+        _groups.TryGetValue(PersistenceIds.PrefixOf(owner), out var known)
             ? known.Number != number && WhyLost(known, contents) is null
             : IsAbandoned(owner, number));
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>The logs of an ActorSystem, by their folders.</summary>
+/// <summary>The WALs of an ActorSystem, by folder.</summary>
 internal sealed class LogStores : IExtension
 {
     readonly ConcurrentDictionary<string, LogStore> _stores = new(StringComparer.Ordinal);

@@ -13,9 +13,9 @@ internal enum TailState
 }
 
 /// <summary>
-/// Judges what follows the last intact batch of a file. A file starts as zeros, a disk writes a sector entirely or not
-/// at all, and a batch begins only when the one before is synced. So a crash leaves at most one incomplete batch, and
-/// that has a sector of zeros where other bytes were written. Anything else is corruption of a batch that may have been
+/// Classifies what follows the last intact batch of a file. A file starts as zeros, a disk writes a sector entirely or
+/// not at all, and a batch begins only when the previous one is synced. So a crash leaves at most one incomplete batch,
+/// which has a sector of zeros in place of written bytes. Anything else is corruption of a batch that may have been
 /// acknowledged.
 /// </summary>
 internal static class LogTail
@@ -29,7 +29,7 @@ internal static class LogTail
             return TailState.Corrupt;
 
         var batch = tail[..bytes];
-        var (blankness, isClosing, hasHole, looked) = (0, false, false, 0);
+        var (blankness, isClosing, hasHole, checkedTo) = (0, false, false, 0);
         for (var at = LogBatch.HeadBytes; at < bytes;)
         {
             if (LogRecord.TryRead(batch[at..], out var record))
@@ -40,10 +40,10 @@ internal static class LogTail
                 continue;
             }
 
-            // Zeros inside an intact record were written so, also if the note that counts them is corrupt.
+            // Zeros inside an intact record are payload, even if the note that counts them is corrupt.
             var sector = at / BatchNote.SectorBytes * BatchNote.SectorBytes;
-            if (sector > looked) hasHole |= BlanknessOfFirst(batch[sector..]) == BatchNote.Blank;
-            looked = sector;
+            if (sector > checkedTo) hasHole |= BlanknessOfFirst(batch[sector..]) == BatchNote.Blank;
+            checkedTo = sector;
             at++;
         }
 

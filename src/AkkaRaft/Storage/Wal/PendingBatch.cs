@@ -1,13 +1,13 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>What the next batch of a <see cref="SegmentLog"/> will store, and who waits for it.</summary>
+/// <summary>The content of a <see cref="SegmentLog" />'s next batch, and the callbacks that wait for it.</summary>
 internal sealed class PendingBatch
 {
     readonly List<Action<Exception?>> _waiting = [];
 
     public LogBatch Batch { get; } = new();
 
-    /// <summary><c>From</c>: where the event stands already, if it only moves.</summary>
+    /// <summary><c>From</c> is the old location of an event that is being moved.</summary>
     public List<(EventStream Stream, long Sequence, int At, int Length, EventLocation? From)> Events { get; } = [];
 
     public List<(EventStream Stream, long To)> Deletions { get; } = [];
@@ -17,13 +17,13 @@ internal sealed class PendingBatch
 
     public bool HasAny => !Batch.IsEmpty || _waiting.Count > 0;
 
-    /// <summary>Adds an event once more, as it stands at <paramref name="from"/>.</summary>
+    /// <summary>Adds a copy of the event at <paramref name="from" />.</summary>
     public void AddCopy(EventStream stream, EventLocation from, ReadOnlySpan<byte> record) =>
         Events.Add((stream, from.Sequence, Batch.AddCopy(record), from.Length, from));
 
     public void WhenStored(Action<Exception?> done) => _waiting.Add(done);
 
-    /// <summary>Empties it, and tells all who wait.</summary>
+    /// <summary>Empties the batch, and runs the callbacks.</summary>
     public void End(Exception? failure)
     {
         foreach (var (stream, _, _, _, from) in Events)
@@ -35,8 +35,8 @@ internal sealed class PendingBatch
         Events.Clear();
         Deletions.Clear();
         LastEntries.Clear();
-        var told = _waiting.ToArray();
+        var callbacks = _waiting.ToArray();
         _waiting.Clear();
-        foreach (var done in told) done(failure);
+        foreach (var done in callbacks) done(failure);
     }
 }

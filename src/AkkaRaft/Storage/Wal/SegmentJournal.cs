@@ -10,36 +10,36 @@ using EventStream = AkkaRaft.Storage.EventStream;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// The journal plug-in over a <see cref="LogStore"/>. What waits in its mailbox is written together. It answers the
-/// messages of Akka.Persistence itself: AsyncWriteJournal's tasks and circuit breaker cost more than the write.
+/// The journal plug-in for the WAL. It batches all requests in its mailbox into one write. It implements the protocol
+/// of Akka.Persistence itself, because AsyncWriteJournal's tasks and circuit breaker cost more than the write.
 /// </summary>
 internal sealed class SegmentJournal : ActorBase, IWithTimers
 {
-    /// <summary>A longer replay reads beside the writes of others.</summary>
-    const int MostReadAtOnce = 64 * 1024;
+    /// <summary>A larger replay runs in a child actor, so that it does not block the writes of other groups.</summary>
+    const int MaxInlineReplayBytes = 64 * 1024;
 
-    /// <summary>After so long without a write, the log gets a closing batch. A busy log needs none.</summary>
+    /// <summary>After this long without a write, the WAL gets a closing batch. A busy WAL needs none.</summary>
     static readonly TimeSpan QuietBeforeClosing = TimeSpan.FromMilliseconds(20);
 
     readonly string _folder;
     readonly EventWriter _writer = new(Context.System);
     readonly bool _publishes;
-    readonly ActionRunnable _askToWrite;
+    readonly ActionRunnable _requestWrite;
 
     // Requests that wait until the log is open.
-    readonly List<(object Request, IActorRef Sender)> _waiting = [];
+    readonly List<object> _waiting = [];
 
     LogStore? _store;
     Exception? _failure;
     bool _isOpening;
-    bool _isAsked;
+    bool _isWriteRequested;
     bool _waitsForQuiet;
 
-    // Akka would wait for ever for a plug-in whose constructor has failed.
+    // It must not throw: Akka would wait forever for a plug-in whose constructor has failed.
     public SegmentJournal(Config config)
     {
         var self = Self;
-        _askToWrite = new ActionRunnable(() => self.Tell(WriteNow.Instance, self));
+        _requestWrite = new ActionRunnable(() => self.Tell(WriteNow.Instance, self));
         _folder = config.GetString("folder", "");
         _publishes = Context.System.Settings.Config.GetBoolean("akka.persistence.publish-plugin-commands", false);
     }
@@ -52,12 +52,12 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         lock (_store.Gate)
         {
             if (!Handle(message)) return false;
-            _store.LetGo();
-            if (_store.Log is { HasWork: true } && !_isAsked)
+            _store.RemoveLeavers();
+            if (_store.Log is { HasWork: true } && !_isWriteRequested)
             {
-                // Behind all other work: more writes share the sync, and no thread is woken for what is left.
-                _isAsked = true;
-                WorkerPool.RunLast(_askToWrite);
+                // After all other queued work, so that more writes share the sync and no thread is woken for the rest.
+                _isWriteRequested = true;
+                WorkerPool.RunLast(_requestWrite);
             }
 
             if (_store.Log is { Failure: null, Unclosed: { } last } && !_waitsForQuiet)
@@ -77,18 +77,18 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         switch (message)
         {
             case WriteNow:
-                _isAsked = false;
+                _isWriteRequested = false;
                 _store!.Log?.Write();
                 return true;
             case CloseAfter quiet:
                 _waitsForQuiet = false;
                 if (_store!.Log?.Unclosed == quiet.Batch) _store.Log.Close();
                 return true;
-            case Rest rest:
-                rest.Action();
+            case Continuation continuation:
+                continuation.Action();
                 return true;
             case WriteMessages or ReplayMessages or DeleteMessagesTo:
-                Take(message, Sender);
+                Take(message);
                 return true;
             case CheckJournalHealth:
                 Sender.Tell(new JournalHealthCheckResponse(Health));
@@ -102,7 +102,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
         : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"The WAL in {_store!.Path} works.");
 
-    void Take(object request, IActorRef sender)
+    void Take(object request)
     {
         if (_store!.Log is { Failure: null } log)
         {
@@ -118,7 +118,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
             return;
         }
 
-        _waiting.Add((request, sender));
+        _waiting.Add(request);
         if (!_isOpening) Open();
     }
 
@@ -126,17 +126,17 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     {
         _isOpening = true;
         var self = Self;
-        _store!.Open(rest => self.Tell(new Rest(rest)), failure =>
+        _store!.Open(continuation => self.Tell(new Continuation(continuation)), failure =>
         {
             _isOpening = false;
             _failure = failure;
-            if (_store.Log?.CutAt is { } cut)
+            if (_store.Log?.TornAt is { } torn)
                 Context.GetLogger().Warning("The last write to the write-ahead log is incomplete and is discarded: "
                     + "{0}. After a crash or power failure, none of it was acknowledged; otherwise have the disk "
-                    + "checked.", cut);
+                    + "checked.", torn);
             var waiting = _waiting.ToArray();
             _waiting.Clear();
-            foreach (var (request, _) in waiting)
+            foreach (var request in waiting)
             {
                 if (failure is null) Serve(request, _store.Log!);
                 else Refuse(request, failure);
@@ -146,17 +146,16 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
 
     void Serve(object request, SegmentLog log)
     {
-        switch (request)
+        try
         {
-            case WriteMessages write:
-                Write(write, log);
-                break;
-            case ReplayMessages replay:
-                Replay(replay, log);
-                break;
-            case DeleteMessagesTo delete:
-                Delete(delete, log);
-                break;
+            if (request is WriteMessages write) Write(write, log);
+            else if (request is ReplayMessages replay) Replay(replay, log);
+            else Delete((DeleteMessagesTo)request, log);
+        }
+        catch (RaftInvariantException refused)
+        {
+            // The part of a write that was already added is still stored; the actor's next replay finds it.
+            Refuse(request, refused);
         }
     }
 
@@ -181,26 +180,17 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         var self = Self;
         List<Exception?>? rejections = null;
         LogGroup? beginning = null;
-        try
+        var ordinal = 0;
+        foreach (var write in request.Messages.OfType<AtomicWrite>())
         {
-            var place = 0;
-            foreach (var write in request.Messages.OfType<AtomicWrite>())
+            var group = Find(write.PersistenceId, log, out var stream);
+            if (!group.HasMarker || !log.Contents.Groups.ContainsKey(group.Number))
             {
-                var group = Find(write.PersistenceId, log, out var stream);
-                if (!group.IsMarked || !log.Contents.Groups.ContainsKey(group.Number))
-                {
-                    log.Name(group.Number, group.Owner);
-                    beginning = group;
-                }
-
-                rejections = _writer.Add(write, place++, stream, log, rejections);
+                log.Name(group.Number, group.Owner);
+                beginning = group;
             }
-        }
-        catch (RaftInvariantException refused)
-        {
-            // What was added of it before is written all the same: the actor's next replay tells.
-            JournalReplies.Tell(request, refused, null, self);
-            return;
+
+            rejections = _writer.Add(write, ordinal++, stream, log, rejections);
         }
 
         log.WhenStored(failure => JournalReplies.Tell(request, failure ?? Begin(beginning), rejections, self));
@@ -208,55 +198,32 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
 
     static Exception? Begin(LogGroup? group)
     {
-        if (group is null || group.IsMarked) return null;
-        try
-        {
-            group.WhenBegun();
-            group.HasBegun = group.IsMarked = true;
-            return null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return failure;
-        }
+        if (group is null || group.HasMarker) return null;
+        if (FileErrors.Try(group.WhenBegun) is { } failure) return failure;
+        group.HasBegun = group.HasMarker = true;
+        return null;
     }
 
     void Replay(ReplayMessages request, SegmentLog log)
     {
-        try
+        var group = Find(request.PersistenceId, log, out var stream);
+        if (stream.Requested > stream.Highest)
         {
-            var group = Find(request.PersistenceId, log, out var stream);
-            if (stream.Requested > stream.Highest)
-            {
-                // A write of the actor's last life is under way.
-                var self = Self;
-                log.WhenStored(_ => self.Tell(request));
-                return;
-            }
+            // A write of the actor's previous incarnation is still in flight.
+            var self = Self;
+            log.WhenStored(_ => self.Tell(request));
+            return;
+        }
 
-            var replay = EventReplay.Of(request, stream, _store!.WhyLost(group, log.Contents));
-            if (replay.Bytes <= MostReadAtOnce) replay.Run(Context.System, Self);
-            else Context.ActorOf(EventReplay.Actor.Props(replay).WithDispatcher(Context.Props.Dispatcher));
-        }
-        catch (RaftInvariantException refused)
-        {
-            Refuse(request, refused);
-        }
+        var replay = new EventReplay(request, stream, _store!.WhyLost(group, log.Contents));
+        if (replay.Bytes <= MaxInlineReplayBytes) replay.Run(Context.System, Self);
+        else Context.ActorOf(Props.Create(typeof(EventReplay.Actor), replay).WithDispatcher(Context.Props.Dispatcher));
     }
 
     void Delete(DeleteMessagesTo request, SegmentLog log)
     {
-        try
-        {
-            Find(request.PersistenceId, log, out var stream);
-            log.Delete(stream, request.ToSequenceNr);
-        }
-        catch (RaftInvariantException refused)
-        {
-            Refuse(request, refused);
-            return;
-        }
-
+        Find(request.PersistenceId, log, out var stream);
+        log.Delete(stream, request.ToSequenceNr);
         var (self, system) = (Self, Context.System);
         log.WhenStored(failure =>
         {
@@ -269,7 +236,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     LogGroup Find(string persistenceId, SegmentLog log, out EventStream stream)
     {
         if (!_store!.TryFind(persistenceId, out var group, out var name))
-            throw new RaftInvariantException($"{persistenceId} is no journal of a node that runs here.");
+            throw new RaftInvariantException($"{persistenceId} belongs to no node that runs here.");
         stream = log.Contents.Stream(group.Number, name);
         return group;
     }
@@ -281,5 +248,5 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
 
     sealed record CloseAfter(long Batch) : INoSerializationVerificationNeeded;
 
-    sealed record Rest(Action Action) : INoSerializationVerificationNeeded;
+    sealed record Continuation(Action Action) : INoSerializationVerificationNeeded;
 }

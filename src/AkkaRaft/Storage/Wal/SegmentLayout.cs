@@ -4,8 +4,8 @@ using System.IO.Hashing;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The bytes of the log's files (docs/formats.md). A segment is a head and then batches; each begins a block, so that
-/// no write touches a block that was synced before.
+/// The layout of the WAL's files (docs/formats.md). A segment is a head followed by batches. Each batch begins at a
+/// block boundary, so that no write touches a block that is already synced.
 /// </summary>
 internal static class SegmentLayout
 {
@@ -17,7 +17,9 @@ internal static class SegmentLayout
 
     static ReadOnlySpan<byte> Magic => "AkkaRaft"u8;
 
-    /// <summary><paramref name="log"/> is a random mark: nothing of another log is taken for this one's.</summary>
+    /// <summary>
+    /// <paramref name="log" /> is the WAL's random id, by which the files of another WAL are recognized.
+    /// </summary>
     public static byte[] Head(int number, ulong log)
     {
         var head = new byte[HeadBytes];
@@ -29,15 +31,15 @@ internal static class SegmentLayout
         return head;
     }
 
-    /// <summary>Returns the log's mark; null if the head is not whole.</summary>
+    /// <summary>Returns the WAL's id; null if the head is corrupt or incomplete.</summary>
     /// <exception cref="JournalRefusedException">A newer release wrote the file.</exception>
-    public static ulong? LogOf(ReadOnlySpan<byte> segment, string place)
+    public static ulong? LogOf(ReadOnlySpan<byte> segment, string path)
     {
         if (segment.Length < HeadBytes || !segment.StartsWith(Magic)
             || Crc32.HashToUInt32(segment[..24]) != BinaryPrimitives.ReadUInt32LittleEndian(segment[24..])) return null;
         var version = BinaryPrimitives.ReadUInt32LittleEndian(segment[8..]);
         if (version != Version)
-            throw new JournalRefusedException($"{place} has version {version} of the write-ahead log format, and this "
+            throw new JournalRefusedException($"{path} has version {version} of the write-ahead log format, and this "
                 + $"release reads version {Version}", "Start the newer release.");
         return BinaryPrimitives.ReadUInt64LittleEndian(segment[16..]);
     }

@@ -1,24 +1,24 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>Sizes of the log's files.</summary>
+/// <summary>The sizes of the WAL's segments.</summary>
 internal sealed record SegmentLogOptions
 {
-    /// <summary>Bytes of a start's first segment; each further one is twice as large.</summary>
+    /// <summary>The size of the first segment after opening; each further one is twice as large.</summary>
     public int FirstSegment { get; init; } = 1024 * 1024;
 
     public int LargestSegment { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>Bytes that one batch moves out of a segment that is to go.</summary>
+    /// <summary>The bytes that one batch moves out of a segment that is being freed.</summary>
     public int MovedAtOnce { get; init; } = 256 * 1024;
 }
 
 /// <summary>
-/// A log of events of many persistent actors, in segments. What waits is written as one batch and synced once; the next
-/// batch begins after that. Not for several threads.
+/// The write-ahead log (WAL): the events of many persistent actors, in segment files. Pending events are written as one
+/// batch with one sync; the next batch begins after that sync. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A failed write or sync ends it: open it anew to learn what is stored. Nothing is ever written behind what an earlier
-/// life has left: each life begins a new segment.
+/// A failed write or sync is final: reopen the WAL to learn what is stored. Each opening begins a new segment, and
+/// never appends to an old one.
 /// </remarks>
 internal sealed class SegmentLog : IDisposable
 {
@@ -28,71 +28,71 @@ internal sealed class SegmentLog : IDisposable
     readonly IDiskFolder _folder;
     readonly SegmentLogOptions _options;
     readonly Action<Action> _later;
-    readonly ulong _mark;
+    readonly ulong _walId;
     readonly List<LogSegment> _segments;
     readonly SegmentMover _mover;
     readonly List<EventStream> _recent = [];
 
-    PendingBatch _gathered = new();
+    PendingBatch _pending = new();
     PendingBatch _writing = new();
     ISet<(int Segment, int At)>? _failedWrites;
     LogSegment? _next;
     int _lastFile;
     long _number;
     bool _isWriting;
-    bool _isMaking;
+    bool _isCreating;
     bool _isDisposed;
 
-    // A batch is due though nothing was added: it begins a new segment, or makes the mover look.
+    // A batch is due although nothing was added: it begins a new segment, or lets the mover choose one.
     bool _mustWrite;
 
-    SegmentLog(IDiskFolder folder, LogScan found, ulong mark, SegmentLogOptions options, Action<Action> later)
+    SegmentLog(IDiskFolder folder, LogScan found, ulong walId, SegmentLogOptions options, Action<Action> later)
     {
         _folder = folder;
         _options = options;
         _later = later;
-        _mark = mark;
+        _walId = walId;
         _lastFile = found.LastFile;
         _number = found.LastNumber;
         _segments = [.. found.Segments];
         Contents = found.Contents;
-        CutAt = found.CutAt;
+        TornAt = found.TornAt;
         _mover = new SegmentMover(_segments, Contents, options);
     }
 
     public LogContents Contents { get; }
 
-    /// <summary>Where the last write of the life before was torn; null if it was whole.</summary>
-    public string? CutAt { get; }
+    /// <summary>Where the last write before this opening was torn; null if it was intact.</summary>
+    public string? TornAt { get; }
 
-    /// <summary>Why it takes nothing any more.</summary>
+    /// <summary>The failure after which it accepts no more writes.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>Whether <see cref="Write"/> has something to do.</summary>
     public bool HasWork => !_isWriting && !_isDisposed && Failure is null
-        && (_gathered.HasAny || _mover.HasWork || _mustWrite) && (!_isMaking || HasRoom);
+        && (_pending.HasAny || _mover.HasWork || _mustWrite) && (!_isCreating || HasSpace);
 
     /// <summary>The number of the last batch, unless that is a closing batch (<see cref="Close"/>).</summary>
     public long? Unclosed { get; private set; }
 
     LogSegment Current => _segments[^1];
 
-    int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MostBytesOf);
+    int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MaxBytesOf);
 
-    // For the next batch, and for the closing batch behind it, which also names the streams of that one.
-    bool HasRoom => !Current.IsDeleted && ClosingBytes is var closing && Current.Bytes - Current.End
-        >= SegmentLayout.Blocks(_gathered.Batch.Length + closing) + SegmentLayout.Blocks(2 * closing);
+    // Space for the next batch, and for the closing batch after it, which also names that batch's streams.
+    bool HasSpace => !Current.IsDeleted && ClosingBytes is var closing && Current.Bytes - Current.End
+        >= SegmentLayout.Blocks(_pending.Batch.Length + closing) + SegmentLayout.Blocks(2 * closing);
 
     /// <summary>
-    /// Reads the log, and writes its tail anew: what an earlier life wrote at last may never have reached the disk.
+    /// Scans the WAL, and writes the events of its last batch again: they may never have been synced.
     /// </summary>
-    /// <param name="folder">Its folder.</param>
-    /// <param name="options">Sizes.</param>
-    /// <param name="entropy">For the mark of a new log.</param>
-    /// <param name="later">Runs the rest of what waits for the disk, never together with another call.</param>
-    /// <param name="done">Gets the log, or why there is none.</param>
-    /// <param name="read">In place of a plain <see cref="LogScan"/>.</param>
-    /// <param name="failedWrites">Gets the place of a batch whose write has failed, for the next scan.</param>
+    /// <param name="folder">The folder of the segments.</param>
+    /// <param name="options">The sizes of the segments.</param>
+    /// <param name="entropy">For the id of a new WAL.</param>
+    /// <param name="later">Runs the continuation of a disk operation, never concurrently with another call.</param>
+    /// <param name="done">Gets the WAL, or the failure.</param>
+    /// <param name="read">Replaces the plain <see cref="LogScan" />.</param>
+    /// <param name="failedWrites">Collects the offsets of batches whose write failed, for the next scan.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
         Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null,
         ISet<(int Segment, int At)>? failedWrites = null)
@@ -109,11 +109,11 @@ internal sealed class SegmentLog : IDisposable
             return;
         }
 
-        var mark = found.Mark != 0 ? found.Mark : Math.Max(1, entropy());
-        var log = new SegmentLog(folder, found, mark, options, later) { _failedWrites = failedWrites };
+        var walId = found.WalId != 0 ? found.WalId : Math.Max(1, entropy());
+        var log = new SegmentLog(folder, found, walId, options, later) { _failedWrites = failedWrites };
         try
         {
-            // First: on a full disk the new segment needs their room. Nothing was written to them.
+            // First, because on a full disk the new segment needs their space. They have no batches.
             foreach (var unused in found.Unused) folder.Delete(unused);
             log.CopyLastEvents(found);
         }
@@ -123,7 +123,7 @@ internal sealed class SegmentLog : IDisposable
             return;
         }
 
-        log.Make(log.RoomFor(log._writing.Batch.Length), options.FirstSegment, failure =>
+        log.Create(log.BytesFor(log._writing.Batch.Length), options.FirstSegment, failure =>
         {
             if (failure is null) log.Begin(found, done);
             else log.GiveUp(failure, done);
@@ -131,9 +131,10 @@ internal sealed class SegmentLog : IDisposable
     }
 
     /// <summary>
-    /// Adds an event to what is written next. If it changes the Raft log, that then ends with <paramref name="last"/>.
+    /// Adds an event to the next batch. <paramref name="last" /> is the new end of the Raft log, if the event changes
+    /// it.
     /// </summary>
-    /// <exception cref="RaftInvariantException">It does not continue its stream: another one wrote there.</exception>
+    /// <exception cref="RaftInvariantException">It does not continue its stream, which has another writer.</exception>
     public void Add(EventStream stream, long sequence, int serializer, string manifest, string writer,
         ReadOnlySpan<byte> payload, EntryId? last = null)
     {
@@ -141,18 +142,17 @@ internal sealed class SegmentLog : IDisposable
         if (sequence != stream.Requested + 1)
             throw new RaftInvariantException($"Event {sequence} of {stream.Name} does not follow event "
                 + $"{stream.Requested}, the last one. Nothing of this write was stored.");
-        var at = _gathered.Batch.AddEvent(stream, sequence, serializer, manifest, writer, payload);
-        _gathered.Events.Add((stream, sequence, at, _gathered.Batch.Length - at, null));
-        _gathered.LastEntries.Add((stream, sequence, last));
+        var at = _pending.Batch.AddEvent(stream, sequence, serializer, manifest, writer, payload);
+        _pending.Events.Add((stream, sequence, at, _pending.Batch.Length - at, null));
+        _pending.LastEntries.Add((stream, sequence, last));
         stream.Requested = sequence;
     }
 
-    /// <summary>Begins a stream behind a number whose events were deleted elsewhere.</summary>
-    public void Skip(EventStream stream, long to)
+    /// <summary>Begins a migrated stream whose first events were already deleted.</summary>
+    void Skip(EventStream stream, long to)
     {
-        Invariant.Holds(stream.Requested == 0);
-        _gathered.Batch.AddStream(stream, to, to);
-        _gathered.Deletions.Add((stream, to));
+        _pending.Batch.AddStream(stream, to, to);
+        _pending.Deletions.Add((stream, to));
         stream.Requested = to;
     }
 
@@ -161,34 +161,34 @@ internal sealed class SegmentLog : IDisposable
     {
         to = Math.Min(to, stream.Requested);
         if (to <= stream.DeletedTo) return;
-        _gathered.Batch.AddStream(stream, stream.Highest, to);
-        _gathered.Deletions.Add((stream, to));
+        _pending.Batch.AddStream(stream, stream.Highest, to);
+        _pending.Deletions.Add((stream, to));
     }
 
-    /// <summary>Tells whose data has this group's number, with the next batch.</summary>
+    /// <summary>Records the owner of a group number with the next batch.</summary>
     public void Name(ulong group, string owner)
     {
         Contents.Name(group, owner);
-        _gathered.Batch.AddGroup(group, owner);
+        _pending.Batch.AddGroup(group, owner);
     }
 
     /// <summary>Called when all that was added until now is durable, or failed.</summary>
-    public void WhenStored(Action<Exception?> done) => _gathered.WhenStored(done);
+    public void WhenStored(Action<Exception?> done) => _pending.WhenStored(done);
 
-    /// <summary>Writes what was added, unless a write is under way.</summary>
+    /// <summary>Writes the pending batch, unless a write is in flight.</summary>
     public void Write()
     {
         if (!HasWork) return;
-        _mover.Move(_gathered);
-        if (_gathered.Batch.IsEmpty && !_mustWrite)
+        _mover.Move(_pending);
+        if (_pending.Batch.IsEmpty && !_mustWrite)
         {
-            _gathered.End(null);
+            _pending.End(null);
             return;
         }
 
-        if (HasRoom) _recent.ForEach(stream => _gathered.Batch.AddStream(stream, stream.Highest, stream.DeletedTo));
-        else if (!Turn()) return;
-        (_writing, _gathered, _mustWrite) = (_gathered, _writing, false);
+        if (HasSpace) _recent.ForEach(stream => _pending.Batch.AddStream(stream, stream.Highest, stream.DeletedTo));
+        else if (!Roll()) return;
+        (_writing, _pending, _mustWrite) = (_pending, _writing, false);
         WriteBatch(Ended);
     }
 
@@ -198,25 +198,25 @@ internal sealed class SegmentLog : IDisposable
     /// </summary>
     public void Close()
     {
-        if (!_isDisposed && !_gathered.HasAny) WriteClosingBatch();
+        if (!_isDisposed && !_pending.HasAny) WriteClosingBatch();
     }
 
     /// <summary>
-    /// Returns the segments that somebody else has deleted since the last call. Writes to such a file still succeed,
-    /// and are lost with the process. So nothing more goes there, and its events move to a new segment.
+    /// Returns the segments that another program has deleted since the last call. Writes to such a file still succeed,
+    /// but are lost when the process ends. So it gets no more writes, and its events move to a new segment.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public IReadOnlyList<string> RescueDeleted()
     {
-        var there = _folder.List().ToHashSet(StringComparer.Ordinal);
-        if (_next is { } unused && !there.Contains(unused.Name))
+        var existing = _folder.List().ToHashSet(StringComparer.Ordinal);
+        if (_next is { } unused && !existing.Contains(unused.Name))
         {
             unused.Release();
             _next = null;
         }
 
-        var deleted = _segments.FindAll(segment => !segment.IsDeleted && !there.Contains(segment.Name));
+        var deleted = _segments.FindAll(segment => !segment.IsDeleted && !existing.Contains(segment.Name));
         foreach (var segment in deleted) (segment.IsDeleted, segment.IsKept) = (true, false);
         // Again at each call: an earlier attempt may have found the disk full.
         if (_segments.Exists(segment => segment is { IsDeleted: true, IsKept: false }))
@@ -247,15 +247,15 @@ internal sealed class SegmentLog : IDisposable
 
     void CopyLastEvents(LogScan found)
     {
-        foreach (var (stream, place) in found.LastEvents.Where(last => last.Stream.Has(last.Place)))
+        foreach (var (stream, location) in found.LastEvents.Where(last => last.Stream.Has(last.Location)))
         {
-            if (place.TryRead(new byte[place.Length], out var record)) _writing.AddCopy(stream, place, record.Whole);
+            if (location.TryRead(out var record)) _writing.AddCopy(stream, location, record.Whole);
         }
     }
 
     void Begin(LogScan found, Action<SegmentLog?, Exception?> done)
     {
-        // Only for operators: the log goes on without it.
+        // Only for diagnosis, so a failure is ignored.
         if (found.Dropped.Length > 0) _folder.Replace(DroppedName, found.Dropped, _ => { });
         Enter(_writing.Batch);
         WriteBatch(failure =>
@@ -273,59 +273,59 @@ internal sealed class SegmentLog : IDisposable
         done(null, failure);
     }
 
-    /// <summary>Goes over to the next segment, if it is there; else the batch waits for it.</summary>
-    bool Turn()
+    /// <summary>Switches to the next segment. Returns false if the batch must wait for its creation.</summary>
+    bool Roll()
     {
-        var needed = RoomFor(_gathered.Batch.Length);
+        var needed = BytesFor(_pending.Batch.Length);
         if (_next is null || _next.Bytes < needed)
         {
             if (_next is { } tooSmall) TryDelete(tooSmall);
             _next = null;
-            if (!_isMaking) MakeNext(needed, Math.Min(2 * Current.Bytes, _options.LargestSegment));
+            if (!_isCreating) CreateNext(needed, Math.Min(2 * Current.Bytes, _options.LargestSegment));
             return false;
         }
 
-        Enter(_gathered.Batch);
+        Enter(_pending.Batch);
         return true;
     }
 
     /// <summary>Bytes of a segment that begins with a batch of this length.</summary>
-    int RoomFor(int batch)
+    int BytesFor(int batch)
     {
-        var told = LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + Contents.BytesToTell;
-        return SegmentLayout.Block + SegmentLayout.Blocks(batch + told) + SegmentLayout.Blocks(told);
+        var checkpoint = LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + Contents.CheckpointBytes;
+        return SegmentLayout.Block + SegmentLayout.Blocks(batch + checkpoint) + SegmentLayout.Blocks(checkpoint);
     }
 
     void Enter(LogBatch first)
     {
         _segments.Add(_next!);
         _next = null;
-        Contents.Tell(first);
+        Contents.WriteCheckpoint(first);
     }
 
-    void MakeNext(int needed, int wanted) => Make(needed, wanted, failure =>
+    void CreateNext(int needed, int wanted) => Create(needed, wanted, failure =>
     {
-        if (failure is null || _isWriting || HasRoom) return;
-        _mover.BeginAgain();
+        if (failure is null || _isWriting || HasSpace) return;
+        _mover.Reset();
         _mustWrite = false;
-        _gathered.End(failure);
+        _pending.End(failure);
     });
 
-    /// <summary>On a disk that is nearly full a smaller one may do.</summary>
-    void Make(int needed, int wanted, Action<Exception?> done) => Make(Math.Max(needed, wanted), failure =>
+    /// <summary>If a segment of the wanted size cannot be created, retries with smaller ones.</summary>
+    void Create(int needed, int wanted, Action<Exception?> done) => Create(Math.Max(needed, wanted), failure =>
     {
         if (failure is null || wanted <= needed || _isDisposed) done(failure);
-        else Make(needed, SegmentLayout.Blocks(wanted / 2) is var half && half < wanted ? half : 0, done);
+        else Create(needed, SegmentLayout.Blocks(wanted / 2) is var half && half < wanted ? half : 0, done);
     });
 
-    void Make(int bytes, Action<Exception?> done)
+    void Create(int bytes, Action<Exception?> done)
     {
         var number = ++_lastFile;
-        _isMaking = true;
-        _folder.Create(SegmentLayout.NameOf(number), bytes, SegmentLayout.Head(number, _mark),
+        _isCreating = true;
+        _folder.Create(SegmentLayout.NameOf(number), bytes, SegmentLayout.Head(number, _walId),
             (file, failure) => _later(() =>
             {
-                _isMaking = false;
+                _isCreating = false;
                 if (_isDisposed) file?.Dispose();
                 else if (file is not null) _next = new LogSegment(number, file, bytes);
                 done(_isDisposed ? failure ?? new ObjectDisposedException(nameof(SegmentLog)) : failure);
@@ -339,7 +339,7 @@ internal sealed class SegmentLog : IDisposable
         SyncResult? result;
         try
         {
-            Current.File.Write(_writing.Batch.Finish(++_number, _mark, isClosing), Current.End);
+            Current.File.Write(_writing.Batch.Finish(++_number, _walId, isClosing), Current.End);
             result = Current.File.Sync(late => _later(() => ended(late.Failure)));
         }
         catch (Exception failure) when (IsOfDisk(failure))
@@ -359,15 +359,15 @@ internal sealed class SegmentLog : IDisposable
         {
             Failure = failure;
             _writing.End(failure);
-            _gathered.End(failure);
+            _pending.End(failure);
             return;
         }
 
         foreach (var (stream, sequence, at, length, from) in _writing.Events)
         {
-            var place = new EventLocation(sequence, Current, Current.End + at, length);
-            if (from is { } before) stream.Move(before, place);
-            else stream.Add(place);
+            var location = new EventLocation(sequence, Current, Current.End + at, length);
+            if (from is { } before) stream.Move(before, location);
+            else stream.Add(location);
             Remember(stream);
         }
 
@@ -386,9 +386,9 @@ internal sealed class SegmentLog : IDisposable
         if (Current.End == SegmentLayout.Block) new SegmentWitness(Current.Number, Current.Bytes).Store(_folder);
         Current.End += SegmentLayout.Blocks(_writing.Batch.Length);
         DropEmpty();
-        _mover.Look();
-        if (_next is null && !_isMaking && Current.End > Current.Bytes / 2)
-            MakeNext(Math.Min(_options.FirstSegment, Current.Bytes),
+        _mover.ChooseSegment();
+        if (_next is null && !_isCreating && Current.End > Current.Bytes / 2)
+            CreateNext(Math.Min(_options.FirstSegment, Current.Bytes),
                 Math.Min(2 * Current.Bytes, _options.LargestSegment));
         _writing.End(null);
     }
@@ -403,12 +403,14 @@ internal sealed class SegmentLog : IDisposable
 
     bool IsForgotten(EventStream stream)
     {
-        if (stream.LastBatch > _number - LogScan.BatchesNamed) return false;
+        if (stream.LastBatch > _number - LogScan.RecentBatches) return false;
         stream.IsRecent = false;
         return true;
     }
 
-    /// <summary>A segment without events is not needed: the later ones know all streams.</summary>
+    /// <summary>
+    /// Deletes segments without live events. The checkpoints of later ones have the state of all streams.
+    /// </summary>
     void DropEmpty()
     {
         for (var i = _segments.Count - 2; i >= 0; i--)
@@ -417,18 +419,11 @@ internal sealed class SegmentLog : IDisposable
         }
     }
 
-    /// <summary>Else it is tried again after the next batch.</summary>
+    /// <summary>After a failure, the next batch retries it.</summary>
     bool TryDelete(LogSegment segment)
     {
-        try
-        {
-            _folder.Delete(segment.Name);
-            segment.Release();
-            return true;
-        }
-        catch (Exception held) when (IsOfDisk(held))
-        {
-            return false;
-        }
+        if (FileErrors.Try(() => _folder.Delete(segment.Name)) is not null) return false;
+        segment.Release();
+        return true;
     }
 }

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Frees files: when the log takes more than twice what is needed, the events of its emptiest segment are written anew
-/// at the end, a few with each batch. The file goes when they are durable there. The events of a file that somebody
-/// else has deleted move first.
+/// Compacts the WAL. When it is more than twice as large as its live events, the events of its emptiest segment are
+/// copied to the end, a few with each batch; the segment is deleted once the copies are durable. Segments whose file
+/// another program has deleted come first.
 /// </summary>
 internal sealed class SegmentMover(List<LogSegment> segments, LogContents contents, SegmentLogOptions options)
 {
@@ -14,10 +14,10 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     public bool HasWork => _from is { Live: > 0 } && _at < _from.End;
 
     /// <summary>Call it after each batch, and when segments have gone.</summary>
-    public void Look()
+    public void ChooseSegment()
     {
         if (HasWork) return;
-        // What is left there cannot be read: the next start looks again.
+        // The remaining events are unreadable. Keep the segment for the scan at the next start.
         if (_from is { Live: > 0 } && segments.Contains(_from)) _from.IsKept = true;
         _from = null;
         long bytes = 0, live = 0;
@@ -38,14 +38,14 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
             if (emptiest is null || segment.Live < emptiest.Live) emptiest = segment;
         }
 
-        // The last segment, the next one, and what is moved meanwhile come to that.
+        // The current segment, the next one and the copies in flight come on top of this limit.
         if (emptiest is null || bytes <= (2 * live) + options.LargestSegment) return;
         _from = emptiest;
         _at = SegmentLayout.Block;
     }
 
-    /// <summary>What it added to a batch was not written, and nothing is known to be wrong with the disk.</summary>
-    public void BeginAgain() => _from = null;
+    /// <summary>Forgets its progress, after its copies were dropped for lack of a new segment.</summary>
+    public void Reset() => _from = null;
 
     /// <summary>Adds some of its events to the next batch.</summary>
     public void Move(PendingBatch target)
@@ -56,7 +56,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // Nobody needs these events now: the writes of all go on, and the file stays.
+            // No reader needs these events now, so writes continue and the file is kept.
             _at = _from!.End;
         }
     }
@@ -88,8 +88,8 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
             next += record.Whole.Length)
         {
             if (record.Kind != LogRecordKind.Event || contents.Find(record) is not { } stream) continue;
-            var place = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
-            if (stream.Has(place)) target.AddCopy(stream, place, record.Whole);
+            var location = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
+            if (stream.Has(location)) target.AddCopy(stream, location, record.Whole);
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// An empty file whose name says which segment is the newest with a stored batch, and how large it is. Without that
-/// segment the rest of a log looks whole, and its nodes would start in the past.
+/// An empty file whose name gives the number and size of the newest segment with a stored batch. Without it, a WAL that
+/// has lost that segment would look intact, and its nodes would start with old state.
 /// </summary>
 internal readonly record struct SegmentWitness(int Segment, int Bytes)
 {
@@ -14,18 +14,15 @@ internal readonly record struct SegmentWitness(int Segment, int Bytes)
     public static IReadOnlyList<SegmentWitness> In(IDiskFolder folder) =>
         [.. folder.List().Select(Parse).OfType<SegmentWitness>().OrderBy(witness => witness.Segment)];
 
-    /// <summary>No write waits for it, or fails with it: the log is whole without it.</summary>
+    /// <summary>Best effort: no write waits for it or fails with it, since the WAL is valid without it.</summary>
     public void Store(IDiskFolder folder)
     {
-        try
+        var name = Name;
+        FileErrors.Try(() =>
         {
             foreach (var earlier in In(folder)) folder.Delete(earlier.Name);
-            folder.Create(Name, 0, default, (file, _) => file?.Dispose());
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // The next segment gets one again.
-        }
+            folder.Create(name, 0, default, (file, _) => file?.Dispose());
+        });
     }
 
     static SegmentWitness? Parse(string file) =>

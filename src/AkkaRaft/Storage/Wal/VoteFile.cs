@@ -5,13 +5,13 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The second copy of a node's identity, term, vote and floor, outside the write-ahead log. No peer knows a node's
-/// vote, and a log that has lost its end may show an old term; with either copy the node still knows what it promised.
-/// It exists from format 5 on: release 0.2 would change the journal alone.
+/// The second copy of a node's identity, term, vote and floor, outside the WAL. No peer can restore a node's vote, and
+/// a WAL that has lost its end may show an old term; with either copy the node still knows what it promised. It exists
+/// only from format 5 on, because release 0.2 would update the journal alone.
 /// </summary>
 /// <remarks>
-/// What changes is in the first sector, which is overwritten in place: an election waits for one sync, beside the
-/// journal's, and needs no free blocks.
+/// The mutable state is in the first sector, which is overwritten in place. So an election needs no free blocks, and
+/// waits for one sync, in parallel with the journal's.
 /// </remarks>
 internal sealed class VoteFile(IDiskFolder folder, ulong group)
 {
@@ -63,8 +63,8 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
             Remedies.OfLostEnd);
 
     /// <summary>
-    /// Unless <paramref name="isIntact"/>, the whole file is made anew. <paramref name="done"/> may be called at once,
-    /// or from any thread.
+    /// Unless <paramref name="isIntact" />, it replaces the entire file. <paramref name="done" /> may be called
+    /// synchronously, or on any thread.
     /// </summary>
     public void Store(NodeIdentity identity, TermChanged state, bool isIntact, Action<Exception?> done)
     {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Journals;
 
-/// <summary>The way of Windows, with made-up answers of MoveFileEx.</summary>
+/// <summary>The Windows code path, with simulated results of MoveFileEx.</summary>
 public sealed class DurableRenameTests
 {
     readonly List<int> _flags = [];

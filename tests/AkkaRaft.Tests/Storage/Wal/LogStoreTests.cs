@@ -13,7 +13,7 @@ public sealed class LogStoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Groups_that_leave_while_the_disk_stands_leave_the_folder_to_others_when_it_has_answered()
+    public void Groups_that_leave_while_the_disk_hangs_release_the_folder_when_it_answers()
     {
         var groups = new[] { new LogGroup("c/one/1", 1), new LogGroup("c/two/1", 2) };
         foreach (var group in groups) _store.Join(group, () => FolderLock.Take(_folder.Path));
@@ -25,7 +25,7 @@ public sealed class LogStoreTests : IDisposable
             leaving.ForEach(thread => thread.Start());
             leaving.ForEach(thread => thread.Join());
             IsLocked().ShouldBeTrue();
-            _store.LetGo();
+            _store.RemoveLeavers();
         }
         finally
         {
@@ -37,7 +37,7 @@ public sealed class LogStoreTests : IDisposable
 
     /// <summary>The rest of the opening writes and deletes files.</summary>
     [Fact]
-    public void A_log_that_is_being_opened_keeps_the_folder_to_itself()
+    public void A_log_that_is_being_opened_keeps_the_folder_locked()
     {
         var group = new LogGroup("c/one/1", 1);
         var rest = new BlockingCollection<Action>();

@@ -96,7 +96,7 @@ public sealed class LogTailTests : IDisposable
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_batch_with_a_sector_of_zeros_is_torn_only_if_nothing_stands_behind_it(bool isFollowed)
+    public void A_batch_with_a_sector_of_zeros_is_torn_only_if_nothing_follows_it(bool isFollowed)
     {
         using var log = new DrivenLog(new DiskFolder(_folder.Path));
         log.Write(1, "log", new string('t', 2 * Sector));
@@ -109,8 +109,8 @@ public sealed class LogTailTests : IDisposable
         var found = LogScan.Read(new DiskFolder(_folder.Path));
         found.Close();
 
-        (isFollowed ? found.LostEnd : found.CutAt).ShouldEndWith($"{First} at byte 8192");
-        (isFollowed ? found.CutAt : found.LostEnd).ShouldBeNull();
+        (isFollowed ? found.LostEnd : found.TornAt).ShouldEndWith($"{First} at byte 8192");
+        (isFollowed ? found.TornAt : found.LostEnd).ShouldBeNull();
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class LogTailTests : IDisposable
 
     /// <summary>A floor from the last event that is known would be too low.</summary>
     [Fact]
-    public void An_unknown_end_is_noted_also_behind_a_known_gap()
+    public void An_unknown_end_is_recorded_even_after_a_known_gap()
     {
         using var log = new DrivenLog(new DiskFolder(_folder.Path));
         foreach (var text in (string[])["first", "second", "third"]) log.Write(1, "log", text);

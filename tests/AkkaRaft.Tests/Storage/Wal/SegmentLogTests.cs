@@ -10,7 +10,7 @@ public sealed class SegmentLogTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Damage_stops_the_journals_that_it_hit_and_no_other_and_names_the_place()
+    public void Corruption_stops_only_the_affected_journals_and_is_reported_with_its_offset()
     {
         using (var log = Open())
         {
@@ -23,14 +23,15 @@ public sealed class SegmentLogTests : IDisposable
 
         var (file, at) = Flip("first of one");
 
-        using var damaged = Open();
-        damaged[1, "log"].Damage.ShouldNotBeNull().ShouldContain($"{file} at byte {at / SegmentLayout.Block * SegmentLayout.Block}");
-        damaged[2, "log"].Damage.ShouldBeNull();
-        damaged.Read(2, "log").ShouldBe(["first of two", "second of two"]);
+        using var corrupted = Open();
+        corrupted[1, "log"].Damage.ShouldNotBeNull()
+            .ShouldContain($"{file} at byte {at / SegmentLayout.Block * SegmentLayout.Block}");
+        corrupted[2, "log"].Damage.ShouldBeNull();
+        corrupted.Read(2, "log").ShouldBe(["first of two", "second of two"]);
     }
 
     [Fact]
-    public void What_waits_of_all_groups_is_stored_with_one_sync()
+    public void The_pending_events_of_all_groups_share_one_sync()
     {
         var disk = new TestDisk(_folder.Path);
         using var log = new DrivenLog(disk);
@@ -60,7 +61,7 @@ public sealed class SegmentLogTests : IDisposable
     }
 
     [Fact]
-    public void A_last_write_that_is_damaged_after_the_log_was_closed_is_damage()
+    public void A_last_write_that_changes_after_the_log_was_closed_is_corrupt()
     {
         using (var log = Open())
         {
@@ -114,7 +115,8 @@ public sealed class SegmentLogTests : IDisposable
 
         log.WriteAll();
         var needed = log.NeededBytes;
-        new DirectoryInfo(_folder.Path).EnumerateFiles().Sum(file => file.Length).ShouldBeLessThanOrEqualTo((2 * needed) + (4 * DrivenLog.Sizes.LargestSegment));
+        new DirectoryInfo(_folder.Path).EnumerateFiles().Sum(file => file.Length)
+            .ShouldBeLessThanOrEqualTo((2 * needed) + (4 * DrivenLog.Sizes.LargestSegment));
         for (var group = 1; group <= idle; group++) log.Read((ulong)group, "log").ShouldBe([$"idle {group}"]);
     }
 
@@ -131,5 +133,6 @@ public sealed class SegmentLogTests : IDisposable
     }
 
     string FileWith(string text) =>
-        Directory.EnumerateFiles(_folder.Path).Order().Last(file => File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.ASCII.GetBytes(text)) >= 0);
+        Directory.EnumerateFiles(_folder.Path).Order()
+            .Last(file => File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.ASCII.GetBytes(text)) >= 0);
 }

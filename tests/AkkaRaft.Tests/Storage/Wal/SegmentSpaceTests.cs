@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Journals;
 
-/// <summary>How the log goes on when files go, are too small, or cannot be read or made.</summary>
+/// <summary>How the WAL continues when files are deleted, too small, or cannot be read or created.</summary>
 public sealed class SegmentSpaceTests : IDisposable
 {
     const ulong Busy = 1000;
@@ -15,9 +15,9 @@ public sealed class SegmentSpaceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>What is needed of it may be at its beginning.</summary>
+    /// <summary>Its live events may all be at its beginning.</summary>
     [Fact]
-    public void A_file_may_go_before_all_of_it_was_looked_through()
+    public void A_file_may_be_deleted_before_the_mover_has_read_all_of_it()
     {
         using var log = new DrivenLog(_disk);
         FillFiles(log);
@@ -28,7 +28,7 @@ public sealed class SegmentSpaceTests : IDisposable
         Settled(log);
     }
 
-    /// <summary>With the room of a segment that was never used, or in a smaller one.</summary>
+    /// <summary>In the space of a segment that was never used, or with a smaller one.</summary>
     [Theory, InlineData(true), InlineData(false)]
     public void A_log_opens_on_a_nearly_full_disk(bool hasUnusedSegment)
     {
@@ -45,7 +45,7 @@ public sealed class SegmentSpaceTests : IDisposable
     }
 
     [Fact]
-    public void What_cannot_be_read_while_it_moves_stops_nobody()
+    public void A_read_error_during_a_move_stops_no_journal()
     {
         using var log = new DrivenLog(_disk);
         FillFiles(log);
@@ -62,7 +62,7 @@ public sealed class SegmentSpaceTests : IDisposable
     }
 
     [Fact]
-    public void A_disk_that_was_full_for_a_while_does_not_keep_files_for_ever()
+    public void Files_are_freed_again_after_the_disk_was_full()
     {
         using var log = new DrivenLog(_disk);
         FillFiles(log);
@@ -86,7 +86,7 @@ public sealed class SegmentSpaceTests : IDisposable
     }
 
     [Fact]
-    public void The_last_write_of_an_earlier_life_fits_into_the_first_file_however_large_it_is()
+    public void The_last_batch_before_a_reopening_fits_into_the_first_file_however_large_it_is()
     {
         var first = new DrivenLog(_disk);
         first.Write(1, "log", new string('l', 3 * DrivenLog.Sizes.FirstSegment));

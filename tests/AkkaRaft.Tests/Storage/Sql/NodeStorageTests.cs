@@ -21,7 +21,8 @@ public sealed class NodeStorageTests : IDisposable
         storage.Folder.ShouldBe(Path.Combine(folder, "main"));
         foreach (var (name, pageBytes) in new[] { ("journal.db", 4096L), ("snapshots.db", 32768L) })
         {
-            using var connection = new SqliteConnection($"Data Source={Path.Combine(storage.Folder, name)};Pooling=false");
+            using var connection =
+                new SqliteConnection($"Data Source={Path.Combine(storage.Folder, name)};Pooling=false");
             connection.Open();
             Scalar(connection, "PRAGMA journal_mode").ShouldBe("wal");
             Scalar(connection, "PRAGMA synchronous").ShouldBe(2L);
@@ -47,7 +48,8 @@ public sealed class NodeStorageTests : IDisposable
     {
         using (NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
         {
-            var refused = Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode));
+            var refused =
+                Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode));
             refused.Message.ShouldContain(Path.Combine(_data.Path, "main"));
             refused.Message.ShouldContain("in use");
         }
@@ -61,14 +63,16 @@ public sealed class NodeStorageTests : IDisposable
     {
         NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
         var path = Path.Combine(_data.Path, "main", "node.lock");
-        using var other = Process.Start(new ProcessStartInfo("flock", ["--exclusive", "--no-fork", path, "sh", "-c", "echo locked; exec sleep 60"])
+        using var other = Process.Start(
+            new ProcessStartInfo("flock", ["--exclusive", "--no-fork", path, "sh", "-c", "echo locked; exec sleep 60"])
         {
             RedirectStandardOutput = true,
         })!;
         try
         {
             other.StandardOutput.ReadLine().ShouldBe("locked");
-            Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).Message.ShouldContain("in use");
+            Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+                .Message.ShouldContain("in use");
         }
         finally
         {
@@ -81,10 +85,11 @@ public sealed class NodeStorageTests : IDisposable
 
     /// <summary>Without working locks a second node could write too.</summary>
     [Fact, Trait("RaftBug", "B94")]
-    public void A_lock_that_keeps_nobody_out_is_not_believed()
+    public void A_file_system_that_ignores_locks_is_refused()
     {
         // .NET reads the switch once per process, so this needs another process.
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "hashmap.dll"), "server", "1", $"1=127.0.0.1:{FreePort.Next()}", "--data", _data.Path])
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "hashmap.dll"), "server",
+            "1", $"1=127.0.0.1:{FreePort.Next()}", "--data", _data.Path])
         {
             RedirectStandardError = true, Environment = { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" },
         };
@@ -92,7 +97,8 @@ public sealed class NodeStorageTests : IDisposable
         try
         {
             var said = new List<string>();
-            while (node.StandardError.ReadLine() is { } line && !line.Contains("ready", StringComparison.Ordinal)) said.Add(line);
+            while (node.StandardError.ReadLine() is { } line && !line.Contains("ready", StringComparison.Ordinal))
+                said.Add(line);
 
             said.ShouldContain(line => line.Contains("cannot be locked", StringComparison.Ordinal));
         }
@@ -105,7 +111,7 @@ public sealed class NodeStorageTests : IDisposable
 
     /// <summary>A leader with a hanging disk must not stay leader.</summary>
     [Fact, Trait("RaftBug", "B90")]
-    public void A_write_that_hangs_is_given_up_after_seconds()
+    public void A_hung_write_times_out_after_seconds()
     {
         using var storage = NodeStorage.Open(_data.Path, Cluster, Group, ThisNode);
 
@@ -130,12 +136,14 @@ public sealed class NodeStorageTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_no_database_is_refused()
+    public void A_file_that_is_not_a_database_is_refused()
     {
         Directory.CreateDirectory(Path.Combine(_data.Path, "main"));
-        File.WriteAllText(Path.Combine(_data.Path, "main", "journal.db"), string.Concat(Enumerable.Repeat("this is not SQLite ", 100)));
+        File.WriteAllText(Path.Combine(_data.Path, "main", "journal.db"),
+            string.Concat(Enumerable.Repeat("this is not SQLite ", 100)));
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).Message.ShouldContain("journal.db");
+        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+            .Message.ShouldContain("journal.db");
     }
 
     [Fact]
@@ -144,7 +152,8 @@ public sealed class NodeStorageTests : IDisposable
         var file = Path.Combine(_data.Path, "file");
         File.WriteAllText(file, "in the way");
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(Path.Combine(file, "data"), Cluster, Group, ThisNode)).Message.ShouldContain("cannot be created");
+        Should.Throw<RaftStorageException>(() => NodeStorage.Open(Path.Combine(file, "data"), Cluster, Group, ThisNode))
+            .Message.ShouldContain("cannot be created");
     }
 
     [Fact]
@@ -159,21 +168,22 @@ public sealed class NodeStorageTests : IDisposable
         Why(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).ShouldNotContain("in use");
 
         Why(() => FolderLock.Take(Path.Combine(_data.Path, "absent"))).ShouldNotContain("in use");
-        Why(() => NodeStorage.Open(Path.Combine(_data.Path, new string('x', 300)), Cluster, Group, ThisNode)).ShouldContain("Choose a shorter path.");
+        Why(() => NodeStorage.Open(Path.Combine(_data.Path, new string('x', 300)), Cluster, Group, ThisNode))
+            .ShouldContain("Choose a shorter path.");
     }
 
     [TheoryWith(Needs.Linux)]
     [InlineData(30, "read-only")]
-    [InlineData(28, "Make room")]
+    [InlineData(28, "Free some space")]
     [InlineData(24, "open more files")]
     [InlineData(11, "has the file open")]
     [InlineData(5, "Check that the path is correct")]
-    public void What_to_do_depends_on_the_number_that_the_system_gives(int error, string wayOut)
+    public void The_remedy_depends_on_the_error_number(int error, string remedy)
     {
         var failure = new IOException("it failed", error);
 
         FileErrors.IsHeld(failure).ShouldBe(error == 11);
-        FileErrors.Remedy(failure).ShouldContain(wayOut);
+        FileErrors.Remedy(failure).ShouldContain(remedy);
     }
 
     static string Why(Action open) => Should.Throw<RaftStorageException>(open).Message;
@@ -183,11 +193,14 @@ public sealed class NodeStorageTests : IDisposable
     public void A_file_that_cannot_be_written_is_refused()
     {
         NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
-        using var writer = new SqliteConnection($"Data Source={Path.Combine(_data.Path, "main", "journal.db")};Pooling=false");
+        using var writer =
+            new SqliteConnection($"Data Source={Path.Combine(_data.Path, "main", "journal.db")};Pooling=false");
         writer.Open();
-        Scalar(writer, "CREATE TRIGGER broken BEFORE UPDATE ON raft_owner BEGIN SELECT RAISE(ABORT, 'disk I/O error'); END");
+        Scalar(writer,
+            "CREATE TRIGGER broken BEFORE UPDATE ON raft_owner BEGIN SELECT RAISE(ABORT, 'disk I/O error'); END");
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).Message.ShouldContain("disk I/O error");
+        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+            .Message.ShouldContain("disk I/O error");
         using (FolderLock.Take(Path.Combine(_data.Path, "main"))) { }
     }
 
@@ -221,14 +234,17 @@ public sealed class NodeStorageTests : IDisposable
         using var host = new JournalHost(Akka.Configuration.Config.Empty);
         Persistence.Instance.Apply(host.System).JournalFor("akka.persistence.journal.inmem");
         string[] groups = ["main", "a.b", "..", "a-b_c"];
-        var storages = groups.Select(group => NodeStorage.Open(_data.Path, Cluster, GroupId.Parse(group), NodeId.Parse("node.1"))).ToList();
+        var storages = groups.Select(group =>
+            NodeStorage.Open(_data.Path, Cluster, GroupId.Parse(group), NodeId.Parse("node.1"))).ToList();
         try
         {
             foreach (var (storage, group) in storages.Zip(groups))
             {
                 storage.AddTo(host.System);
-                var options = new JournalOptions { JournalPluginId = JournalPolicy.Check(host.System, storage.JournalPluginId, allowInMemory: false) };
-                var journal = host.Node.ChildActorOf(LogJournal.Props(Cluster, GroupId.Parse(group), NodeId.Parse("node.1"), options));
+                var options = new JournalOptions { JournalPluginId =
+                    JournalPolicy.Check(host.System, storage.JournalPluginId, allowInMemory: false) };
+                var journal = host.Node.ChildActorOf(
+                    LogJournal.Props(Cluster, GroupId.Parse(group), NodeId.Parse("node.1"), options));
                 host.Node.ExpectMsg<LogJournalRecovered>().Entries.ShouldBeEmpty();
                 journal.Tell(new CreateLog(JournalTestKit.Storage));
                 host.Node.ExpectMsg<LogCreated>();
@@ -238,7 +254,8 @@ public sealed class NodeStorageTests : IDisposable
             Directory.GetDirectories(_data.Path).Length.ShouldBe(groups.Length);
             foreach (var storage in storages)
             {
-                using var connection = new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
+                using var connection =
+                    new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
                 connection.Open();
                 Scalar(connection, "SELECT COUNT(*) FROM journal").ShouldBe(1L);
             }
@@ -262,7 +279,8 @@ public sealed class NodeStorageTests : IDisposable
         {
             using var storage = NodeStorage.Open(folder, Cluster, Group, ThisNode);
             storage.AddTo(host.System);
-            var journal = host.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, new JournalOptions { JournalPluginId = storage.JournalPluginId }));
+            var journal = host.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode,
+                new JournalOptions { JournalPluginId = storage.JournalPluginId }));
             var state = host.Node.ExpectMsg<LogJournalRecovered>();
             state.Entries.Count.ShouldBe(expected);
             if (state.Storage is null)

@@ -9,10 +9,7 @@ using LinqToDB.Mapping;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>
-/// linq2db's SQLite provider, but it keeps the text of a one-row INSERT instead of building it each time
-/// (docs/performance.md).
-/// </summary>
+/// <summary>linq2db's SQLite provider, but with the SQL of a one-row INSERT cached (docs/performance.md).</summary>
 internal static class SqliteInserts
 {
     /// <summary>Must begin with "SQLite": else Akka.Persistence.Sql makes no unique index.</summary>

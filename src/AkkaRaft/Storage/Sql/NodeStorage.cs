@@ -4,41 +4,51 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>A node's data in SQLite files of its group's folder, with the plug-ins for them.</summary>
+/// <summary>The SQLite storage engine: two files in the group's folder, and a plug-in for each.</summary>
 internal sealed class NodeStorage : INodeStorage
 {
-    const string JournalFileName = "journal.db";
-
     readonly GroupFolder _folder;
     readonly SqliteJournalFile _file;
-    readonly SqliteSnapshotFile _snapshots;
 
-    NodeStorage(GroupFolder folder, SqliteJournalFile file, SqliteSnapshotFile snapshots, string pluginName)
+    // A file of its own, so that snapshot writes do not delay the log's.
+    readonly SqliteJournalFile _snapshots;
+
+    /// <exception cref="RaftStorageException">The files are another node's, or cannot be written.</exception>
+    public NodeStorage(GroupFolder folder, ClusterId cluster, GroupId group, NodeId node)
     {
-        _snapshots = snapshots;
         _folder = folder;
-        _file = file;
-        JournalPluginId = $"akka.persistence.journal.{pluginName}";
-        Config = JournalPluginConfig(JournalPluginId, file.ConnectionString).WithFallback(snapshots.Config);
+        _file = new SqliteJournalFile(FileIn(Folder));
+        _file.Prepare(cluster, group, node);
+        _snapshots = new SqliteJournalFile(SnapshotPath, SqliteJournalFile.LargePages);
+        _snapshots.Prepare(cluster, group, node);
+        // Akka caches a plug-in by name for the life of its system, so the name must differ by group, node and folder.
+        // '.' would split the path; ';' and '~' are legal, and no id contains them.
+        var name = $"raft~{group}~{node}~{FolderHash(Folder)}".Replace('.', ';');
+        JournalPluginId = $"akka.persistence.journal.{name}";
+        SnapshotPluginId = $"akka.persistence.snapshot-store.{name}";
+        Config = JournalPluginConfig(JournalPluginId, _file.ConnectionString)
+            .WithFallback(SnapshotPluginConfig(SnapshotPluginId, _snapshots.ConnectionString));
     }
 
     public string Folder => _folder.Path;
 
     public string JournalPluginId { get; }
 
-    public string SnapshotPluginId => _snapshots.PluginId;
+    public string SnapshotPluginId { get; }
 
     public IDiskFolder? SnapshotFolder => null;
 
-    public string SnapshotPath => _snapshots.Path;
+    public string SnapshotPath => SnapshotsIn(Folder);
 
     public Config Config { get; }
 
-    /// <summary>Whether a node has begun in this folder; if it uses the log, the file only says so.</summary>
-    /// <exception cref="RaftStorageException">This user may not look there.</exception>
+    /// <summary>
+    /// Whether a node has used this folder. With the WAL, the journal file is a <see cref="MovedFile" />.
+    /// </summary>
+    /// <exception cref="RaftStorageException">Access is denied, or the disk failed.</exception>
     public static bool Exists(string dataFolder, GroupId group) => Exists(GroupFolder.PathOf(dataFolder, group));
 
-    /// <exception cref="RaftStorageException">This user may not look there.</exception>
+    /// <exception cref="RaftStorageException">Access is denied, or the disk failed.</exception>
     public static bool Exists(string folder)
     {
         var path = FileIn(folder);
@@ -46,21 +56,18 @@ internal sealed class NodeStorage : INodeStorage
         {
             return FileErrors.Exists(path);
         }
-        catch (UnauthorizedAccessException denied)
-        {
-            throw new RaftStorageException(
-                $"It is not known whether {path} holds a node's data: {FileErrors.Words(denied)}. Nothing was "
-                + "changed. Let the user that this process runs as read and write there.",
-                denied);
-        }
-        catch (IOException failure)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new RaftStorageException($"It is not known whether {path} holds a node's data: "
-                + $"{FileErrors.Words(failure)}. Nothing was changed. {Remedies.OfReadError}", failure);
+                + $"{FileErrors.Words(failure)}. Nothing was changed. " + (failure is IOException
+                    ? Remedies.OfReadError
+                    : "Let the user that this process runs as read and write there."), failure);
         }
     }
 
-    public static string FileIn(string folder) => Path.Combine(folder, JournalFileName);
+    public static string FileIn(string folder) => Path.Combine(folder, "journal.db");
+
+    public static string SnapshotsIn(string folder) => Path.Combine(folder, "snapshots.db");
 
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     public static NodeStorage Open(string dataFolder, ClusterId cluster, GroupId group, NodeId node)
@@ -68,22 +75,13 @@ internal sealed class NodeStorage : INodeStorage
         var folder = GroupFolder.Open(dataFolder, group, node, isRestoring: false);
         try
         {
-            return Open(folder, cluster, group, node);
+            return new NodeStorage(folder, cluster, group, node);
         }
         catch
         {
             folder.Dispose();
             throw;
         }
-    }
-
-    /// <exception cref="RaftStorageException">The files are another node's, or cannot be written.</exception>
-    public static NodeStorage Open(GroupFolder folder, ClusterId cluster, GroupId group, NodeId node)
-    {
-        var file = new SqliteJournalFile(FileIn(folder.Path));
-        file.Prepare(cluster, group, node);
-        var snapshots = SqliteSnapshotFile.Open(folder.Path, cluster, group, node);
-        return new NodeStorage(folder, file, snapshots, PluginName(group, node, folder.Path));
     }
 
     public void AddTo(ActorSystem system) => system.Settings.InjectTopLevelFallback(Config);
@@ -93,17 +91,12 @@ internal sealed class NodeStorage : INodeStorage
     public void Dispose()
     {
         _file.CloseIdleConnections();
-        _snapshots.Dispose();
+        _snapshots.CloseIdleConnections();
         _folder.Dispose();
     }
 
-    // Akka keeps a plug-in by name as long as its system runs: the name must differ by group, node and folder. '.'
-    // would split the path; ';' and '~' are legal, and no id contains them.
-    public static string PluginName(GroupId group, NodeId node, string folder) =>
-        $"raft~{group}~{node}~{FolderMark(folder)}".Replace('.', ';');
-
-    /// <summary>Tells the plug-ins of different folders apart.</summary>
-    public static string FolderMark(string folder) =>
+    /// <summary>Distinguishes the plug-in names of different folders.</summary>
+    public static string FolderHash(string folder) =>
         Crc32.HashToUInt32(Encoding.UTF8.GetBytes(folder)).ToString("x8", CultureInfo.InvariantCulture);
 
     // parallelism = 1: SQLite has one writer, and its driver retries a busy file only after 150 ms. Small windows:
@@ -121,12 +114,13 @@ internal sealed class NodeStorage : INodeStorage
           }
         """);
 
-    public static Config SnapshotPluginConfig(string pluginId, string connectionString) => PluginConfig(
+    static Config SnapshotPluginConfig(string pluginId, string connectionString) => PluginConfig(
         pluginId, "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore", connectionString, threads: 2,
         "snapshot-is-optional = false");
 
-    // Own threads: disk waits and busy actors do not delay each other. A cloned connection would compute its mapping
-    // for each write. The breaker only cuts a hanging write: the node itself restarts a failed journal with back-off.
+    // Dedicated threads, so that disk waits and busy actors do not delay each other. A cloned connection would compute
+    // its mapping for each write. The circuit breaker only times out a hung write: the node itself restarts a failed
+    // journal with backoff.
     static Config PluginConfig(string pluginId, string type, string connectionString, int threads, string more) =>
         ConfigurationFactory.ParseString($$"""
         {{pluginId}} {
@@ -154,7 +148,7 @@ internal sealed class NodeStorage : INodeStorage
         }
         """);
 
-    /// <summary>As a text in HOCON.</summary>
+    /// <summary>Quotes a string for HOCON.</summary>
     public static string Quoted(string text)
     {
         var quoted = new StringBuilder("\"");

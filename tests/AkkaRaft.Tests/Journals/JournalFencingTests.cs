@@ -3,13 +3,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace AkkaRaft.Tests.Journals;
 
 /// <summary>The test writes the events of other processes.</summary>
-public sealed class JournalMarksTests : JournalTestKit
+public sealed class JournalFencingTests : JournalTestKit
 {
     const ulong Before = 1;
     const ulong This = 2;
     const ulong Other = 3;
 
-    static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(600);
+    static readonly TimeSpan Validity = TimeSpan.FromMilliseconds(600);
     static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(1);
     static readonly NodeId Three = NodeId.Parse("3");
 
@@ -20,11 +20,12 @@ public sealed class JournalMarksTests : JournalTestKit
 
     int _others;
 
-    public JournalMarksTests() : this(new FaultyDisk())
+    public JournalFencingTests() : this(new FaultyDisk())
     {
     }
 
-    JournalMarksTests(FaultyDisk disk) : base(((Akka.Configuration.Config)"akka.test.single-expect-default = 5s").WithFallback(disk.Config))
+    JournalFencingTests(FaultyDisk disk)
+        : base(((Akka.Configuration.Config)"akka.test.single-expect-default = 5s").WithFallback(disk.Config))
     {
         _disk = disk;
         _node = CreateTestProbe();
@@ -40,52 +41,52 @@ public sealed class JournalMarksTests : JournalTestKit
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void A_start_marks_a_journal_and_changes_nothing_in_it(JournalKind kind)
+    internal void A_start_writes_its_id_to_a_journal_and_changes_nothing_else(JournalKind kind)
     {
         Fill(Before);
 
         var recovered = Opened(kind);
 
-        MarkOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
+        StartIdOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
         var (before, _) = Open(kind, new JournalClaim());
-        Told(before).ShouldBe(Told(recovered));
-        Told(recovered).ShouldBe(kind == JournalKind.Term ? "term 4, vote 3" : "3/4");
+        Describe(before).ShouldBe(Describe(recovered));
+        Describe(recovered).ShouldBe(kind == JournalKind.Term ? "term 4, vote 3" : "3/4");
     }
 
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void An_empty_journal_gets_its_first_mark_with_its_first_event(JournalKind kind)
+    internal void An_empty_journal_gets_its_first_start_id_with_its_first_event(JournalKind kind)
     {
         var (_, journal) = Open(kind, _claim);
         _disk.Events(IdOf(kind)).ShouldBeEmpty();
 
         journal.Tell(kind == JournalKind.Term ? new StoreIdentity(Identity) : new CreateLog(Storage));
 
-        AwaitAssert(() => MarkOf(_disk.Events(IdOf(kind)).ShouldHaveSingleItem()).ShouldBe(This));
+        AwaitAssert(() => StartIdOf(_disk.Events(IdOf(kind)).ShouldHaveSingleItem()).ShouldBe(This));
     }
 
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void Work_on_a_node_that_does_not_run_marks_only_what_it_writes(JournalKind kind)
+    internal void Offline_work_puts_its_start_id_only_in_what_it_writes(JournalKind kind)
     {
         Fill(Before);
         var last = _disk.HighestOf(IdOf(kind));
-        var (_, journal) = Open(kind, new JournalClaim(This, Patience, _time));
+        var (_, journal) = Open(kind, new JournalClaim(This, Validity, _time));
         _disk.HighestOf(IdOf(kind)).ShouldBe(last);
 
         if (kind == JournalKind.Term) journal.Tell(new PersistTerm(new Term(9), null));
         else journal.Tell(new KeepHistory(7));
 
         AwaitAssert(() => _disk.HighestOf(IdOf(kind)).ShouldBe(last + 1));
-        MarkOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
+        StartIdOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
     }
 
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void Who_sees_another_process_begin_ends(JournalKind kind)
+    internal void A_journal_stops_when_another_process_starts(JournalKind kind)
     {
         Fill(Before);
         var journal = Begun(kind);
@@ -98,7 +99,7 @@ public sealed class JournalMarksTests : JournalTestKit
     }
 
     [Fact]
-    public void While_a_write_is_under_way_another_process_in_its_place_silences_this_one()
+    public void A_foreign_event_in_place_of_a_write_in_flight_silences_this_process()
     {
         Fill(Before);
         Begun(JournalKind.Term);
@@ -108,7 +109,7 @@ public sealed class JournalMarksTests : JournalTestKit
         var write = _disk.NextWrite();
         PlantMark(JournalKind.Log, Other);
 
-        _time.Advance(Patience * 1.1);
+        _time.Advance(Validity * 1.1);
         AwaitLooks(8);
         _claim.IsCurrent.ShouldBeFalse();
 
@@ -118,7 +119,7 @@ public sealed class JournalMarksTests : JournalTestKit
     }
 
     [Fact]
-    public void A_write_that_is_confirmed_proves_the_look_that_saw_it()
+    public void A_confirmed_write_validates_the_poll_that_saw_it()
     {
         Fill(Before);
         Begun(JournalKind.Term);
@@ -127,7 +128,7 @@ public sealed class JournalMarksTests : JournalTestKit
         journal.Tell(Append(1, Id(3, 4), Entry(4, 4)));
         var write = _disk.NextWrite();
         write.StoreSilently();
-        _time.Advance(Patience * 1.1);
+        _time.Advance(Validity * 1.1);
         AwaitLooks(8);
         _claim.IsCurrent.ShouldBeFalse();
 
@@ -139,7 +140,7 @@ public sealed class JournalMarksTests : JournalTestKit
 
     /// <summary>A commit may wait for a standby until the plug-in gives up.</summary>
     [Fact]
-    public void A_write_of_its_own_that_is_stored_after_it_failed_is_none_of_another_process()
+    public void A_failed_write_that_is_stored_late_is_not_taken_for_another_process()
     {
         Fill(Before);
         var journal = Begun(JournalKind.Log);
@@ -153,13 +154,13 @@ public sealed class JournalMarksTests : JournalTestKit
         write.StoreSilently();
 
         ExpectFailure(_node, journal, JournalKind.Log).Cause.ShouldBeOfType<RaftStorageException>();
-        Told(Open(JournalKind.Log, _claim).Found).ShouldBe("4/4");
+        Describe(Open(JournalKind.Log, _claim).Found).ShouldBe("4/4");
     }
 
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void A_mark_that_collides_is_tried_again_and_after_five_times_the_node_is_in_use(JournalKind kind)
+    internal void A_start_id_that_collides_is_retried_and_after_five_times_the_node_is_in_use(JournalKind kind)
     {
         Fill(Before);
         _disk.HoldsWrites = true;
@@ -178,7 +179,7 @@ public sealed class JournalMarksTests : JournalTestKit
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void A_start_whose_mark_collided_once_goes_on(JournalKind kind)
+    internal void A_start_continues_after_one_collision(JournalKind kind)
     {
         Fill(Before);
         _disk.HoldsWrites = true;
@@ -191,47 +192,47 @@ public sealed class JournalMarksTests : JournalTestKit
 
         Begun(kind);
 
-        MarkOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
+        StartIdOf(_disk.Events(IdOf(kind))[^1]).ShouldBe(This);
     }
 
     [Fact]
-    public void Journals_that_are_opened_again_keep_their_mark_and_the_time_of_it()
+    public void Reopened_journals_keep_their_start_id_and_its_time()
     {
         Fill(Before);
         var journals = new[] { Begun(JournalKind.Term), Begun(JournalKind.Log) };
         var events = _disk.HighestOf(LogId) + _disk.HighestOf(TermId);
-        _time.Advance(Patience / 2);
+        _time.Advance(Validity / 2);
         foreach (var journal in journals) FinishAndWait(_node, journal);
 
         Begun(JournalKind.Term);
         Begun(JournalKind.Log);
 
         (_disk.HighestOf(LogId) + _disk.HighestOf(TermId)).ShouldBe(events);
-        _claim.OthersSpeakFor.ShouldBe(Patience / 2, Rounding);
-        _claim.WaitForSnapshots.ShouldBe(Patience / 2, Rounding);
+        _claim.OthersSpeakFor.ShouldBe(Validity / 2, Rounding);
+        _claim.WaitForSnapshots.ShouldBe(Validity / 2, Rounding);
     }
 
-    /// <summary>The previous process may see a mark only from that time on.</summary>
+    /// <summary>The previous process can see a start id only from that time on.</summary>
     [Fact]
-    public void A_mark_that_was_stored_though_its_write_failed_counts_from_when_it_was_found()
+    public void A_start_id_that_was_stored_despite_a_failure_counts_from_when_it_was_found()
     {
         Fill(Before);
         _disk.HoldsWrites = true;
         var journal = Start(JournalKind.Term, _claim);
         _disk.NextWrite().StoreButFail("no answer in time");
         ExpectFailure(_node, journal, JournalKind.Term);
-        _time.Advance(Patience / 2);
+        _time.Advance(Validity / 2);
 
         Begun(JournalKind.Term);
 
-        _claim.WaitForSnapshots.ShouldBe(Patience, Rounding);
+        _claim.WaitForSnapshots.ShouldBe(Validity, Rounding);
     }
 
-    /// <summary>Otherwise the next start would go on without these rows.</summary>
+    /// <summary>Otherwise the next start would continue without these rows.</summary>
     [Theory]
     [InlineData(JournalKind.Term)]
     [InlineData(JournalKind.Log)]
-    internal void A_mark_that_is_gone_with_other_rows_is_a_loss_and_no_other_process(JournalKind kind)
+    internal void A_start_id_that_is_lost_with_other_rows_is_a_loss_and_not_a_takeover(JournalKind kind)
     {
         Fill(Before);
         _disk.FailsDeletions = true;   // they would be undone, too
@@ -246,9 +247,9 @@ public sealed class JournalMarksTests : JournalTestKit
         _claim.Lost.ShouldNotBeNull();
     }
 
-    /// <summary>Release 0.1 has no marks.</summary>
+    /// <summary>Release 0.1 writes no start ids.</summary>
     [Fact]
-    public void What_a_process_without_marks_has_written_is_not_taken_for_ones_own()
+    public void Events_without_a_start_id_are_not_taken_for_our_own()
     {
         Fill(Before);
         FinishAndWait(_node, Begun(JournalKind.Log));
@@ -257,7 +258,7 @@ public sealed class JournalMarksTests : JournalTestKit
         Refused(JournalKind.Log).Message.ShouldContain("another process has started");
     }
 
-    JournalClaim ClaimOf(ulong start) => new(start, Patience, _time) { IsWatched = true };
+    JournalClaim ClaimOf(ulong start) => new(start, Validity, _time) { IsWatched = true };
 
     // Term 4 with a vote for node 3, and three entries.
     void Fill(ulong start)
@@ -296,20 +297,20 @@ public sealed class JournalMarksTests : JournalTestKit
 
     void AwaitLooks(int more)
     {
-        var before = _disk.Looks;
-        AwaitCondition(() => _disk.Looks >= before + more, TimeSpan.FromSeconds(20));
+        var before = _disk.Polls;
+        AwaitCondition(() => _disk.Polls >= before + more, TimeSpan.FromSeconds(20));
     }
 
     static string IdOf(JournalKind kind) => kind == JournalKind.Term ? TermId : LogId;
 
-    static string Told(object found) => found switch
+    static string Describe(object found) => found switch
     {
         TermJournalRecovered term => $"term {term.Term}, vote {term.VotedFor}",
         LogJournalRecovered log => $"{log.Last}",
         _ => found.ToString()!,
     };
 
-    static ulong MarkOf(JournalEvent stored) => stored switch
+    static ulong StartIdOf(JournalEvent stored) => stored switch
     {
         IdentityRecorded identity => identity.Start,
         TermChanged term => term.Start,

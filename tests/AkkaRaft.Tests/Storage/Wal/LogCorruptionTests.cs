@@ -2,8 +2,8 @@ using System.Text;
 
 namespace AkkaRaft.Tests.Journals;
 
-/// <summary>What a log says after parts of it are gone.</summary>
-public sealed class LogDamageTests : IDisposable
+/// <summary>What a scan reports after parts of the WAL are lost.</summary>
+public sealed class LogCorruptionTests : IDisposable
 {
     static readonly SegmentLogOptions s_sizes = new() { FirstSegment = 128 * 1024, LargestSegment = 512 * 1024 };
 
@@ -11,9 +11,9 @@ public sealed class LogDamageTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Else the second start would go on without a vote that was given.</summary>
+    /// <summary>Otherwise the second start would continue without a vote that was cast.</summary>
     [Fact]
-    public void A_loss_that_nobody_can_measure_is_known_at_each_later_start()
+    public void A_loss_of_unknown_size_is_detected_at_each_later_start()
     {
         using (var log = Open())
         {
@@ -52,7 +52,7 @@ public sealed class LogDamageTests : IDisposable
     }
 
     [Fact]
-    public void All_events_of_a_batch_whose_head_alone_is_damaged_are_found()
+    public void All_events_of_a_batch_whose_head_alone_is_corrupt_are_found()
     {
         const int events = 2000;
         using (var log = Open())
@@ -70,7 +70,7 @@ public sealed class LogDamageTests : IDisposable
     }
 
     [Fact]
-    public void Each_damaged_file_is_named()
+    public void Each_corrupt_file_is_named()
     {
         using (var log = Open())
         {
@@ -94,7 +94,7 @@ public sealed class LogDamageTests : IDisposable
         next[2, "log"].Damage.ShouldNotBeNull().ShouldContain(second);
     }
 
-    /// <summary>Somebody may want to see how it is damaged.</summary>
+    /// <summary>An operator may want to examine it.</summary>
     [Fact]
     public void A_file_that_cannot_be_read_is_named_and_kept_while_something_is_missing()
     {
@@ -114,7 +114,7 @@ public sealed class LogDamageTests : IDisposable
         }
     }
 
-    /// <summary>As after a copy of the folder that was broken off: what is left looks whole.</summary>
+    /// <summary>As after an interrupted copy of the folder: what is left looks intact.</summary>
     [Theory, InlineData("gone"), InlineData("cut"), InlineData("zeroed")]
     public void The_loss_of_the_newest_file_is_noticed(string fate)
     {
@@ -145,7 +145,7 @@ public sealed class LogDamageTests : IDisposable
 
     /// <summary>Its folder may come back, and must not find an earlier vote.</summary>
     [Fact]
-    public void A_group_that_was_forgotten_does_not_come_back_from_a_file_that_another_one_needs()
+    public void An_abandoned_group_does_not_return_from_a_file_that_another_group_needs()
     {
         using (var log = Open())
         {
@@ -159,7 +159,7 @@ public sealed class LogDamageTests : IDisposable
         {
             log.Write(1, "term", "vote 2");
             log.Contents.Remove((_, number) => number == 1);
-            for (var i = 0; i < 2 * LogScan.BatchesNamed; i++) log.Write(2, "log", $"entry {i}");
+            for (var i = 0; i < 2 * LogScan.RecentBatches; i++) log.Write(2, "log", $"entry {i}");
         }
 
         using var next = Open();
@@ -180,9 +180,11 @@ public sealed class LogDamageTests : IDisposable
         File.WriteAllBytes(Path.Combine(_folder.Path, file), bytes);
     }
 
-    int BlockOf(string file, string text) => BytesOf(file).AsSpan().IndexOf(Encoding.ASCII.GetBytes(text)) / SegmentLayout.Block;
+    int BlockOf(string file, string text) =>
+        BytesOf(file).AsSpan().IndexOf(Encoding.ASCII.GetBytes(text)) / SegmentLayout.Block;
 
-    string FileWith(string text) => Directory.EnumerateFiles(_folder.Path, "*.log").Select(file => Path.GetFileName(file)).Order()
+    string FileWith(string text) =>
+        Directory.EnumerateFiles(_folder.Path, "*.log").Select(file => Path.GetFileName(file)).Order()
         .Last(file => BytesOf(file).AsSpan().IndexOf(Encoding.ASCII.GetBytes(text)) >= 0);
 
     byte[] BytesOf(string file) => File.ReadAllBytes(Path.Combine(_folder.Path, file));
