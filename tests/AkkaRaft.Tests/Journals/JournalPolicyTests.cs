@@ -62,7 +62,8 @@ public sealed class JournalPolicyTests
 
     static ActorSystem WithSql(string setting) => ActorSystem.Create(
         "policy",
-            $"akka.persistence.journal.sql {{ class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"\n {setting} }}");
+            "akka.persistence.journal.sql { "
+            + $"class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"\n {setting} }}");
 
     [Theory]
     [InlineData("akka.persistence.snapshot-store.local", "does not sync")]

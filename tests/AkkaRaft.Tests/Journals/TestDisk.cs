@@ -9,7 +9,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
     public string Path => path;
 
     /// <summary>The free space for new files.</summary>
-    public long FreeBytes { get; set; } = long.MaxValue;
+    public long Room { get; set; } = long.MaxValue;
 
     public int FailingSyncs { get; set; }
 
@@ -68,7 +68,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
 
         public void Write(ReadOnlySpan<byte> bytes, long offset)
         {
-            if (offset + bytes.Length > disk.FreeBytes) throw new IOException("The disk is full.");
+            if (offset + bytes.Length > disk.Room) throw new IOException("The disk is full.");
             file.Write(bytes, offset);
         }
 
