@@ -22,7 +22,7 @@ internal sealed class Benchmarks(Shell shell, Installer installer)
         if (!arguments.Any(Usage.IsHelp))
         {
             await installer.Provide(NeedsOf(arguments));
-            // What is measured in processes of its own is compiled ahead of time (AkkaRaft.Benchmarks.csproj).
+            // The measured child processes are compiled ahead of time (AkkaRaft.Benchmarks.csproj).
             Environment.SetEnvironmentVariable("MakeReadyToRun", "true");
         }
 

@@ -5,11 +5,11 @@ namespace AkkaRaft.Build;
 
 /// <summary>
 /// <c>./build.sh test</c> compiles the assemblies beside the process tests ahead of time. A program that was built
-/// elsewhere from the same assemblies takes them over, and each of its processes starts with half the work.
+/// elsewhere from the same assemblies reuses them, which halves the startup work of each of its processes.
 /// </summary>
 public static class CompiledAhead
 {
-    /// <summary>Replaces what is the very same assembly in a program's folder, and nothing else.</summary>
+    /// <summary>Replaces the assemblies in a program's folder that come from the same compilation.</summary>
     /// <param name="folder">No process may be running from it.</param>
     /// <param name="source">The folder of the process tests; by default, that of this process.</param>
     public static void Into(string folder, string? source = null)

@@ -17,12 +17,12 @@ internal sealed class Descendants
     public void Kill()
     {
         if (!OperatingSystem.IsLinux()) return;
-        var mark = Encoding.ASCII.GetBytes(_variable);
+        var marker = Encoding.ASCII.GetBytes(_variable);
         foreach (var process in Process.GetProcesses())
         {
             try
             {
-                if (File.ReadAllBytes($"/proc/{process.Id}/environ").AsSpan().IndexOf(mark) >= 0) process.Kill();
+                if (File.ReadAllBytes($"/proc/{process.Id}/environ").AsSpan().IndexOf(marker) >= 0) process.Kill();
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {

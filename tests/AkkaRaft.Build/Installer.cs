@@ -1,6 +1,6 @@
 namespace AkkaRaft.Build;
 
-/// <summary>Installs missing prerequisites where this user may, and says so.</summary>
+/// <summary>Installs missing prerequisites where this user may, and logs each installation.</summary>
 internal sealed class Installer(Shell shell)
 {
     bool _hasPackageLists;

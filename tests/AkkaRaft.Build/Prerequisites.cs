@@ -27,7 +27,7 @@ public sealed class Prerequisites(string root)
     public string? Find(string program) =>
         Programs.Find(program, Tools, Path.Combine(Tools, "conda", "bin"), "/usr/sbin");
 
-    /// <summary>Says which of these needs are not met; null if all are.</summary>
+    /// <summary>Describes the needs that are not met; null if all are.</summary>
     public string? Missing(Needs needs) =>
         Each(needs).Select(Check).Where(need => !need.IsMet).Select(need => need.What).ToList() is [_, ..] missing
             ? $"needs {string.Join("; ", missing)}"

@@ -7,7 +7,12 @@ internal sealed class Soak(Shell shell, Installer installer)
 {
     public const string Simulator = "tests/AkkaRaft.Simulator";
 
-    static readonly string[] ProcessTests = ["test", TestRun.ProcessTests, "-c", "Release", "--no-build"];
+    const string ChaosSeed = "AKKARAFT_CHAOS_SEED";
+
+    static readonly string[] ProcessTests = ["test", TestSelection.ProcessTests, "-c", "Release", "--no-build"];
+
+    readonly string? _usersChaosSeed =
+        Environment.GetEnvironmentVariable(ChaosSeed) is { Length: > 0 } seed ? seed : null;
 
     static string Folder => Directory.CreateDirectory(Path.Combine("artifacts", "soak")).FullName;
 
@@ -47,7 +52,7 @@ internal sealed class Soak(Shell shell, Installer installer)
         await shell.Dotnet([Shell.Assembly(Simulator), "--failures", Folder, .. profiles, .. arguments]);
     }
 
-    /// <summary>Tests of the category Properties ask PropertyHunt.cs how many inputs they get.</summary>
+    /// <summary>AKKARAFT_HUNT multiplies the inputs of the property tests, and gives them a fresh seed.</summary>
     async Task Properties(decimal times)
     {
         var failure = 0;
@@ -67,12 +72,12 @@ internal sealed class Soak(Shell shell, Installer installer)
     /// <summary>Five members lose one, and then the one whose resolver holds the lease.</summary>
     async Task Leases(decimal rounds)
     {
-        await shell.Build(TestRun.ProcessTests);
+        await shell.Build(TestSelection.ProcessTests);
         Environment.SetEnvironmentVariable("AKKARAFT_DOWNING_ROUNDS", $"{rounds}");
         await shell.Dotnet([.. ProcessTests, "--filter", "Category=Downing", "--logger", "console;verbosity=normal"]);
     }
 
-    /// <summary>A journal whose nodes are killed and paused, and lose their power.</summary>
+    /// <summary>A journal whose nodes are killed and paused, and lose power.</summary>
     async Task Persistence(Dictionary<string, decimal> options)
     {
         var (events, faults) =
@@ -84,7 +89,7 @@ internal sealed class Soak(Shell shell, Installer installer)
             throw new BuildException(1, $"this soak {missing}");
         // Most of the time goes into starting processes.
         TestRun.Tune(compileNodesAhead: true);
-        await shell.Build(TestRun.ProcessTests);
+        await shell.Build(TestSelection.ProcessTests);
         Environment.SetEnvironmentVariable("AKKARAFT_JOURNAL_EVENTS", $"{events}");
         Environment.SetEnvironmentVariable("AKKARAFT_JOURNAL_FAULTS", $"{faults}");
         await LongTest("persistence", "Persisting.OutageTests", options.GetValueOrDefault("--seed"), "the logs");
@@ -92,7 +97,7 @@ internal sealed class Soak(Shell shell, Installer installer)
 
     async Task Processes(Dictionary<string, decimal> options)
     {
-        await shell.Build(TestRun.ProcessTests);
+        await shell.Build(TestSelection.ProcessTests);
         await (options.GetValueOrDefault("--operations") is > 0 and var operations
             ? Chaos(operations, options.GetValueOrDefault("--seed"))
             : Rounds(options.GetValueOrDefault("--rounds"), options.GetValueOrDefault("--hours", 1)));
@@ -100,8 +105,8 @@ internal sealed class Soak(Shell shell, Installer installer)
 
     async Task Rounds(decimal rounds, decimal hours)
     {
-        await installer.Provide(TestRun.ForProcessTests);
-        // More than the verb test has.
+        await installer.Provide(TestSelection.ForProcessTests);
+        // Larger than the defaults that the verb test uses.
         foreach (var (name, value) in ((string, string)[])
             [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000"), ("AKKARAFT_SOAK", "1")])
             Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name) ?? value);
@@ -111,8 +116,9 @@ internal sealed class Soak(Shell shell, Installer installer)
         {
             var folder = Directory.CreateDirectory(Path.Combine(Folder, $"round-{++round}")).FullName;
             var (report, results) = (Path.Combine(folder, "report.trx"), new TestResults());
+            UseChaosSeed(0);
             results.Add(report, await Logged(Path.Combine(folder, "output.log"),
-                [.. ProcessTests, "--filter", TestRun.WithoutSmoke, "--logger", $"trx;LogFileName={report}"]));
+                [.. ProcessTests, "--filter", TestSelection.WithoutSmoke, "--logger", $"trx;LogFileName={report}"]));
             results.PrintSkipped();
             var hasPassed = results.Failed == 0;
             Console.WriteLine(hasPassed ? $"round {round}: passed" : $"round {round}: FAILED, see {folder}");
@@ -136,7 +142,7 @@ internal sealed class Soak(Shell shell, Installer installer)
     {
         var (progress, output) = (Path.Combine(Folder, $"{name}.log"), Path.Combine(Folder, $"{name}-test.log"));
         Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_LOG", progress);
-        if (seed != 0) Environment.SetEnvironmentVariable("AKKARAFT_CHAOS_SEED", $"{seed}");
+        UseChaosSeed(seed);
         File.Delete(progress);
         Log.Note($"the progress is in {progress}");
         if (await Logged(output, [.. ProcessTests, "--filter", $"FullyQualifiedName~{test}"]) is not 0 and var code)
@@ -148,6 +154,10 @@ internal sealed class Soak(Shell shell, Installer installer)
         // The verdict and its figures.
         foreach (var line in File.ReadLines(progress).TakeLast(6)) Console.WriteLine(line);
     }
+
+    /// <summary>For 0, a fresh seed, unless the user has set the variable.</summary>
+    void UseChaosSeed(decimal seed) => Environment.SetEnvironmentVariable(ChaosSeed,
+        seed != 0 ? $"{seed}" : _usersChaosSeed ?? $"{Random.Shared.Next(1, int.MaxValue)}");
 
     async Task<int> Logged(string file, string[] arguments)
     {

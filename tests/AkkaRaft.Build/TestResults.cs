@@ -4,7 +4,8 @@ using System.Xml.Linq;
 namespace AkkaRaft.Build;
 
 /// <summary>Counts the outcomes of a test run, and prints its summary.</summary>
-internal sealed partial class TestResults
+/// <param name="verb">The verb that runs these tests.</param>
+internal sealed partial class TestResults(string verb = "test")
 {
     const int LongestMessage = 2000;
 
@@ -18,6 +19,8 @@ internal sealed partial class TestResults
     /// <summary>In CI this includes the skipped tests.</summary>
     public int Failed => _failures.Count + (_isCi ? _skipped.Count : 0);
 
+    public bool IsEmpty => _passed + _failures.Count + _skipped.Count == 0;
+
     public void Pass() => _passed++;
 
     public void Fail(string what)
@@ -28,8 +31,8 @@ internal sealed partial class TestResults
 
     public void Skip(string test, string reason) => _skipped.Add((test, reason));
 
-    /// <summary>A project that crashed, or ran nothing, counts as at least one failure.</summary>
-    public void Add(string report, int exitCode)
+    /// <summary>A project that crashed is a failure. So is one that ran nothing, unless it may be empty.</summary>
+    public void Add(string report, int exitCode, bool mayBeEmpty = false)
     {
         var results = Read(report);
         var failedBefore = _failures.Count;
@@ -46,15 +49,16 @@ internal sealed partial class TestResults
                     Skip(test, message);
                     break;
                 default:
-                    _failures.Add($"{test}\n{message[..Math.Min(message.Length, LongestMessage)]}");
+                    _failures.Add($"{test}\n{message[..Math.Min(message.Length, LongestMessage)]}\n"
+                        + $"run it again: ./{Log.Script} {RepeatArguments(test)}");
                     break;
             }
 
-            // The seeds that the simulation took, and what happened in them.
+            // The seeds that the simulation used, and their statistics.
             foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
         }
 
-        if (results.Count == 0 || (exitCode != 0 && _failures.Count == failedBefore))
+        if ((results.Count == 0 && !mayBeEmpty) || (exitCode != 0 && _failures.Count == failedBefore))
             Fail($"{Path.GetFileNameWithoutExtension(report)} exited with {exitCode} after {results.Count} tests");
     }
 
@@ -79,6 +83,9 @@ internal sealed partial class TestResults
         if (_skipped.Count > 0)
             Console.WriteLine($"{_skipped.Count} skipped{(_isCi ? ", and counted as failed because CI=true" : "")}");
     }
+
+    /// <summary>A theory's name ends with its arguments, which a filter cannot select.</summary>
+    string RepeatArguments(string test) => verb == "test" ? $"test {test.Split('(')[0]}" : verb;
 
     static List<XElement> Read(string report)
     {

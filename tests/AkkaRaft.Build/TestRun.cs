@@ -6,22 +6,8 @@ namespace AkkaRaft.Build;
 internal sealed class TestRun(Shell shell, Installer installer)
 {
     public const string Mutants = "tests/AkkaRaft.Mutants";
-    public const string ProcessTests = "tests/AkkaRaft.Process.Tests/AkkaRaft.Process.Tests.csproj";
-    public const string WithoutSmoke = "Category!=Smoke";
 
-    public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
-        | Needs.NpmValidators | Needs.Curl | Needs.DiskImages;
-
-    const string LibraryTests = "tests/AkkaRaft.Tests/AkkaRaft.Tests.csproj";
-
-    const Needs ForUnitTests = Needs.Promtool | Needs.OpenSsl;
-    const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium;
-
-    /// <summary>Parts of the names of those library tests that start whole groups or PostgreSQL.</summary>
-    static readonly string[] IntegrationNames = ["Tests.Groups.", "PostgresJournalTests", "DatabasesPageTests"];
-
-    static readonly string[] UnitProjects =
-        [LibraryTests, "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj"];
+    const string ProcessTests = TestSelection.ProcessTests;
 
     /// <summary>
     /// The longest comes first. The simulation only computes, so it runs beside the last tests that wait for timeouts.
@@ -39,36 +25,34 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
     readonly TestResults _results = new();
 
-    /// <summary>The filters of the projects that do not run whole.</summary>
-    readonly Dictionary<string, string> _filters = new() { [ProcessTests] = WithoutSmoke };
-
     static string Reports => Directory.CreateDirectory(Path.Combine("artifacts", "test")).FullName;
 
     public async Task Test(string[] arguments)
     {
-        var (projects, needs) = Choose(arguments);
-        await installer.Provide(needs);
+        var selection = TestSelection.Parse(arguments);
+        var projects = selection.Projects;
+        await installer.Provide(selection.Needs);
 
         var keepsCompiler = Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
-        Tune(compileNodesAhead: projects.Contains(ProcessTests));
-        // A server that an earlier build has left lacks these settings.
-        await StopCompiler();
-        if (arguments is ["unit"])
+        // Compiling ahead pays off only for the whole suite.
+        Tune(compileNodesAhead: selection.Name is null && projects.Contains(ProcessTests));
+        if (selection is { Part: "unit" } or { Name: not null })
         {
-            await RunWhatBuilds(projects);
+            await RunWhatBuilds(selection);
+            if (_results.IsEmpty) _results.Fail(selection.NoMatch());
         }
         else if (await shell.Run("dotnet", ["build", "AkkaRaft.sln", "-c", "Release"]) == 0)
         {
             if (projects.Contains(ProcessTests)) ShareWhatIsCompiledAhead(projects);
-            await RunInTwoLanes([.. projects, Mutants]);
+            await RunInTwoLanes(selection);
         }
         else
         {
-            await RunWhatBuilds(projects);
+            await RunWhatBuilds(selection);
             if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
         }
 
-        if (!keepsCompiler) await StopCompiler();
+        if (!keepsCompiler) await CompilerServer.Stop(shell);
         shell.ThrowIfInterrupted();
         _results.Print();
     }
@@ -77,10 +61,10 @@ internal sealed class TestRun(Shell shell, Installer installer)
     {
         await installer.Provide(Needs.Wine | Needs.PowerShell | Needs.Actionlint);
         await shell.Build(ProcessTests);
-        _filters[ProcessTests] = "Category=Smoke";
-        _results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests));
+        var results = new TestResults("smoke");
+        results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests, "Category=Smoke"));
         shell.ThrowIfInterrupted();
-        _results.Print();
+        results.Print();
     }
 
     public static void Tune(bool compileNodesAhead)
@@ -93,38 +77,12 @@ internal sealed class TestRun(Shell shell, Installer installer)
         Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
         // Idle threads do not spin, so three idle nodes take a third of the CPU.
         Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
-        // One compiler for all projects, also for those that tests build, halves the build time.
-        Environment.SetEnvironmentVariable("UseSharedCompilation", "true");
+        CompilerServer.Use();
         // See AkkaRaft.Process.Tests.csproj.
         if (compileNodesAhead) Environment.SetEnvironmentVariable("CompileNodesAhead", "true");
     }
 
     static string ReportOf(string project) => Path.Combine(Reports, $"{Path.GetFileNameWithoutExtension(project)}.trx");
-
-    /// <summary>The parts <c>unit</c> and <c>process</c> together are all tests.</summary>
-    (List<string> Projects, Needs Needs) Choose(string[] arguments)
-    {
-        List<string> all =
-            [.. Outputs.Projects("tests", "*Tests.csproj"), .. Outputs.Projects("samples", "*Tests.csproj")];
-        switch (arguments)
-        {
-            case [] or ["all"]:
-                return (all, ForUnitTests | ForIntegrationTests | ForProcessTests);
-            case ["portable"]:
-                return ([.. all.Except([ProcessTests])], ForUnitTests | ForIntegrationTests);
-            case ["unit"]:
-                _filters[LibraryTests] =
-                    string.Join('&', IntegrationNames.Select(name => $"FullyQualifiedName!~{name}"));
-                return ([.. UnitProjects], ForUnitTests);
-            case ["process"]:
-                _filters[LibraryTests] =
-                    string.Join('|', IntegrationNames.Select(name => $"FullyQualifiedName~{name}"));
-                return ([.. all.Except(UnitProjects), LibraryTests], ForIntegrationTests | ForProcessTests);
-            default:
-                throw BuildException.Usage(
-                    $"test takes unit, process or portable, not '{string.Join(' ', arguments)}'");
-        }
-    }
 
     static void ShareWhatIsCompiledAhead(List<string> projects)
     {
@@ -134,23 +92,25 @@ internal sealed class TestRun(Shell shell, Installer installer)
             CompiledAhead.Into(folder, source);
     }
 
-    Task<int> StopCompiler() => shell.Run("dotnet", ["build-server", "shutdown", "--vbcscompiler"], TextWriter.Null);
-
-    async Task RunWhatBuilds(List<string> projects)
+    async Task RunWhatBuilds(TestSelection selection)
     {
-        foreach (var project in projects)
+        foreach (var project in selection.Projects)
         {
-            if (await shell.Run("dotnet", ["build", project, "-c", "Release", "--verbosity", "quiet"]) == 0)
-                _results.Add(ReportOf(project), await RunProject(project));
-            else
+            if (await shell.Run("dotnet", ["build", project, "-c", "Release", "--verbosity", "quiet"]) != 0)
+            {
                 _results.Fail($"{project} does not build");
+                continue;
+            }
+
+            var exitCode = await RunProject(project, selection.FilterOf(project));
+            _results.Add(ReportOf(project), exitCode, mayBeEmpty: selection.Name is not null);
         }
     }
 
     /// <summary>A free lane takes the next project. A third one would make tests time out on two cores.</summary>
-    Task RunInTwoLanes(List<string> projects)
+    Task RunInTwoLanes(TestSelection selection)
     {
-        var queue = new ConcurrentQueue<string>(projects.OrderBy(project =>
+        var queue = new ConcurrentQueue<string>(selection.Projects.Append(Mutants).OrderBy(project =>
             Order.TakeWhile(name => !project.Contains(name, StringComparison.Ordinal)).Count()));
         return Task.WhenAll(Lane(), Lane());
 
@@ -162,7 +122,12 @@ internal sealed class TestRun(Shell shell, Installer installer)
                 var log = Path.Combine(Reports, $"{Path.GetFileName(project).Replace(".csproj", "")}.log");
                 int? exitCode;
                 await using (var output = new StreamWriter(log) { AutoFlush = true })
-                    exitCode = project == Mutants ? await RunOneMutant(output) : await RunProject(project, output);
+                {
+                    exitCode = project == Mutants
+                        ? await RunOneMutant(output)
+                        : await RunProject(project, selection.FilterOf(project), output);
+                }
+
                 lock (_results)
                 {
                     Console.Write(File.ReadAllText(log));
@@ -175,15 +140,17 @@ internal sealed class TestRun(Shell shell, Installer installer)
         }
     }
 
-    async Task<int> RunProject(string project, TextWriter? output = null)
+    async Task<int> RunProject(string project, string? filter, TextWriter? output = null)
     {
         await (output ?? Console.Out).WriteLineAsync($"== {Path.GetFileNameWithoutExtension(project)}");
         File.Delete(ReportOf(project));
         string[] test = ["test", project, "-c", "Release", "--no-build", "--logger",
             $"trx;LogFileName={ReportOf(project)}"];
-        if (_filters.TryGetValue(project, out var filter)) test = [.. test, "--filter", filter];
+        if (filter is not null) test = [.. test, "--filter", filter];
         // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
-        if (project.Contains("AccountTests", StringComparison.Ordinal)) test = [.. test, "-e", "AKKARAFT_SEED=1"];
+        if (project.Contains("AccountTests", StringComparison.Ordinal)
+            && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AKKARAFT_SEED")))
+            test = [.. test, "-e", "AKKARAFT_SEED=1"];
         // Nodes live for seconds, and most of their code is compiled ahead. The rest is compiled once, as fast as
         // possible. The soak runs them with the default JIT.
         var exitCode = await (project == ProcessTests
@@ -193,7 +160,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
         return exitCode;
     }
 
-    /// <summary>All mutants must apply, and one, a different one each time, must be caught. Null without git.</summary>
+    /// <summary>All mutants must apply, and one, chosen in rotation, must be caught. Null without git.</summary>
     async Task<int?> RunOneMutant(TextWriter output)
     {
         await output.WriteLineAsync("== mutants");

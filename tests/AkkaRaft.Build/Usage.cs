@@ -8,9 +8,11 @@ internal static class Usage
 
           demo [OPTIONS]         start three nodes, kill the leader under load, and read everything back;
                                  the last line says what was lost
-          test [PART]            build, and run all tests or one part; the last line is "N passed, N failed".
+          test [PART] [FILTER]   build, and run all tests or one part; the last line is "N passed, N failed".
                                  unit: the quick tests of single components; process: all others; portable: all
                                  but AkkaRaft.Process.Tests, which is written for Linux.
+                                 FILTER: only the tests whose full name contains it, such as Class or Class.Method;
+                                 builds only their projects, and runs no mutant.
                                  Tests that need root or a missing program are skipped and listed; with CI=true
                                  they count as failed
           smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint

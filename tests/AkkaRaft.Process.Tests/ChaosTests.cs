@@ -33,7 +33,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
     {
         var settings = Path.Combine(Path.GetTempPath(), $"akkaraft-{Guid.NewGuid():N}.conf");
         await File.WriteAllTextAsync(settings, s_settings);
-        await WithCluster(3, Run, ["--config", settings]);
+        await WithCluster(3, cluster => Soak.Seeded(Run(cluster)), ["--config", settings]);
         File.Delete(settings);
     }
 

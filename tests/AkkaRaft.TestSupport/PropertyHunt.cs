@@ -5,7 +5,7 @@ namespace AkkaRaft.TestSupport;
 /// <summary><c>./build.sh soak properties</c> multiplies the inputs of each property by AKKARAFT_HUNT.</summary>
 internal static class PropertyHunt
 {
-    /// <summary>From here on each seldom event must happen.</summary>
+    /// <summary>From this factor on, the tests require that each rare event has occurred.</summary>
     const int Long = 10;
 
     static readonly int s_times = Times(Environment.GetEnvironmentVariable("AKKARAFT_HUNT"));

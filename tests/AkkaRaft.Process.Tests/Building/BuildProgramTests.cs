@@ -27,6 +27,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [InlineData("help", 0), InlineData("clean --help", 0), InlineData("test -h", 0)]
     [InlineData("soak process --help", 0), InlineData("nonsense", 2), InlineData("test units", 2)]
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
+    [InlineData("test unit A B", 2), InlineData("test Name~A", 2)]
     [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {
@@ -39,8 +40,8 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     });
 
     [TheoryWith(Needs.Shell | Needs.DiskImages)]
-    [InlineData("soak persistence", "1000000 100 ")]
-    [InlineData("soak persistence --events 500 --faults 3 --seed 9", "500 3 9")]
+    [InlineData("soak persistence", "^1000000 100 [0-9]+$")]
+    [InlineData("soak persistence --events 500 --faults 3 --seed 9", "^500 3 9$")]
     public Task The_soak_of_the_journal_gives_its_test_the_sizes(string line, string sizes) =>
         WithCheckout(async checkout =>
     {
@@ -49,7 +50,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
               echo "$AKKARAFT_JOURNAL_EVENTS $AKKARAFT_JOURNAL_FAULTS $AKKARAFT_CHAOS_SEED" >"$AKKARAFT_CHAOS_LOG"
             """);
 
-        (await checkout.Run(line)).Output.ShouldBe(sizes);
+        (await checkout.Run(line)).Output.ShouldMatch(sizes);
 
         checkout.Calls[^1].ShouldEndWith($"~Persisting.{nameof(Persisting.OutageTests)}]");
     });
@@ -101,7 +102,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
 
         var run = await checkout.Run("test portable");
 
-        run.Output.ShouldContain("failed: A.Adds\n  expected 2\n  but was 3\n");
+        run.Output.ShouldContain("failed: A.Adds\n  expected 2\n  but was 3\n  run it again: ./build.sh test A.Adds\n");
         run.Output.ShouldEndWith("0 passed, 1 failed");
     });
 
@@ -128,7 +129,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         all.Count.ShouldBe(4);
         unit.Intersect(process).ShouldBeEmpty();
         var (left, taken) = (unit.Except(all).ShouldHaveSingleItem(), process.Except(all).ShouldHaveSingleItem());
-        left.Replace("!~", "~").Replace('&', '|').ShouldBe(taken);
+        left.Replace("!~", "~").Replace("!=", "=").Replace('&', '|').ShouldBe(taken);
         taken.ShouldStartWith(all.Except(unit).Except(process).ShouldHaveSingleItem());
 
         async Task<List<string>> Tested(string line)
@@ -166,6 +167,8 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         var lines = ManualPage.All.SelectMany(page => Command().Matches(page.Text))
             .Select(command => command.Groups["line"].Value.Trim()).Distinct().ToList();
         checkout.Stub("dotnet", "exit 7");
+        checkout.CopyTestSources("AkkaRaft.Tests");
+        checkout.AddProject("AkkaRaft.Analyzers.Tests");
 
         lines.Count.ShouldBeGreaterThan(10);
         foreach (var line in lines) (await checkout.Run(line)).ExitCode.ShouldBeOneOf([0, 1, 7], line);

@@ -25,6 +25,18 @@ internal sealed class FakeCheckout
     public void AddProject(string name) => File.WriteAllText(
         Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "tests", name)).FullName, $"{name}.csproj"), "");
 
+    public void AddSource(string project, string text)
+    {
+        AddProject(project);
+        File.WriteAllText(Path.Combine(Folder, "tests", project, $"{Guid.NewGuid():N}.cs"), text);
+    }
+
+    public void CopyTestSources(string project)
+    {
+        foreach (var file in RepositoryRoot.Files($"tests/{project}", "*.cs"))
+            AddSource(project, RepositoryRoot.Read(file));
+    }
+
     public void Stub(string program, string script = "")
     {
         var file = Path.Combine(Stubs, program);
@@ -48,7 +60,13 @@ internal sealed class FakeCheckout
         return ChildProcess.Start(new(command[0], command[1..])
         {
             WorkingDirectory = Folder,
-            Environment = { ["PATH"] = Stubs, ["CI"] = isCi ? "true" : null },
+            Environment =
+            {
+                ["PATH"] = Stubs,
+                ["CI"] = isCi ? "true" : null,
+                ["UseSharedCompilation"] = "false",
+                ["AKKARAFT_CHAOS_SEED"] = null,
+            },
         });
     }
 

@@ -14,7 +14,7 @@ public sealed class OutageTests(ITestOutputHelper output) : ClusterTest(output)
         {
             foreach (var node in cluster.Nodes)
                 disks[node] = await PowerDisk.Create(node.DataFolder, (256L << 20) + (2048L * Soak.JournalEvents));
-            await Run(cluster, disks);
+            await Soak.Seeded(Run(cluster, disks));
         }
         finally
         {

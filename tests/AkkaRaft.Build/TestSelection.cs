@@ -1,0 +1,87 @@
+using System.Text.RegularExpressions;
+
+namespace AkkaRaft.Build;
+
+/// <summary>The tests that the arguments of <c>test</c> select, and their prerequisites.</summary>
+/// <param name="Projects">The project files to build and run.</param>
+/// <param name="Needs">What to install first.</param>
+/// <param name="Part"><c>all</c>, <c>unit</c>, <c>process</c> or <c>portable</c>.</param>
+/// <param name="Name">Only tests whose full name contains this text are selected; null selects the whole part.</param>
+internal sealed partial record TestSelection(List<string> Projects, Needs Needs, string Part, string? Name)
+{
+    public const string ProcessTests = "tests/AkkaRaft.Process.Tests/AkkaRaft.Process.Tests.csproj";
+    public const string WithoutSmoke = "Category!=Smoke";
+
+    public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
+        | Needs.NpmValidators | Needs.Curl | Needs.DiskImages;
+
+    const string LibraryTests = "tests/AkkaRaft.Tests/AkkaRaft.Tests.csproj";
+    const string AnalyzerTests = "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj";
+
+    const Needs ForUnitTests = Needs.Promtool | Needs.OpenSsl;
+    const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium;
+
+    // The library tests that start a group or PostgreSQL: all in the folder Groups, and others by their trait.
+    const string Integration = "FullyQualifiedName~Tests.Groups.|Category=Integration";
+    const string NoIntegration = "FullyQualifiedName!~Tests.Groups.&Category!=Integration";
+
+    public static TestSelection Parse(string[] arguments)
+    {
+        var (part, rest) = arguments is ["all" or "unit" or "process" or "portable", ..]
+            ? (arguments[0], arguments[1..])
+            : ("all", arguments);
+        var whole = OfPart(part);
+        return rest switch
+        {
+            [] => whole,
+            [var name] when TestName().IsMatch(name) => whole.Only(name),
+            _ => throw BuildException.Usage("test takes unit, process or portable, and then a part of a test's name, "
+                + $"such as Class or Class.Method; not '{string.Join(' ', arguments)}'"),
+        };
+    }
+
+    /// <summary>The expression for <c>dotnet test --filter</c>; null if the whole project runs.</summary>
+    public string? FilterOf(string project)
+    {
+        var ofPart = (project, Part) switch
+        {
+            (ProcessTests, _) => WithoutSmoke,
+            (LibraryTests, "unit") => NoIntegration,
+            (LibraryTests, "process") => Integration,
+            _ => null,
+        };
+        if (Name is null) return ofPart;
+        return ofPart is null ? $"FullyQualifiedName~{Name}" : $"({ofPart})&FullyQualifiedName~{Name}";
+    }
+
+    public string NoMatch() => $"no test{(Part == "all" ? "" : $" of the part {Part}")} has '{Name}' in its name";
+
+    /// <summary>The parts <c>unit</c> and <c>process</c> together are all tests.</summary>
+    static TestSelection OfPart(string part)
+    {
+        List<string> all =
+            [.. Outputs.Projects("tests", "*Tests.csproj"), .. Outputs.Projects("samples", "*Tests.csproj")];
+        return part switch
+        {
+            "unit" => new([LibraryTests, AnalyzerTests], ForUnitTests, part, null),
+            "process" => new([.. all.Except([AnalyzerTests])], ForIntegrationTests | ForProcessTests, part, null),
+            "portable" => new([.. all.Except([ProcessTests])], ForUnitTests | ForIntegrationTests, part, null),
+            _ => new(all, ForUnitTests | ForIntegrationTests | ForProcessTests, part, null),
+        };
+    }
+
+    TestSelection Only(string name)
+    {
+        var matches = Projects.SelectMany(TestSource.Of).Where(source => source.CanMatch(name)).ToList();
+        var selection = this with
+        {
+            Projects = [.. matches.Select(source => source.Project).Distinct()],
+            Needs = Needs & matches.Aggregate(Needs.None, (needs, source) => needs | source.Needs),
+            Name = name,
+        };
+        return matches.Count > 0 ? selection : throw BuildException.Usage(selection.NoMatch());
+    }
+
+    [GeneratedRegex(@"^[\w.+]+$")]
+    private static partial Regex TestName();
+}
