@@ -26,7 +26,7 @@ builder.Services.AddAkka("shop", akka => akka
     .WithSingleton<Worker>("billing", Props.Create(() => new Worker("billing")))
     .WithShardRegion<OrderTraffic>("orders", order => Props.Create(() => new Worker(order)),
         HashCodeMessageExtractor.Create(100, message => message as string),
-        // By default the shards' places are in a journal in memory, and a new coordinator would assign them again.
+        // By default shard allocations are in an in-memory journal, so a new coordinator would assign them again.
         new ShardOptions { StateStoreMode = StateStoreMode.DData })
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .AddHocon(settings["Hocon"] ?? "akka {}", HoconAddMode.Prepend));

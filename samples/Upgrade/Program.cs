@@ -12,9 +12,9 @@ while (Console.ReadLine() is { Length: > 0 } line)
     {
         answer = line switch
         {
-            "count" => $"{await group.Query<int>(new Count())} pieces",
+            "count" => $"{await group.Query(new Count())} pieces",
             "status" => $"{(await group.Client.GetStatus((await group.Client.FindLeader()).Node)).Upgrade}",
-            _ => Orders.Find(line) is { } command ? $"{await group.Propose<int>(command)} pieces" : "what?",
+            _ => Orders.Find(line) is { } command ? $"{await group.Propose(command)} pieces" : "what?",
         };
     }
     catch (RaftException problem)

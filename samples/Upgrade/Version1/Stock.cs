@@ -1,30 +1,28 @@
 using AkkaRaft;
 
-public sealed record Deliver(int Pieces);
+public sealed record Deliver(int Pieces) : IRaftCommand<int>;
 
-public sealed record Take(int Pieces);
+public sealed record Take(int Pieces) : IRaftCommand<int>;
 
-public sealed record Clear;
+public sealed record Clear : IRaftCommand<int>;
 
-public sealed record Count;
+public sealed record Count : IRaftQuery<int>;
 
-public sealed class Stock : RaftStateMachine
+public sealed class Stock : TableStateMachine
 {
-    int _pieces;
-
     public Stock()
     {
-        Command<Deliver>(deliver => _pieces += deliver.Pieces);
-        Command<Take>(take => _pieces -= take.Pieces);
-        Command<Clear>(_ => _pieces = 0);
-        Query<Count>(_ => _pieces);
-        Snapshot(() => _pieces, pieces => _pieces = pieces);
+        var pieces = Cell("pieces", 0);
+        Command((Deliver c) => pieces.Value += c.Pieces);
+        Command((Take c) => pieces.Value -= c.Pieces);
+        Command((Clear _) => pieces.Value = 0);
+        Query((Count _) => pieces.Value);
     }
 }
 
 public static class Orders
 {
-    public static object? Find(string line)
+    public static IRaftCommand<int>? Find(string line)
     {
         var words = line.Split(' ');
         _ = int.TryParse(words[^1], out var number);

@@ -1,36 +1,34 @@
 using AkkaRaft;
 
-public sealed record Deliver(int Pieces, int Dozens = 0);   // a new member: stored commands have none, and get 0
+public sealed record Deliver(int Pieces, int Dozens = 0) : IRaftCommand<int>;   // a new member: stored commands get 0
 
-public sealed record Take(int Pieces);                      // its behavior changes
+public sealed record Take(int Pieces) : IRaftCommand<int>;                      // its behavior changes
 
-public sealed record Set(int Pieces);                       // new
+public sealed record Set(int Pieces) : IRaftCommand<int>;                       // new
 
-public sealed record Clear;                                 // retired: Set(0) replaces it
+public sealed record Clear : IRaftCommand<int>;                                 // retired: Set(0) replaces it
 
-public sealed record Count;
+public sealed record Count : IRaftQuery<int>;
 
-public sealed class Stock : RaftStateMachine
+public sealed class Stock : TableStateMachine
 {
-    int _pieces;
-
     public Stock()
     {
-        Version(2, upgrade: () => _pieces = Math.Max(_pieces, 0));
-        Command<Deliver>(deliver => _pieces += deliver.Pieces + (12 * deliver.Dozens));
-        Command<Take>(take => _pieces -= take.Pieces);                                // until the group runs version 2
-        Command<Take>(take => _pieces -= Math.Min(take.Pieces, _pieces), since: 2);   // then: no more than there is
-        Command<Set>(set => _pieces = set.Pieces);
-        Command<Clear>(_ => _pieces = 0);                                             // for stored commands
+        var pieces = Cell("pieces", 0);
+        Version(2, upgrade: () => pieces.Value = Math.Max(pieces.Value, 0));
+        Command((Deliver c) => pieces.Value += c.Pieces + (12 * c.Dozens));
+        Command((Take c) => pieces.Value -= c.Pieces);                                     // until version 2 runs
+        Command((Take c) => pieces.Value -= Math.Min(c.Pieces, pieces.Value), since: 2);   // then: never below 0
+        Command((Set c) => pieces.Value = c.Pieces);
+        Command((Clear _) => pieces.Value = 0);                                            // for stored commands
         Retire<Clear>();
-        Query<Count>(_ => _pieces);
-        Snapshot(() => _pieces, pieces => _pieces = pieces);
+        Query((Count _) => pieces.Value);
     }
 }
 
 public static class Orders
 {
-    public static object? Find(string line)
+    public static IRaftCommand<int>? Find(string line)
     {
         var words = line.Split(' ');
         _ = int.TryParse(words[^1], out var number);

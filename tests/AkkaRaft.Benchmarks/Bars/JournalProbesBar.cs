@@ -29,8 +29,8 @@ internal sealed class JournalProbesBar(BarRun run, List<WorkerProcess> nodes)
         }
 
         var median = Spread.MedianOf(rounds);
-        return new BarResult($"p99 from a confirmation to a live query, beside {Writers} actors", "at most 20 ms",
-            BarRun.Text($"{median:0.0} ms"), median <= 20);
+        return new BarResult($"p99 from a confirmation to a live query, while {Writers} actors write",
+            "at most 20 ms", BarRun.Text($"{median:0.0} ms"), median <= 20);
     }
 
     async Task<BarResult[]> Backup()
@@ -44,9 +44,10 @@ internal sealed class JournalProbesBar(BarRun run, List<WorkerProcess> nodes)
         var rate = megabytes / Stopwatch.GetElapsedTime(began).TotalSeconds;
         return
         [
-            new(BarRun.Text($"backup of {megabytes:0} MB, beside {Writers} actors"), "at least 100 MB/s",
+            new(BarRun.Text($"backup of {megabytes:0} MB, while {Writers} actors write"), "at least 100 MB/s",
                 BarRun.Text($"{rate:0} MB/s"), rate >= 100),
-            new("their events/s meanwhile", "at least 0.5 x", BarRun.Text($"{share:0.00} x"), share >= 0.5),
+            new("events/s of these actors during the backup", "at least 0.5 x",
+                BarRun.Text($"{share:0.00} x the rate before it"), share >= 0.5),
         ];
     }
 

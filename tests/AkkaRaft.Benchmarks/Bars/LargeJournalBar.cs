@@ -54,10 +54,12 @@ internal static class LargeJournalBar
         [
             new(BarRun.Text($"peak memory with {millions} million events, {bytes / 1e9:0.0} GB on disk"),
                 BarRun.Text($"at most {MemoryGoal} MB"), BarRun.Text($"{peak / 1e6:0} MB"), peak / 1e6 <= MemoryGoal),
-            new("events/s at the end", "at least 0.7 x those at the start",
-                BarRun.Text($"{last / first:0.00} x: {last:0} and {first:0}"), last >= 0.7 * first),
+            new("events/s at the end of the fill", "at least 0.7 x those at the start",
+                BarRun.Text($"{last:0}; {last / first:0.00} x the rate at its start ({first:0})"),
+                last >= 0.7 * first),
             new("first recovery of an actor after kill -9", "at most 3 s later than with an empty journal",
-                BarRun.Text($"{fullStart:0.0} s and {emptyStart:0.0} s"), fullStart - emptyStart <= 3),
+                BarRun.Text($"{fullStart:0.0} s; {emptyStart:0.0} s with an empty journal"),
+                fullStart - emptyStart <= 3),
         ];
     }
 

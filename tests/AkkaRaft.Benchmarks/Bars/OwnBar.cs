@@ -1,7 +1,8 @@
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>A bar that starts its own processes, apart from the comparison of all contenders.</summary>
-internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarRun, Task<IReadOnlyList<BarResult>>> Measure)
+/// <summary>A benchmark of one feature, with its goals. It starts its own processes.</summary>
+internal sealed record OwnBar(
+    string Name, string Title, int Rounds, double Seconds, Func<BarRun, Task<IReadOnlyList<BarResult>>> Measure)
 {
     public const int RecoveryEntries = 1_000_000;
     public const int RecoveryPerEvent = 100;
@@ -9,58 +10,66 @@ internal sealed record OwnBar(string Name, int Rounds, double Seconds, Func<BarR
     public const double SnapshotRate = 100;
     public const int GroupsCount = 100;
 
-    public static OwnBar Recovery { get; } = new("recovery", 5, 0, run => RecoveryBar.Measure(run, RecoveryEntries, RecoveryPerEvent));
+    public static OwnBar Recovery { get; } =
+        new("recovery", "Restart", 5, 0, run => RecoveryBar.Measure(run, RecoveryEntries, RecoveryPerEvent));
 
-    public static OwnBar Snapshot { get; } = new("snapshot", 5, 10, run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
+    public static OwnBar Snapshot { get; } =
+        new("snapshot", "Snapshot transfer", 5, 10, run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
 
-    public static OwnBar Sizes { get; } = new("sizes", 5, 3, SizesBar.Measure);
+    public static OwnBar Sizes { get; } = new("sizes", "Five and seven nodes", 5, 3, SizesBar.Measure);
 
-    public static OwnBar Tls { get; } = new("tls", 5, 2, TlsBar.Measure);
+    public static OwnBar Tls { get; } = new("tls", "TLS", 5, 2, TlsBar.Measure);
 
-    public static OwnBar Tables { get; } = new("tables", 7, 3, TablesBar.Measure);
+    public static OwnBar Tables { get; } = new("tables", "Tables", 7, 3, TablesBar.Measure);
 
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
-    public static OwnBar Builds { get; } = new("builds", 5, 3, run => BuildsBar.Measure(run, null, ""));
+    public static OwnBar Builds { get; } = new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, ""));
 
-    public static OwnBar Actions { get; } = new("actions", 5, 5, ActionsBar.Measure);
+    public static OwnBar Actions { get; } = new("actions", "Timers and feeds", 5, 5, ActionsBar.Measure);
 
-    public static OwnBar Coordination { get; } = new("coordination", 5, 3, CoordinationBar.Measure);
+    public static OwnBar Coordination { get; } =
+        new("coordination", "Keys, locks and watches", 5, 3, CoordinationBar.Measure);
 
-    public static OwnBar Leases { get; } = new("leases", 1, 20, LeasesBar.Measure);
+    public static OwnBar Leases { get; } = new("leases", "Leases", 1, 20, LeasesBar.Measure);
 
-    public static OwnBar Persistence { get; } = new("persistence", 5, 3, PersistenceBar.Measure);
+    public static OwnBar Persistence { get; } = new("persistence", "Persistence", 5, 3, PersistenceBar.Measure);
 
     /// <summary>It needs 12 GB of disk.</summary>
     public static OwnBar LargeJournal { get; } =
-        new("large-journal", 1, 0, run => LargeJournalBar.Measure(run, LargeJournalBar.Millions));
+        new("large-journal", "A journal beyond the memory", 1, 0,
+            run => LargeJournalBar.Measure(run, LargeJournalBar.Millions));
 
-    public static OwnBar Idle { get; } = new("idle", 5, 20, IdleBar.Measure);
+    public static OwnBar Idle { get; } = new("idle", "An idle group", 5, 20, IdleBar.Measure);
 
-    public static OwnBar Groups { get; } = new("groups", 5, 5, run => GroupsBar.Measure(run, GroupsCount, ""));
+    public static OwnBar Groups { get; } =
+        new("groups", "Many groups", 5, 5, run => GroupsBar.Measure(run, GroupsCount, ""));
 
-    public static OwnBar Allocations { get; } = new("allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
+    public static OwnBar Allocations { get; } =
+        new("allocations", "Allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
     /// <summary>Not in <see cref="All"/>: the comparison of all contenders has the same rows.</summary>
-    public static OwnBar Kommander { get; } = new("kommander", 5, 3, PeerBars.Kommander);
+    public static OwnBar Kommander { get; } = new("kommander", "Kommander", 5, 3, PeerBars.Kommander);
 
-    public static OwnBar Delay { get; } = new("delay", 5, 1.5, PeerBars.Delay);
+    public static OwnBar Delay { get; } = new("delay", "Network delay", 5, 1.5, PeerBars.Delay);
 
-    public static OwnBar LargeValues { get; } = new("large-values", 5, 1.5, PeerBars.LargeValues);
+    public static OwnBar LargeValues { get; } = new("large-values", "Large values", 5, 1.5, PeerBars.LargeValues);
 
-    public static OwnBar Template { get; } = new("template", 5, 3, run => TemplateBar.Measure(run));
+    public static OwnBar Template { get; } =
+        new("template", "The service template", 5, 3, run => TemplateBar.Measure(run));
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
         Coordination, Leases, Persistence, Idle, Groups, Delay, LargeValues, Template, LargeJournal];
 
-    /// <summary>Writes under way; the bar is for the first.</summary>
+    /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];
 
-    public async Task<IReadOnlyList<BarResult>> Run(string folder, Action<string> tell)
+    public async Task<IReadOnlyList<BarResult>> Run(string folder, Action<string> log)
     {
         Directory.CreateDirectory(folder);
         try
         {
-            return await Measure(new BarRun(folder, Rounds, TimeSpan.FromSeconds(Seconds), tell));
+            var results = await Measure(new BarRun(folder, Rounds, TimeSpan.FromSeconds(Seconds), log));
+            return [.. results.Select(result => result with { Source = Name })];
         }
         finally
         {

@@ -200,12 +200,22 @@ internal sealed class ComparisonReport
         Title("Other measurements");
         if (_result.Plan.OwnBarsFrom is not null) Paragraph($"These were measured in an earlier run.");
         Paragraph($"""
-            A row *beside* another system has the median of the per-round ratios, their range, and then the median of
-            each: first ours, then the other's. [Performance](../performance.md#measuring) describes the setups.
+            Each section is one *bar*, a benchmark of one feature. A row with *versus* has our median and the other
+            side's, then the median of the per-round ratios and their range. [Performance](../performance.md) describes
+            the setups.
             """);
-        Header("work", "result");
-        foreach (var measured in _result.OwnBars) Row(measured.Work, measured.Seen);
-        _text.AppendLine();
+        foreach (var results in _result.OwnBars.GroupBy(result => result.Source))
+        {
+            if (Bars.OwnBar.All.FirstOrDefault(bar => bar.Name == results.Key) is { } source)
+            {
+                Line($"### {source.Title}").AppendLine();
+                Paragraph($"From `./build.sh bench bar {source.Name}`.");
+            }
+
+            Header("work", "result");
+            foreach (var measured in results) Row(measured.Work, measured.Seen);
+            _text.AppendLine();
+        }
     }
 
     void Paragraph(FormattableString text) => Wrap(text, first: "", indent: "").AppendLine();
