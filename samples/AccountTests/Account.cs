@@ -17,7 +17,7 @@ public sealed class Account : RaftStateMachine
         Command<Deposit, long>(deposit => Balance += deposit.Amount);
         Command<Withdraw, Withdrawal>(withdraw =>
         {
-            // a refusal is a result, never an exception
+            // A refusal is a result, never an exception.
             if (withdraw.Amount > Balance) return new Withdrawal(false, Balance);
             Balance -= withdraw.Amount;
             return new Withdrawal(true, Balance);

@@ -16,7 +16,7 @@ public sealed class AccountTests
             .Fingerprint(machine => ((Account)machine).Balance)
             .Check(history => Linearizability.Of(history, AccountModel.Instance)));
 
-    /// <summary>A partition cuts off the leader with a deposit that it cannot commit; the majority goes on.</summary>
+    /// <summary>A partition isolates the leader with a deposit that it cannot commit; the majority continues.</summary>
     [Fact]
     public void A_deposit_at_a_leader_that_is_cut_off_is_not_acknowledged()
     {

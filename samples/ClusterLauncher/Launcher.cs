@@ -16,7 +16,7 @@ internal static class Launcher
     const string DefaultFolder = "launcher-data";
     static readonly TimeSpan s_stopTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Exit code 2: no terminal; 1: no start.</summary>
+    /// <summary>Returns exit code 2 without a terminal, and 1 if the cluster cannot start.</summary>
     public static async Task<int> RunLive(int nodes, DirectoryInfo? data, int? basePort, FileInfo? config, int? web,
         CancellationToken cancellationToken)
     {
@@ -53,7 +53,9 @@ internal static class Launcher
         }
     }
 
-    /// <summary>Exit code 1: a write is missing, or a step took too long; 2: no start.</summary>
+    /// <summary>
+    /// Returns exit code 1 if a write is lost or a step times out, and 2 if the cluster cannot start.
+    /// </summary>
     public static async Task<int> RunDemo(int nodes, DirectoryInfo? data, int? basePort, FileInfo? config,
         CancellationToken cancellationToken)
     {
@@ -132,7 +134,7 @@ internal static class Launcher
         return 0;
     }
 
-    // Disposing the cluster kills the rest.
+    // Stops the nodes gracefully. Disposing the cluster kills those that are too slow.
     static async Task StopAll(HashmapCluster cluster)
     {
         if (OperatingSystem.IsWindows()) return;

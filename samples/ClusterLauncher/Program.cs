@@ -129,8 +129,8 @@ try
 catch (Exception failed)
 {
     // One sentence for known errors, a stack trace for others.
-    var isForPeople = failed is InvalidOperationException or FormatException or RaftSettingsException;
+    var isExpected = failed is InvalidOperationException or FormatException or RaftSettingsException;
     if (failed is not OperationCanceledException)
-        await Console.Error.WriteLineAsync(isForPeople ? failed.Message : failed.ToString());
+        await Console.Error.WriteLineAsync(isExpected ? failed.Message : failed.ToString());
     return 1;
 }

@@ -12,12 +12,12 @@ static class JsonFault
     /// <summary>The message; null if there is no such character.</summary>
     public static string? Explain(ReadOnlySpan<byte> text, JsonException problem)
     {
-        var at = PlaceOf(problem, text);
+        var at = OffsetOf(problem, text);
         if (Rune.DecodeFromUtf8(text[at..], out var sign, out _) == OperationStatus.Done
             && Signs.NameOf(sign) is { } name)
             return string.Create(CultureInfo.InvariantCulture, $"at byte {at + 1} there is {name}");
 
-        // After a typographic closing mark the string goes on.
+        // A typographic closing quote does not end a string, so the parser fails later. Look back for one.
         var last = -1;
         for (var i = 0; i < at; i++)
         {
@@ -32,7 +32,7 @@ static class JsonFault
             $"{problem.Message} If a text was to begin or end at byte {last + 1}, there is {Signs.NameOf(sign)}");
     }
 
-    static int PlaceOf(JsonException problem, ReadOnlySpan<byte> text)
+    static int OffsetOf(JsonException problem, ReadOnlySpan<byte> text)
     {
         var start = 0;
         for (var line = problem.LineNumber ?? 0; line > 0; line--) start += text[start..].IndexOf((byte)'\n') + 1;

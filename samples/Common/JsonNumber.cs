@@ -16,7 +16,7 @@ public static class JsonNumber
     /// <summary>Adds two JSON numbers.</summary>
     /// <param name="left">A JSON value.</param>
     /// <param name="right">A JSON value.</param>
-    /// <param name="sum">Null if a value is no number, or the sum has too many digits.</param>
+    /// <param name="sum">Null if a value is not a number, or the sum has too many digits.</param>
     public static bool TryAdd(string left, string right, [NotNullWhen(true)] out string? sum)
     {
         sum = null;
@@ -50,7 +50,7 @@ public static class JsonNumber
 
         var point = mantissa.IndexOf('.', StringComparison.Ordinal);
         var scale = point < 0 ? 0 : mantissa.Length - point - 1;
-        // First: a few characters can name a number that fits into no memory.
+        // Check the size first: a few characters can denote a number that would exhaust the memory.
         if (mantissa.Length > MaxLength || Math.Abs((long)exponent) > MaxDigits) return false;
         var plain = point < 0 ? mantissa : mantissa.Remove(point, 1);
         if (!BigInteger.TryParse(plain, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var digits))

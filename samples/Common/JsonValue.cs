@@ -7,7 +7,7 @@ using AkkaRaft.Tool;
 
 namespace AkkaRaft.Samples.Common;
 
-/// <summary>JSON as text without blanks: the same on every node and in every version.</summary>
+/// <summary>Compact JSON text, which is the same on every node and in every version.</summary>
 public static class JsonValue
 {
     /// <summary>Means "absent", and cannot be stored.</summary>
@@ -28,7 +28,7 @@ public static class JsonValue
     /// <summary>Reads one JSON value.</summary>
     /// <param name="text">The text.</param>
     /// <param name="value">The value without blanks.</param>
-    /// <param name="error">Why the text is no JSON.</param>
+    /// <param name="error">Why the text is not JSON.</param>
     public static bool TryParse(string text, [NotNullWhen(true)] out string? value,
         [NotNullWhen(false)] out string? error)
     {
@@ -68,10 +68,10 @@ public static class JsonValue
     }
 
     /// <summary>Reads a whole line.</summary>
-    /// <exception cref="JsonException">It is no JSON.</exception>
+    /// <exception cref="JsonException">It is not JSON.</exception>
     public static JsonDocument ParseLine(ReadOnlyMemory<byte> line) => JsonDocument.Parse(line, Strict);
 
-    /// <summary>Why a text is no JSON.</summary>
+    /// <summary>Why a text is not JSON.</summary>
     public static string Reason(ReadOnlySpan<byte> text, Exception problem)
     {
         ArgumentNullException.ThrowIfNull(problem);
@@ -105,7 +105,7 @@ public static class JsonValue
         return false;
     }
 
-    /// <summary>A text as a JSON string.</summary>
+    /// <summary>Encodes a text as a JSON string.</summary>
     public static string OfText(string text) => $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";
 
     /// <summary>Whether two JSON values are equal: names in any order, and 1 = 1.0.</summary>
@@ -120,7 +120,7 @@ public static class JsonValue
         }
         catch (ArgumentOutOfRangeException)
         {
-            // For exponents beyond 2^31: a state machine must not throw.
+            // Thrown for exponents beyond 2^31. A state machine must not throw.
             return false;
         }
     }

@@ -20,7 +20,7 @@ public static class OperationCommand
     /// <param name="name">The command's name.</param>
     /// <param name="description">For the help.</param>
     /// <param name="read">Makes the operation.</param>
-    /// <param name="absent">The message for a no without a value.</param>
+    /// <param name="absent">The message for a negative answer without a value.</param>
     /// <param name="arguments">The arguments.</param>
     public static Command Create(
         SampleApp app, string name, string description, Func<ParseResult, object> read,
@@ -32,7 +32,7 @@ public static class OperationCommand
     /// <param name="name">The command's name.</param>
     /// <param name="description">For the help.</param>
     /// <param name="read">Makes the operation.</param>
-    /// <param name="absent">The message for a no without a value.</param>
+    /// <param name="absent">The message for a negative answer without a value.</param>
     /// <param name="reading">The query's options.</param>
     /// <param name="arguments">The arguments.</param>
     public static Command Create(
@@ -62,10 +62,10 @@ public static class OperationCommand
                 return ExitCodes.Failure;
             }
 
-            var said = options.Read(result);
+            var target = options.Read(result);
             var isQuery = app.IsQuery(operation);
-            await using var session = ClientSession.Open(app, said);
-            var run = new SampleClient(app, session, reading?.Read(result)).Run(operation, said.Timeout);
+            await using var session = ClientSession.Open(app, target);
+            var run = new SampleClient(app, session, reading?.Read(result)).Run(operation, target.Timeout);
             if (!isQuery && await Interruption.Before(run)) return ExitCodes.Unknown;
             return Print(await run, isQuery, absent?.Invoke(result));
         });
@@ -75,7 +75,7 @@ public static class OperationCommand
     /// <summary>Prints an outcome and returns the exit code.</summary>
     /// <param name="outcome">The outcome.</param>
     /// <param name="isQuery">Whether it only read.</param>
-    /// <param name="absent">The message for a no without a value.</param>
+    /// <param name="absent">The message for a negative answer without a value.</param>
     public static int Print(Outcome<Answer> outcome, bool isQuery, string? absent = null)
     {
         ArgumentNullException.ThrowIfNull(outcome);

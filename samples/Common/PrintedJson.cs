@@ -31,7 +31,7 @@ public static class PrintedJson
             }
             else
             {
-                // An escaped character begins no escape.
+                // Skip both characters, so that an escaped backslash does not begin another escape.
                 text.Append(json, i, 2);
                 i += 2;
             }

@@ -49,10 +49,10 @@ public sealed class ReadOptionSet
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(_local) && parsed.GetValue(_lease))
-                parsed.AddError("--local and --lease contradict each other: say one of them.");
+                parsed.AddError("--local and --lease contradict each other: give only one.");
             if (!parsed.GetValue(_local)
                 && (parsed.GetResult(_minIndex) ?? parsed.GetResult(_maxStaleness)) is { } only)
-                parsed.AddError($"{only.Option.Name} is for --local: other reads are current by themselves.");
+                parsed.AddError($"{only.Option.Name} is for --local: other reads are never stale.");
         });
     }
 

@@ -60,13 +60,13 @@ public static class ClientCommands
                 return ExitCodes.Failure;
             }
 
-            var said = options.Read(result);
-            await using var session = ClientSession.Open(HashmapApp.App, said);
+            var target = options.Read(result);
+            await using var session = ClientSession.Open(HashmapApp.App, target);
             var keys = new List<string>();
             string? after = null;
             do
             {
-                var outcome = await session.Query<KeyPage>(new ListKeys(after), said.Timeout);
+                var outcome = await session.Query<KeyPage>(new ListKeys(after), target.Timeout);
                 if (outcome.Result is not { } page) return outcome.SayWhyNot(isQuery: true);
                 using var part = JsonDocument.Parse(page.Keys);
                 keys.AddRange(part.RootElement.EnumerateArray().Select(key => PrintedJson.Of(key.GetRawText())));

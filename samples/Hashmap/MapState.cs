@@ -19,7 +19,7 @@ public sealed class MapState
     static readonly ImmutableSortedSet<KeyValuePair<string,
         string>> Empty = ImmutableSortedSet.Create<KeyValuePair<string, string>>(new ByKey());
 
-    // Immutable: a snapshot is free. A sorted dictionary could not find a key's position.
+    // Immutable, so a snapshot needs no copy. A set, because a sorted dictionary cannot find a key's position.
     ImmutableSortedSet<KeyValuePair<string, string>> _values = Empty;
 
     /// <summary>Why an operation is invalid for any map, or null. A client asks before it sends.</summary>
@@ -91,7 +91,7 @@ public sealed class MapState
     {
         var page = new StringBuilder();
         string? last = null;
-        // By position: all pages cost the same.
+        // Seek by position, so that all pages cost the same.
         for (var i = query.After is null ? 0 : IndexAfter(query.After); i < _values.Count; i++)
         {
             if (page.Length >= MaxPageChars) return new KeyPage($"[{page}]", last);
@@ -108,10 +108,10 @@ public sealed class MapState
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Write() => MapLines.Write(_values);
 
     /// <summary>Restores a snapshot.</summary>
-    /// <param name="pieces">Its bytes, cut anywhere.</param>
+    /// <param name="pieces">Its bytes, split anywhere.</param>
     public async Task Read(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        // First: both maps may not fit into memory. After a failure the node stops.
+        // Release the old map first, since both may not fit in memory. If the restore fails, the node stops anyway.
         _values = Empty;
         var read = Empty.ToBuilder();
         await foreach (var pair in MapLines.Read(pieces)) read.Add(pair);

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Samples.Ledger;
 
-/// <summary>Stands for the bank's requests: it deposits into each account, and prints the confirmed balances.</summary>
+/// <summary>Simulates the bank's requests: deposits into each account, and prints the confirmed balances.</summary>
 internal sealed class Teller(IRequiredActor<Account> accounts) : BackgroundService
 {
     public static readonly string[] Accounts = ["ann", "bob", "cem", "dora", "eve", "finn"];

@@ -2,7 +2,7 @@ using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Samples.Orders;
 
-/// <summary>What the shop's clients may do.</summary>
+/// <summary>The shop's HTTP endpoints.</summary>
 internal static class Endpoints
 {
     const int Most = 1000;
@@ -14,10 +14,10 @@ internal static class Endpoints
                 ? Results.Ok(await book.Propose<int>(new Restock(item, quantity)))
                 : NoQuantity());
 
-        // After 503 and 504 the client sends the same again: the order is placed once.
+        // After a 503 or 504 the client retries with the same id, and the order is placed only once.
         app.MapPut("/orders/{id:guid}", async (Guid id, Wish wish, IRaft<OrderBook> book) =>
         {
-            // What no handler could apply must not get into the log.
+            // Validate before proposing, so that invalid commands stay out of the log.
             if (string.IsNullOrWhiteSpace(wish.Item)) return Bad("Which item?");
             if (wish.Quantity is < 1 or > Most) return NoQuantity();
             return await book.Propose<Order?>(new PlaceOrder(id, wish.Item, wish.Quantity)) is { } order

@@ -3,10 +3,10 @@ namespace AkkaRaft.Samples.Orders;
 /// <summary>An order that the shop has accepted.</summary>
 public sealed record Order(Guid Id, string Item, int Quantity, bool IsShipped);
 
-/// <summary>Adds to the stock; the answer is what is there now.</summary>
+/// <summary>Adds to the stock, and returns the new quantity.</summary>
 public sealed record Restock(string Item, int Quantity);
 
-/// <summary>The client chooses the id, so that it can ask again when it has heard no answer.</summary>
+/// <summary>The client chooses the id, so that it can retry safely after a timeout.</summary>
 public sealed record PlaceOrder(Guid Id, string Item, int Quantity);
 
 /// <summary>Marks an order as shipped.</summary>
@@ -19,8 +19,8 @@ public sealed record FindOrder(Guid Id);
 public sealed record OpenOrders(Guid After);
 
 /// <summary>
-/// Stock and orders of the shop. Each node has its own, and all are the same: they apply the same commands in the same
-/// order. So no handler may read a clock or draw a number; the endpoints do that.
+/// The shop's stock and orders. All replicas are equal because they apply the same commands in the same order. So no
+/// handler may read a clock or use randomness; the endpoints do that.
 /// </summary>
 public sealed class OrderBook : RaftStateMachine
 {
@@ -45,7 +45,7 @@ public sealed class OrderBook : RaftStateMachine
         });
     }
 
-    // An order that is there already is the answer to a repeated request. Null: there is too little of the item.
+    // A retry returns the existing order. Null if the stock is insufficient.
     Order? Place(PlaceOrder order)
     {
         if (_orders.TryGetValue(order.Id, out var known)) return known;
@@ -60,6 +60,6 @@ public sealed class OrderBook : RaftStateMachine
 
     int InStock(string item) => _stock.GetValueOrDefault(item);
 
-    /// <summary>What a snapshot has.</summary>
+    /// <summary>The content of a snapshot.</summary>
     public sealed record Books(KeyValuePair<string, int>[] Stock, Order[] Orders);
 }

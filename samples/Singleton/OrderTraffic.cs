@@ -4,7 +4,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Samples.Singleton;
 
-/// <summary>Stands for the shop's requests: a message starts its entity, wherever that belongs now.</summary>
+/// <summary>
+/// Simulates the shop's requests. A message starts its entity on the member that currently has its shard.
+/// </summary>
 internal sealed class OrderTraffic(IRequiredActor<OrderTraffic> orders) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

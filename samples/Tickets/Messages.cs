@@ -7,7 +7,7 @@ public sealed record Booking(Guid Id, string Show, string Buyer, int[] Seats, Da
     public BookingState State { get; init; }
 }
 
-/// <summary>How far a booking has come.</summary>
+/// <summary>The stage of a booking.</summary>
 public enum BookingState
 {
     /// <summary>It expires unless the buyer pays.</summary>

@@ -6,20 +6,18 @@ using Akka.Configuration.Hocon;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// The application's file in <c>--config</c>. Its actors, serializers and loggers are ignored: their types are missing
-/// here.
+/// Reads the application's configuration file (<c>--config</c>). Its actors, serializers and loggers are ignored,
+/// because the tool does not have their types.
 /// </summary>
 static class ApplicationFile
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
 
-    /// <summary>
-    /// A command that names neither a file nor a cluster takes the settings of the service beside it.
-    /// </summary>
+    /// <summary>Without a file or a cluster name, a command uses the appsettings.json of the working folder.</summary>
     public static FileInfo? Of(FileInfo? named, bool namesCluster) =>
         named ?? (namesCluster ? null : ServiceSettings.Here);
 
-    /// <summary><paramref name="ours"/> wins over the file.</summary>
+    /// <summary>A client's configuration. <paramref name="ours"/> takes precedence over the file.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static Config ForClient(Config ours, FileInfo? file)
     {
@@ -28,26 +26,28 @@ static class ApplicationFile
         var host = theirs.GetString($"{Tcp}.public-hostname", "") is { Length: > 0 } known ? known
             : theirs.GetString($"{Tcp}.hostname", "") is { Length: > 0 } listens && !IsAnyAddress(listens) ? listens
             : ours.GetString($"{Tcp}.hostname", "");
-        // The settings are for the application's own transport. Without any, ours can tell why no node answers.
+        // The file's transport settings are meant for the application's transport. If there are none, use AkkaRaft's,
+        // which can report why no node answers.
         var transport = theirs.GetString(ConfigFile.TransportKey,
             file.Exists || theirs.HasPath(Tcp) ? ConfigFile.AkkasTransport : ours.GetString(ConfigFile.TransportKey));
-        // On a node's machine its port is taken, and its certificate names its host.
+        // On a node's machine the node's port is in use, so take a free one. Keep the host name, which the TLS
+        // certificate names.
         return ConfigurationFactory.ParseString($"{Tcp} {{ public-hostname = \"{host}\", public-port = 0, "
                 + $"transport-class = \"{transport}\" }}")
             .WithFallback(ours).WithFallback(theirs);
     }
 
-    /// <summary><paramref name="ours"/> wins over the file.</summary>
+    /// <summary>An offline command's configuration. <paramref name="ours"/> takes precedence over the file.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static Config Offline(Config ours, FileInfo? file)
     {
         if (file is null) return ours;
         var config = ConfigFile.ReadAny(file);
-        // A journal plug-in may be configured outside of akka.
+        // A journal plugin may be configured outside of akka.
         return ours.WithFallback(Parts(config, "persistence", "raft")).WithFallback(Outside(config));
     }
 
-    /// <summary><paramref name="ours"/> wins over the file.</summary>
+    /// <summary>A node's configuration. <paramref name="ours"/> takes precedence over the file.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static Config ForNode(Config ours, FileInfo? file)
     {
@@ -74,30 +74,33 @@ static class ApplicationFile
     public static bool NamesGroup(FileInfo? file) =>
         file is not null && ConfigFile.ReadAny(file).HasPath("akka.raft.group");
 
-    /// <summary><paramref name="open"/> returns an error for what neither command line nor file says.</summary>
-    public static void Complete(CommandResult result, FileInfo? file, Func<RaftClientSettings, string?> open)
+    /// <summary>
+    /// Validates a command line: <paramref name="findMissing"/> returns an error for a required value that neither it
+    /// nor the file supplies.
+    /// </summary>
+    public static void Complete(CommandResult result, FileInfo? file, Func<RaftClientSettings, string?> findMissing)
     {
         // Subcommands have options of their own.
         if (result.Children.OfType<CommandResult>().Any()) return;
-        RaftClientSettings said;
+        RaftClientSettings settings;
         try
         {
-            said = Client(file);
+            settings = Client(file);
         }
         catch (FormatException)
         {
-            // The command reports it.
+            // The command reports this error when it reads the file.
             return;
         }
 
-        if (open(said) is { } question)
+        if (findMissing(settings) is { } question)
             result.AddError(file is { Exists: true } && ServiceSettings.Is(file) ? question + ServiceSettings.Hint
                 : question);
     }
 
     /// <summary>The error for a missing cluster name, or null.</summary>
-    public static string? WhichCluster(bool isTold, RaftClientSettings said) =>
-        isTold || said.ClusterId.Value is { Length: > 0 }
+    public static string? WhichCluster(bool isGiven, RaftClientSettings settings) =>
+        isGiven || settings.ClusterId.Value is { Length: > 0 }
             ? null
             : "Which cluster? Name it: --cluster NAME, or --config FILE with the application's own "
                 + "akka.raft.cluster-id. Or run this beside a service's appsettings.json, with its Raft:ClusterId.";

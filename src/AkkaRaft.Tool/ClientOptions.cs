@@ -20,7 +20,7 @@ public sealed record ClientOptions(IReadOnlyList<RaftMember> Peers, ClusterId Cl
     /// <summary>The nodes' ActorSystem; null for the program's name.</summary>
     public string? SystemName { get; init; }
 
-    /// <summary>The largest request, if it is sent in fragments; 0 for no fragments.</summary>
+    /// <summary>The size limit of a request that is sent in fragments; 0 disables fragments.</summary>
     internal int MaxPayloadSize { get; init; }
 }
 
@@ -39,7 +39,7 @@ public sealed class ClientOptionSet
 
     /// <summary>Creates the options.</summary>
     /// <param name="app">The program.</param>
-    /// <param name="timeout">The default time-out of an operation; null for 5 s.</param>
+    /// <param name="timeout">The default timeout of an operation; null for 5 s.</param>
     public ClientOptionSet(OperatorProgram app, TimeSpan? timeout = null)
     {
         ArgumentNullException.ThrowIfNull(app);
@@ -79,7 +79,7 @@ public sealed class ClientOptionSet
 
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="asksNobody">Whether this call needs no cluster; null if each does.</param>
+    /// <param name="asksNobody">Whether a call needs no cluster; null if all calls need one.</param>
     public void AddTo(Command command, Predicate<CommandResult>? asksNobody = null)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -92,7 +92,7 @@ public sealed class ClientOptionSet
             command.Validators.Add(result =>
             {
                 if (!_app.Defaults.IsEmpty || asksNobody?.Invoke(result) == true) return;
-                ApplicationFile.Complete(result, FileOf(result), said => Open(result, said));
+                ApplicationFile.Complete(result, FileOf(result), given => FindMissing(result, given));
             });
         }
 
@@ -105,17 +105,17 @@ public sealed class ClientOptionSet
     public ClientOptions Read(ParseResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
-        var said = _app.ServesAnyGroup ? OfAnyGroup(result) : OfOneApplication(result);
-        return said with { ConfigFile = FileOf(result.CommandResult) };
+        var given = _app.ServesAnyGroup ? OfAnyGroup(result) : OfOneApplication(result);
+        return given with { ConfigFile = FileOf(result.CommandResult) };
     }
 
     FileInfo? FileOf(CommandResult result) =>
         ApplicationFile.Of(result.GetValue(_config), !_app.ServesAnyGroup || result.GetResult(_cluster) is not null);
 
-    string? Open(CommandResult result, RaftClientSettings said) =>
-        ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, said)
-        ?? (result.GetResult(_peers) is null && said.ContactPoints.IsEmpty
-            ? "Where are its nodes? Say --peers 1=host:port,2=host:port,... or --config FILE with the application's "
+    string? FindMissing(CommandResult result, RaftClientSettings given) =>
+        ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, given)
+        ?? (result.GetResult(_peers) is null && given.ContactPoints.IsEmpty
+            ? "Where are its nodes? Give --peers 1=host:port,2=host:port,... or --config FILE with the application's "
                 + "own akka.raft.members."
             : null);
 
@@ -128,17 +128,17 @@ public sealed class ClientOptionSet
 
     ClientOptions OfAnyGroup(ParseResult result)
     {
-        var said = ApplicationFile.Client(FileOf(result.CommandResult), _app.Defaults);
-        var cluster = result.Or(_cluster, said.ClusterId);
+        var given = ApplicationFile.Client(FileOf(result.CommandResult), _app.Defaults);
+        var cluster = result.Or(_cluster, given.ClusterId);
         return new ClientOptions(
-            result.Or(_peers, said.ContactPoints),
+            result.Or(_peers, given.ContactPoints),
             cluster,
             result.Or(_timeout, _defaultTimeout),
             result.Or(_log, LogLevel.WarningLevel))
         {
-            Group = result.GetValue(_group) ?? said.GroupId,
-            SystemName = result.GetValue(_system) ?? (said.SystemName.Length > 0 ? said.SystemName : cluster.Value),
-            MaxPayloadSize = said.MaxPayloadSize,
+            Group = result.GetValue(_group) ?? given.GroupId,
+            SystemName = result.GetValue(_system) ?? (given.SystemName.Length > 0 ? given.SystemName : cluster.Value),
+            MaxPayloadSize = given.MaxPayloadSize,
         };
     }
 }

@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 /// <summary>A client for commands. Most operations return an <see cref="Outcome{T}"/> instead of throwing.</summary>
 public sealed class ClientSession : IAsyncDisposable
 {
-    // Extra time for an operation to end by itself.
+    // Extra time for the client to report its own timeout.
     static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     readonly ActorSystem _system;
@@ -36,14 +36,16 @@ public sealed class ClientSession : IAsyncDisposable
             .WithRequestTimeout(options.Timeout)));
     }
 
-    /// <summary>Closes the session in the group, which else takes a place until it expires.</summary>
+    /// <summary>
+    /// Closes the client's session, which would otherwise count toward the group's limit until it expires.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
         await Task.WhenAny(_system.Terminate(), Task.Delay(Grace));
     }
 
-    /// <summary>For what lasts longer than a command.</summary>
+    /// <summary>The underlying client, for long-running operations.</summary>
     public RaftClient Client => _client;
 
     /// <summary>Proposes a command.</summary>

@@ -7,13 +7,13 @@ namespace AkkaRaft.Tool;
 /// <summary>The file of <c>--config</c>. It must not set what the command line sets.</summary>
 public static class ConfigFile
 {
-    /// <summary>Which transport Akka.Remote takes.</summary>
+    /// <summary>The setting that selects Akka.Remote's transport.</summary>
     internal const string TransportKey = "akka.remote.dot-netty.tcp.transport-class";
 
     /// <summary>Akka.Remote's default.</summary>
     internal const string AkkasTransport = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
 
-    // Nodes and clients of a cluster must agree on these.
+    // The keys that only the command line may set, each with its option.
     static readonly (string Key, string Owner)[] Owned =
     [
         ("akka.raft.cluster-id", "--cluster"),

@@ -23,13 +23,13 @@ public static class NodeConfig
     public static string Sentence(Exception problem, FileInfo? file)
     {
         var causes = Causes(problem);
-        var said = (causes.Find(c => c.GetType().Assembly == typeof(Raft).Assembly) ?? causes[^1]).Message.Split(
+        var message = (causes.Find(c => c.GetType().Assembly == typeof(Raft).Assembly) ?? causes[^1]).Message.Split(
             " (Parameter", 2)[0];
-        // Without the file the configuration is valid.
-        var isOfFile = file is not null && !said.StartsWith("--config ", StringComparison.Ordinal)
+        // The program's own configuration is valid, so such an error must come from the file.
+        var isOfFile = file is not null && !message.StartsWith("--config ", StringComparison.Ordinal)
             && causes.Exists(c => c is ConfigurationException or TypeLoadException or NullReferenceException
                 or FormatException);
-        return isOfFile ? $"With --config {file}: {said}" : said;
+        return isOfFile ? $"With --config {file}: {message}" : message;
     }
 
     /// <summary>The exception and its causes, outermost first.</summary>

@@ -13,10 +13,10 @@ namespace AkkaRaft.Tool;
 /// <param name="log">The log level.</param>
 public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLevel log)
 {
-    /// <summary>Then the log is shown: the start waits for its storage.</summary>
+    /// <summary>If the start takes longer, as when it waits for storage, the buffered log is printed.</summary>
     static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(3);
 
-    // The node ends within 5 s, whatever its disk does.
+    // The process exits within 5 s, even if the disk hangs.
     static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(4);
 
     /// <summary>Returns 0 after a signal, <see cref="ExitCodes.Failure"/> after an error.</summary>
@@ -34,7 +34,7 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         var code = ExitCodes.Done;
         try
         {
-            // So that signals work during the start.
+            // On another thread, so that a signal can interrupt the start.
             var start = Task.Run(() => Start(systemName, config(), startNode));
             await Task.WhenAny(start, signal.Came);
             if (start.IsCompleted || start.Wait(StopLimit))
@@ -69,12 +69,12 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         }
     }
 
-    static async Task<int> Watch(RaftGroup group, Task told)
+    static async Task<int> Watch(RaftGroup group, Task signal)
     {
-        var begun = Task.WhenAny(group.WhenReady, group.WhenStopped, told);
+        var begun = Task.WhenAny(group.WhenReady, group.WhenStopped, signal);
         if (await Task.WhenAny(begun, Task.Delay(QuietStart)) != begun) StderrLogger.Release();
         await begun;
-        if (told.IsCompleted)
+        if (signal.IsCompleted)
         {
             StderrLogger.Release();
             return ExitCodes.Done;
@@ -84,7 +84,7 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         StderrLogger.Release();
         StderrLogger.Say("ready");
 
-        await Task.WhenAny(group.WhenStopped, told);
+        await Task.WhenAny(group.WhenStopped, signal);
         if (!group.WhenStopped.IsCompleted || (await group.WhenStopped).Cause is not { } cause) return ExitCodes.Done;
         StderrLogger.Say(cause.Message);
         return ExitCodes.Failure;
@@ -99,12 +99,12 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         }
         catch (TimeoutException)
         {
-            // Acknowledged writes are durable.
+            // It is safe to exit anyway: acknowledged writes are durable.
         }
     }
 
     string Sentence(Exception problem) =>
         NodeConfig.Causes(problem).OfType<SocketException>().FirstOrDefault() is { } socket
-        ? $"Node \"{node}\" refuses to start: it cannot listen at {listen}: {socket.Message}."
+        ? $"Node \"{node}\" refuses to start: it cannot listen on {listen}: {socket.Message}."
         : NodeConfig.Sentence(problem, file);
 }

@@ -18,7 +18,7 @@ public record OperatorProgram(string Name, int BasePort)
     /// <summary>Finds a node's data folder; null for <c>--data</c>, or <c>./NAME-data/ID</c>.</summary>
     public Func<ParseResult, NodeId, string>? DataOf { get; init; }
 
-    /// <summary>An <c>akka.raft</c> block for what neither the command line nor a file says.</summary>
+    /// <summary>An <c>akka.raft</c> block with defaults for what neither the command line nor a file sets.</summary>
     internal Config Defaults { get; init; } = Config.Empty;
 
     internal string Joining => ServesAnyGroup ? "akka.raft.join = on and members = []" : "--join";

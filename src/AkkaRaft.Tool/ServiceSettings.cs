@@ -5,10 +5,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>A service's appsettings.json, read as its host does: with the environment's file and variables.</summary>
+/// <summary>Reads a service's appsettings.json as its host does, with the environment's file and variables.</summary>
 static class ServiceSettings
 {
-    /// <summary>Ends the error about a setting that nothing gives.</summary>
+    /// <summary>Appended to the error about a missing setting.</summary>
     public const string Hint = " The tool reads appsettings.json and its own environment, not that of a running "
         + "service: export the service's Raft__ variables, or DOTNET_ENVIRONMENT=Development for a development node.";
 
@@ -16,7 +16,7 @@ static class ServiceSettings
 
     static readonly string[] NodeKeys = ["akka.raft.members", "akka.raft.node-id", "akka.raft.client.contact-points"];
 
-    /// <summary>That of the working folder. It need not exist: variables may say everything.</summary>
+    /// <summary>The working folder's file. It need not exist, since variables may supply all settings.</summary>
     public static FileInfo Here => new($"{Stem}.json");
 
     public static bool Is(FileInfo file) => file.Name.StartsWith(Stem, StringComparison.OrdinalIgnoreCase)
@@ -61,8 +61,9 @@ static class ServiceSettings
     static string FileOf(string environment) => $"{Stem}.{environment}.json";
 
     /// <summary>
-    /// Missing nodes prove nothing: a deployed service may get them from variables that this shell lacks. But it has
-    /// neither a launch profile, which is not published, nor the data of a development node.
+    /// The absence of nodes in the settings does not imply development: a deployed service may get them from variables
+    /// that this shell lacks. But a deployed service has neither a launch profile, which is not published, nor the data
+    /// of a development node.
     /// </summary>
     static bool IsInDevelopment(string folder)
     {

@@ -10,7 +10,7 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
         var said = await Run("long-run", "--entries", "12000", "--away", "6000");
 
         said.Count(line => line.Contains("node 3 has caught up", StringComparison.Ordinal)).ShouldBe(2);
-        said.Count(line => line.Contains("it went on from the leader's snapshot", StringComparison.Ordinal)).ShouldBe(2);
+        said.Count(line => line.Contains("it continued from the leader's snapshot", StringComparison.Ordinal)).ShouldBe(2);
         said[^1].ShouldContain("each write was applied exactly once");
     }
 
@@ -25,7 +25,7 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
 
         var refused = said.Single(line => line.Contains("refused at once", StringComparison.Ordinal)).Split(' ')[0];
         refused.ShouldNotBe("0");
-        said.ShouldContain($"{refused} refused at once ({refused} with a hint when to try again), 0 unknown");
+        said.ShouldContain($"{refused} refused at once ({refused} with a retry hint), 0 unknown");
     }
 
     async Task<IReadOnlyList<string>> Run(params string[] arguments)

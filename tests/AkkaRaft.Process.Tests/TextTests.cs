@@ -66,7 +66,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         var typed = await RunBytes(cluster, @"caf\357\277\275");
 
         old.ExitCode.ShouldBe(2, $"{old}");
-        old.Errors.ShouldHaveSingleItem().ShouldStartWith("Argument 2 is no text in UTF-8: byte 4, after caf, is 0xE9");
+        old.Errors.ShouldHaveSingleItem().ShouldStartWith("Argument 2 is not valid UTF-8: byte 4, after caf, is 0xE9");
         typed.ExitCode.ShouldBe(0, $"{typed}");
         (await Run(cluster, "keys")).Output.ShouldBe("[\"caf�\"]");
     });

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Demo;
 
-/// <summary>Each key is written once, with its own value.</summary>
+/// <summary>Records the demo's writes by outcome. Each key is written once, with its own value.</summary>
 internal sealed class AcknowledgedWrites
 {
     readonly ConcurrentDictionary<string, string> _acknowledged = new();
@@ -14,8 +14,11 @@ internal sealed class AcknowledgedWrites
 
     public void Acknowledge(string key, string value) => _acknowledged[key] = value;
 
-    public void LeaveOpen(string key, string value) => _unknown[key] = value;
+    public void RecordUnknown(string key, string value) => _unknown[key] = value;
 }
 
-/// <summary><paramref name="UnknownPresent"/>: writes of unknown outcome that were applied.</summary>
+/// <summary>
+/// The result of reading all keys back. <paramref name="UnknownPresent"/> counts the writes of unknown outcome that
+/// were applied.
+/// </summary>
 internal sealed record ReadBack(int Lost, int Wrong, int UnknownPresent);

@@ -16,7 +16,7 @@ internal sealed class DemoScript(HashmapCluster cluster, IAnsiConsole console)
     static readonly TimeSpan s_stepLimit = TimeSpan.FromSeconds(30);
 
     readonly AcknowledgedWrites _book = new();
-    readonly Stopwatch _whole = Stopwatch.StartNew();
+    readonly Stopwatch _total = Stopwatch.StartNew();
     ClusterClient _client = null!;
     DemoWriter _writer = null!;
 
@@ -62,7 +62,7 @@ internal sealed class DemoScript(HashmapCluster cluster, IAnsiConsole console)
     {
         using var load = new CancellationTokenSource();
         var progress = new FailoverProgress();
-        var writing = _writer.WriteOn(progress.Acknowledged, load.Token);
+        var writing = _writer.WriteUntilCanceled(progress.Acknowledged, load.Token);
         try
         {
             await Step("write without a pause", token => progress.WhenWritten(WritesBeforeKill, token),
@@ -128,7 +128,7 @@ internal sealed class DemoScript(HashmapCluster cluster, IAnsiConsole console)
         Line("unknown", $"{_book.Unknown.Count} (in flight when node {killed} was killed; {read.UnknownPresent} of "
             + "them were applied)");
         Line("fail-over", $"{failover.TotalMilliseconds:0} ms");
-        Line("whole run", $"{_whole.Elapsed.TotalSeconds:0.0} s");
+        Line("whole run", $"{_total.Elapsed.TotalSeconds:0.0} s");
         Line("wrong", $"{read.Wrong}");
         Line("lost", $"{read.Lost}");
         return read.Lost + read.Wrong == 0 ? 0 : 1;
@@ -139,7 +139,7 @@ internal sealed class DemoScript(HashmapCluster cluster, IAnsiConsole console)
     async Task Step(string name, Func<CancellationToken, Task> action, CancellationToken cancellationToken)
     {
         console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"[{_whole.Elapsed.TotalSeconds,5:0.0} s] {name}"));
+            $"[{_total.Elapsed.TotalSeconds,5:0.0} s] {name}"));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(s_stepLimit);
         try

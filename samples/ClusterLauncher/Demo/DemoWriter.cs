@@ -8,7 +8,7 @@ internal sealed class DemoWriter(ClusterClient client, AcknowledgedWrites book)
     const int Writers = 16;
     long _next;
 
-    /// <summary>Repeats a write that was surely not applied.</summary>
+    /// <summary>Writes this many keys, and retries each write that was definitely not applied.</summary>
     public Task Write(int count, Action written, CancellationToken cancellationToken)
     {
         var left = count;
@@ -22,14 +22,16 @@ internal sealed class DemoWriter(ClusterClient client, AcknowledgedWrites book)
         }));
     }
 
-    /// <summary>After a cancellation, open writes still end: no outcome is lost.</summary>
-    public Task WriteOn(Action<NodeId> acknowledged, CancellationToken cancellationToken) =>
+    /// <summary>
+    /// Writes until cancellation. Writes in flight then still complete, so that every outcome is recorded.
+    /// </summary>
+    public Task WriteUntilCanceled(Action<NodeId> acknowledged, CancellationToken cancellationToken) =>
         Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
         {
             while (!cancellationToken.IsCancellationRequested) await WriteOne(acknowledged, CancellationToken.None);
         }));
 
-    // False: surely not applied.
+    // False if the write was definitely not applied.
     async Task<bool> WriteOne(Action<NodeId>? acknowledged, CancellationToken cancellationToken)
     {
         var number = Interlocked.Increment(ref _next).ToString(CultureInfo.InvariantCulture);
@@ -43,7 +45,7 @@ internal sealed class DemoWriter(ClusterClient client, AcknowledgedWrites book)
         }
         catch (RaftException ended)
         {
-            if (ended.Outcome == RaftOutcome.Unknown) book.LeaveOpen(key, number);
+            if (ended.Outcome == RaftOutcome.Unknown) book.RecordUnknown(key, number);
             return ended.Outcome != RaftOutcome.NotApplied;
         }
     }

@@ -3,7 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Demo;
 
-/// <summary>A late answer of the killed node is no fail-over.</summary>
+/// <summary>Times a failover. A late reply from the killed node does not count as its end.</summary>
 internal sealed class FailoverProgress
 {
     readonly Lock _gate = new();

@@ -5,11 +5,13 @@ using Spectre.Console.Rendering;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Live;
 
-/// <summary>Cuts long lines and old messages: a screen that is too high would lose the table.</summary>
+/// <summary>
+/// Renders the live screen. Truncates long lines and drops old messages, so that the table never scrolls away.
+/// </summary>
 internal static class ClusterTable
 {
     // The load and the input line.
-    const int LinesBesides = 2;
+    const int OtherLines = 2;
     const int LeastMessageLines = 3;
     const string Prompt = "> ";
 
@@ -17,13 +19,13 @@ internal static class ClusterTable
         IReadOnlyList<NodeView> nodes, int rate, WriteTally tally, IReadOnlyList<string> messages, string typed,
         int width, int height)
     {
-        var layout = TableLayout.For(nodes, width, height - LinesBesides - LeastMessageLines);
-        var room = Math.Max(0, height - LinesBesides - layout.Height(nodes));
-        var lines = new List<IRenderable> { Nodes(nodes, layout, width), new Text(Fit.Cut(Load(rate, tally), width)) };
-        lines.AddRange(messages.SelectMany(m => Fit.Wrap(m, width)).TakeLast(room)
+        var layout = TableLayout.For(nodes, width, height - OtherLines - LeastMessageLines);
+        var space = Math.Max(0, height - OtherLines - layout.Height(nodes));
+        var lines = new List<IRenderable> { Nodes(nodes, layout, width), new Text(Fit.Truncate(Load(rate, tally), width)) };
+        lines.AddRange(messages.SelectMany(m => Fit.Wrap(m, width)).TakeLast(space)
             .Select(l => new Text(l, new Style(Color.Grey))));
         lines.Add(
-            new Markup($"[bold]{Prompt}[/]{Markup.Escape(Fit.CutStart(typed, width - Prompt.Length - 1))}[invert] "
+            new Markup($"[bold]{Prompt}[/]{Markup.Escape(Fit.TruncateStart(typed, width - Prompt.Length - 1))}[invert] "
                 + "[/]"));
         return new Rows(lines);
     }
@@ -33,12 +35,12 @@ internal static class ClusterTable
         var table = new Table { Border = layout.HasBorder ? TableBorder.Rounded : TableBorder.None };
         foreach (var column in layout.Columns)
             table.AddColumn(Column(column.Name, column.Width(nodes), column.IsNumber, layout));
-        var room = layout.EventWidth(nodes, width);
-        if (room > 0) table.AddColumn(Column(Fit.Cut("last event", room), room, isNumber: false, layout, isLast: true));
+        var space = layout.EventWidth(nodes, width);
+        if (space > 0) table.AddColumn(Column(Fit.Truncate("last event", space), space, isNumber: false, layout, isLast: true));
         foreach (var node in nodes)
         {
             var cells = layout.Columns.Select(c => new Text(c.Text(node), c.Style?.Invoke(node) ?? Style.Plain));
-            table.AddRow(room > 0 ? cells.Append(new Text(Fit.Cut(Event(node), room))) : cells);
+            table.AddRow(space > 0 ? cells.Append(new Text(Fit.Truncate(Event(node), space))) : cells);
         }
 
         return table;

@@ -20,7 +20,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
     public ClusterWatch(HashmapCluster cluster, ClusterClient client)
     {
         (_cluster, _client) = (cluster, client);
-        FollowThoseThatComeAndGo();
+        UpdateNodes();
         _running = Run(_end.Token);
     }
 
@@ -33,7 +33,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
         }
     }
 
-    // An older leader may have an old configuration.
+    // From the leader with the highest term, since a deposed leader may have a stale configuration.
     RaftConfiguration? Members =>
         _nodes.Select(node => node.Status).OfType<RaftStatus>().Where(status => status.Role == RaftRole.Leader)
         .MaxBy(status => status.Term)?.Configuration;
@@ -53,8 +53,8 @@ internal sealed class ClusterWatch : IAsyncDisposable
         {
             do
             {
-                if (_learning.IsCompleted) _learning = LearnWhereTheyAre(cancellationToken);
-                FollowThoseThatComeAndGo();
+                if (_learning.IsCompleted) _learning = RefreshAddresses(cancellationToken);
+                UpdateNodes();
                 foreach (var node in _nodes) node.Ask(_client, cancellationToken);
             }
             while (await timer.WaitForNextTickAsync(cancellationToken));
@@ -67,7 +67,7 @@ internal sealed class ClusterWatch : IAsyncDisposable
         await Task.WhenAll([_learning, .. _nodes.Select(node => node.Asking)]);
     }
 
-    async Task LearnWhereTheyAre(CancellationToken cancellationToken)
+    async Task RefreshAddresses(CancellationToken cancellationToken)
     {
         try
         {
@@ -79,8 +79,8 @@ internal sealed class ClusterWatch : IAsyncDisposable
         }
     }
 
-    // Without a leader the last known members stay.
-    void FollowThoseThatComeAndGo()
+    // Updates the list of watched nodes. Without a leader, the last known members stay.
+    void UpdateNodes()
     {
         var known = _nodes;
         var here = _cluster.Nodes;

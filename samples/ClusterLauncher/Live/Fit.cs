@@ -10,16 +10,16 @@ internal static class Fit
 
     public static int Width(string text) => new Segment(text).CellCount();
 
-    /// <summary>Cuts off the end.</summary>
-    public static string Cut(string text, int width)
+    /// <summary>Truncates the end.</summary>
+    public static string Truncate(string text, int width)
     {
         var line = OneLine(text);
         if (Width(line) <= width) return line;
         return width < 1 ? "" : line[..Taken(line, width - 1)] + Ellipsis;
     }
 
-    /// <summary>Cuts off the beginning.</summary>
-    public static string CutStart(string text, int width)
+    /// <summary>Truncates the beginning.</summary>
+    public static string TruncateStart(string text, int width)
     {
         var line = OneLine(text);
         if (Width(line) <= width) return line;
@@ -48,8 +48,8 @@ internal static class Fit
         }
     }
 
-    /// <summary>With its combining marks; 0 for an empty text.</summary>
-    public static int StartOfLastSign(string text) =>
+    /// <summary>The index of the last character, including its combining marks; 0 for an empty text.</summary>
+    public static int StartOfLastCharacter(string text) =>
         StringInfo.ParseCombiningCharacters(text) is [.., var last] ? last : 0;
 
     static int Taken(string line, int width)

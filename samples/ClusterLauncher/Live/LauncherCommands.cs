@@ -20,20 +20,20 @@ internal sealed class LauncherCommands(HashmapCluster cluster, ClusterClient cli
     {
         ArgumentNullException.ThrowIfNull(line);
         var words = TypedLine.Words(line);
-        string told;
+        string message;
         try
         {
             if (await Run(line, words) is { } done) return done;
-            told = Help;
+            message = Help;
         }
         catch (Exception failed) when (failed is RaftException or InvalidOperationException or KeyNotFoundException
             or FormatException
             or TimeoutException or PlatformNotSupportedException or ArgumentException or IOException)
         {
-            told = failed.Message.Split(" (Parameter", 2)[0];
+            message = failed.Message.Split(" (Parameter", 2)[0];
         }
 
-        return string.Join(' ', [told, .. Signs.In(words, [told == Help ? line : told])]);
+        return string.Join(' ', [message, .. Signs.In(words, [message == Help ? line : message])]);
     }
 
     // Null: no such command.

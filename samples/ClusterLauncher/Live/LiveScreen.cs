@@ -49,8 +49,8 @@ internal sealed class LiveScreen(HashmapCluster cluster, ClusterClient client, s
                 else if (line.Length > 0) _ = Run(line, commands);
                 break;
             case ConsoleKey.Backspace when _typed.Length > 0:
-                // A whole emoji.
-                _typed.Length = Fit.StartOfLastSign(_typed.ToString());
+                // Deletes a complete text element, such as an emoji.
+                _typed.Length = Fit.StartOfLastCharacter(_typed.ToString());
                 break;
             case ConsoleKey.Tab:
                 _typed.Append('\t');

@@ -67,7 +67,7 @@ internal sealed class MemberCommands(HashmapCluster cluster, ClusterClient clien
         return await Remove(old);
     }
 
-    // The process last: a removed node does not disturb the others.
+    // Stops the process last, which is safe because a removed node does not disrupt the others.
     async Task<string> Remove(NodeId gone)
     {
         var without = await client.Raft.RemoveMember(gone, timeout: s_changeTime);
@@ -84,13 +84,13 @@ internal sealed class MemberCommands(HashmapCluster cluster, ClusterClient clien
     async Task<string> Move(HashmapNode node)
     {
         var known = (await client.Raft.GetConfiguration(s_changeTime)).Find(NodeId.Parse(node.Id));
-        // Else an earlier attempt has already moved the process.
+        // Otherwise an earlier attempt has already moved the process.
         if (known is null || known.Address == node.Address)
         {
-            var place = cluster.FreeAddress();
-            say($"stops node {node.Id}, starts it at {place}, and tells the others");
+            var address = cluster.FreeAddress();
+            say($"stops node {node.Id}, starts it at {address}, and tells the others");
             if (node.IsAlive) await node.Stop();
-            node.Address = place;
+            node.Address = address;
             ClusterNote.Write(cluster);
         }
 
@@ -127,7 +127,7 @@ internal sealed class MemberCommands(HashmapCluster cluster, ClusterClient clien
         return free;
     }
 
-    // The folders of removed nodes are still there.
+    // Skips the ids of removed nodes, whose folders still exist.
     string NextId() =>
         $"{Enumerable.Range(1, int.MaxValue - 1).First(number => cluster.Find($"{number}") is null && !Directory.Exists(Path.Combine(cluster.DataFolder, $"node-{number}")))}";
 }

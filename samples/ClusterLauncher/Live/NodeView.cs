@@ -4,7 +4,7 @@ namespace AkkaRaft.Samples.ClusterLauncher.Live;
 
 internal enum NodeMembership
 {
-    /// <summary>There is no leader to tell.</summary>
+    /// <summary>There is no leader to report the configuration.</summary>
     Unknown,
 
     /// <summary>It waits to be added, or was removed.</summary>

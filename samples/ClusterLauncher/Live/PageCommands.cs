@@ -3,7 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Live;
 
-/// <summary>What the web page can do with the nodes' processes, so that one watches a fail-over.</summary>
+/// <summary>The dashboard's buttons that kill, start, pause and resume processes, to demonstrate a failover.</summary>
 internal static class PageCommands
 {
     public static IEnumerable<RaftDashboardCommand> Of(HashmapCluster cluster)

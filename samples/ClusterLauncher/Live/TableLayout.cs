@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Live;
 
-/// <summary><paramref name="Least"/>: the minimal width, so that the table does not jump.</summary>
+/// <summary>A column. <paramref name="Least"/> is its minimum width, which keeps the layout stable.</summary>
 internal sealed record TableColumnLayout(
     string Name, Func<NodeView, string> Text, int Least = 0, bool IsNumber = false, Func<NodeView, Style>? Style = null)
 {
@@ -12,7 +12,7 @@ internal sealed record TableColumnLayout(
         nodes.Select(n => Fit.Width(Text(n))).Append(Name.Length).Append(Least).Max();
 }
 
-/// <summary>The last event gets the remaining width.</summary>
+/// <summary>A choice of columns for a terminal's size. The last event gets the remaining width.</summary>
 internal sealed record TableLayout(TableColumnLayout[] Columns, bool HasBorder, int LeastEvent)
 {
     static readonly TableColumnLayout s_node = new("node", n => n.Node,

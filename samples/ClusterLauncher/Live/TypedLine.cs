@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Live;
 
-/// <summary>Keeps the blanks inside JSON.</summary>
+/// <summary>Splits a typed command into words, and keeps the whitespace inside JSON values.</summary>
 internal static class TypedLine
 {
     static readonly char[] s_blanks = [' ', '\t'];
@@ -23,7 +23,7 @@ internal static class TypedLine
         return rest.ToString();
     }
 
-    /// <summary>Null if these are not two JSON values. A value that is no JSON ends at the first blank.</summary>
+    /// <summary>Null if there are not two values. An invalid JSON value ends at the first whitespace.</summary>
     public static (string First, string Second)? TwoValues(string text)
     {
         var end = EndOfValue(text) ?? text.IndexOfAny(s_blanks);

@@ -8,7 +8,7 @@ internal sealed class WriteRate
     Term? _leads;
     long _inherited;
 
-    /// <summary>Null for a follower: catching up is no writing.</summary>
+    /// <summary>Null for a follower, whose catch-up would look like writes.</summary>
     public double? PerSecond { get; private set; }
 
     public void Learn(RaftStatus? status, TimeSpan now)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
-/// <summary>The longest time without an acknowledged write.</summary>
+/// <summary>Measures the longest time without an acknowledged write.</summary>
 internal sealed class AckGaps
 {
     readonly Lock _gate = new();
@@ -27,7 +27,7 @@ internal sealed class AckGaps
     {
         lock (_gate)
         {
-            // The open gap counts, too.
+            // The gap that is still in progress counts too.
             var open = Stopwatch.GetElapsedTime(_last);
             var seen = (_count, open > _longest ? open : _longest);
             _count = 0;

@@ -7,8 +7,8 @@ using AkkaRaft.Samples.Hashmap;
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
 /// <summary>
-/// Snapshots of a big state on nodes with little more memory (400 MB). The leader sends one to a node that starts late,
-/// and again when that returns with an old state.
+/// Measures snapshots of a large state on nodes with only 400 MB of spare heap. The leader sends a snapshot to a node
+/// that starts late, and again when that node returns with a stale state.
 /// </summary>
 internal sealed class BigState(int megabytes)
 {
@@ -24,7 +24,7 @@ internal sealed class BigState(int megabytes)
     readonly BigValues _values = new((int)(megabytes * 1024L * 1024 / ValueBytes), ValueBytes);
     readonly Stopwatch _clock = Stopwatch.StartNew();
 
-    /// <summary>Few trailing entries: the log is in memory, too.</summary>
+    /// <summary>Keeps few trailing entries, because the log is in memory too.</summary>
     public MeasuredCluster Cluster
     {
         get
@@ -88,7 +88,7 @@ internal sealed class BigState(int megabytes)
         }
     }
 
-    // Until each node has a snapshot that began after the filling.
+    // Writes until each node has a snapshot that covers the filled state.
     async Task Take(HashmapCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {
         foreach (var node in Running(cluster)) NodeFootprint.ForgetPeak(node);
@@ -97,7 +97,7 @@ internal sealed class BigState(int megabytes)
         await Rewrite(cluster, client, status => status.Snapshot.Last is { } last && last.Index >= full, cancellationToken);
     }
 
-    // Until no log has the entries that the absent node needs.
+    // Writes until all logs are compacted past the last entry of the stopped node.
     Task Outrun(HashmapCluster cluster, ClusterClient client, LogIndex had, CancellationToken cancellationToken) =>
         Rewrite(cluster, client, status => status.BaseIndex > had, cancellationToken);
 

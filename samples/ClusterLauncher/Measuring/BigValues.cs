@@ -15,7 +15,7 @@ internal sealed class BigValues(int count, int valueBytes)
 
     public string ValueOf(int number) => $"\"{number.ToString("D10", CultureInfo.InvariantCulture).PadRight(valueBytes - 2, 'x')}\"";
 
-    /// <summary>Without <paramref name="to"/>.</summary>
+    /// <summary>Writes the values in a range that excludes <paramref name="to"/>.</summary>
     public async Task Write(ClusterClient client, int from, int to, CancellationToken cancellationToken)
     {
         var next = from - 1;
@@ -25,7 +25,7 @@ internal sealed class BigValues(int count, int valueBytes)
         }));
     }
 
-    // Safe to repeat: the value is the same.
+    // Safe to retry, because the value is the same.
     async Task WriteOne(ClusterClient client, int number, CancellationToken cancellationToken)
     {
         var value = ValueOf(number);

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
-/// <summary>Measures writes of its own, to tell a shared disk's pauses from the nodes'.</summary>
+/// <summary>Times its own synced writes, to distinguish stalls of a shared disk from those of the nodes.</summary>
 internal sealed class DiskProbe : IAsyncDisposable
 {
     const int Bytes = 4096;

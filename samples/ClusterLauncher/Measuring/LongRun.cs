@@ -7,8 +7,8 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
 /// <summary>
-/// Many writes to a bounded map. A node that starts late, and later one that was away, must catch up by a snapshot
-/// under load. Shows disk and memory.
+/// Many writes to a bounded map, with a report of disk and memory use. A node must catch up from a snapshot under load,
+/// at its first start and after downtime.
 /// </summary>
 internal sealed partial class LongRun(long entries, long away)
 {
@@ -17,7 +17,9 @@ internal sealed partial class LongRun(long entries, long away)
 
     readonly Stopwatch _clock = Stopwatch.StartNew();
 
-    /// <summary>A short run takes snapshots earlier, or it would write on until the default interval.</summary>
+    /// <summary>
+    /// A short run takes snapshots earlier; otherwise it would have to write until the default interval.
+    /// </summary>
     public MeasuredCluster Cluster => new()
     {
         Started = 2,
@@ -45,7 +47,8 @@ internal sealed partial class LongRun(long entries, long away)
         var killedAt = writers.Tally.Acknowledged;
         Say($"kill -9 node {Late}, after {killedAt} writes; {away} more are written");
         await writers.WhenAcknowledged(killedAt + away, cancellationToken);
-        // The node may have had each entry that the leader had when it died. Few writes do not always compact them.
+        // The node may have stored every entry that the leader had at the kill. A short absence does not always get
+        // these compacted.
         await client.WaitFor(leader, "to compact what the node had", status => status.BaseIndex > had, s_limit, cancellationToken);
         Say($"node {Late} is started again");
         cluster[Late].Start();
@@ -66,13 +69,13 @@ internal sealed partial class LongRun(long entries, long away)
         var before = tally.Acknowledged;
         await cluster[Late].WhenReady(s_limit, cancellationToken);
         var ready = clock.Elapsed;
-        // From its log: the status shows the leader's snapshot only until the node takes one of its own.
+        // Read from its log output, since the status shows the leader's snapshot only until the node takes its own.
         var installed = await cluster[Late].Process!.Errors.WaitFor($"node {Late} to install the leader's snapshot",
             line => InstalledIn(line) > had.Value, s_limit, cancellationToken);
         var status = await client.WhenCaughtUp(Late, _ => { }, s_limit, cancellationToken);
         var rate = (tally.Acknowledged - before) / clock.Elapsed.TotalSeconds;
         Say($"node {Late} has caught up {clock.Elapsed.TotalSeconds:0.0} s after its start (ready after {ready.TotalSeconds:0.0} s), at {status.AppliedIndex}, under {rate:0} writes/s");
-        Say($"  it went on from the leader's snapshot at {InstalledIn(installed)}");
+        Say($"  it continued from the leader's snapshot at {InstalledIn(installed)}");
     }
 
     static long? InstalledIn(string line) => Installed().Match(line) is { Success: true } found

@@ -4,7 +4,7 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
-/// <summary>In 10^6 bytes; 0 if the node does not run.</summary>
+/// <summary>A node's memory and disk use, in 10^6 bytes. The memory is 0 if the node is not running.</summary>
 internal static class NodeFootprint
 {
     public static double Resident(HashmapNode node) => Of(node, process => process.WorkingSet64);

@@ -5,12 +5,12 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
-/// <summary>Offers a cluster with slow journals several times what it can take, at a fixed pace.</summary>
+/// <summary>Offers a cluster with throttled journals several times its sustainable load, at a fixed rate.</summary>
 internal sealed class Overload(int seconds, double factor)
 {
     /// <summary>
-    /// About 120 writes a second. At most two seconds' worth may wait: a client would give up longer waits. An event
-    /// takes less than an election timeout.
+    /// Throttles to about 120 writes per second. At most two seconds of writes may be pending, since a client would
+    /// time out on longer waits. One journal event takes less than an election timeout.
     /// </summary>
     public const string Settings = """
         akka.raft {
@@ -50,7 +50,7 @@ internal sealed class Overload(int seconds, double factor)
         var acknowledged = _tally.Acknowledged / elapsed.TotalSeconds;
         Say($"offered {factor:0.#} times that, {peak * factor:0} per second, for {elapsed.TotalSeconds:0} s: {acknowledged:0} acknowledged per second, {acknowledged / peak:P0} of the sustainable rate");
         await Task.WhenAll(writes);   // each of them is accounted for
-        Say($"{_tally.NotApplied} refused at once ({_retryHints} with a hint when to try again), {_tally.Unknown} unknown");
+        Say($"{_tally.NotApplied} refused at once ({_retryHints} with a retry hint), {_tally.Unknown} unknown");
         Say($"memory of all nodes: {before:0} MB before, {_memory.DefaultIfEmpty(before).Max():0} MB at most, {MemoryOf(cluster):0} MB at the end");
         Say($"the generator took {generator:P0} of a core");
     }

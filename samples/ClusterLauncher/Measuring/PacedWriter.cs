@@ -3,7 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
-/// <summary>Each write counts for the phase in which it was sent.</summary>
+/// <summary>Writes at a fixed rate. Each latency counts toward the phase in which its write was sent.</summary>
 internal sealed class PacedWriter(ClusterClient client, int perSecond)
 {
     const int Keys = 1000;

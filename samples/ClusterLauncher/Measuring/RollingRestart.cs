@@ -63,7 +63,7 @@ internal sealed class RollingRestart(int runs)
         await node.Stop().WaitAsync(s_limit, cancellationToken);
         node.Start();
         await node.WhenReady(s_limit, cancellationToken);
-        // With two of three nodes away there is no majority.
+        // Wait for the node to catch up: with two of three nodes unavailable there is no majority.
         var leader = await client.FindLeader(s_limit, cancellationToken);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         var goal = (await client.TryStatus(leader.Node.Value, s_limit, cancellationToken))?.CommitIndex ?? default;

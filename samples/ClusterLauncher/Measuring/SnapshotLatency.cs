@@ -14,12 +14,12 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
     const string Leader = "1";
     const string Follower = "3";
     const int ValueBytes = 50 * 1024;
-    const int HurryWriters = 64;
+    const int FastWriters = 64;
     const int Never = 1_000_000_000;
-    // Disk and garbage collector are still busy.
+    // After the fill, the disk and the garbage collector are still busy.
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan s_settle = TimeSpan.FromSeconds(2);
-    static readonly TimeSpan s_behind = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan s_drain = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan s_afterSnapshot = TimeSpan.FromSeconds(10);
     static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
 
     readonly BigValues _values = new((int)(megabytes * 1e6 / ValueBytes), ValueBytes);
@@ -49,7 +49,7 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
         var before = await writer.For(TimeSpan.FromSeconds(seconds));
         Say($"before, {perSecond} small writes per second for {seconds} s: {before}; {disk.Take()}");
         await During(client, writer, disk, "the follower", Follower, FollowerEntries / 2, before, cancellationToken);
-        await NoMore(cluster[Follower], client, cancellationToken);
+        await DisableSnapshots(cluster[Follower], client, cancellationToken);
         await During(client, writer, disk, "the leader", Leader, LeaderEntries / 2, before, cancellationToken);
 
         var last = await client.FindLeader(s_limit, cancellationToken);
@@ -64,7 +64,7 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
         }
         """;
 
-    static async Task NoMore(HashmapNode node, ClusterClient client, CancellationToken cancellationToken)
+    static async Task DisableSnapshots(HashmapNode node, ClusterClient client, CancellationToken cancellationToken)
     {
         await node.Stop();
         await MeasuredCluster.Configure(node, Config(node.Id, Never), cancellationToken);
@@ -76,23 +76,23 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
     async Task During(
         ClusterClient client, PacedWriter writer, DiskProbe disk, string who, string node, int startsAfter, Latencies before, CancellationToken cancellationToken)
     {
-        await Hurry(client, node, startsAfter, cancellationToken);
+        await WriteUntilSnapshot(client, node, startsAfter, cancellationToken);
         // Drains the queue.
-        await Task.Delay(s_settle, cancellationToken);
+        await Task.Delay(s_drain, cancellationToken);
         disk.Take();
         var clock = Stopwatch.StartNew();
         var done = client.WaitFor(node, "to end its snapshot", status => status.Snapshot.Taking is null, s_limit, cancellationToken);
         var during = await writer.While(done);
         Say($"{who}, node {node}, takes a snapshot of {(await done).Snapshot.Bytes / 1e6:0} MB ({clock.Elapsed.TotalSeconds:0} s of it): {during}; p99 {Ratio(during, before):0.00} times of before; {disk.Take()}");
-        var behind = await writer.For(s_behind);
-        Say($"  {s_behind.TotalSeconds:0} s behind it, while its old events are deleted: {behind}; p99 {Ratio(behind, before):0.00} times of before; {disk.Take()}");
+        var behind = await writer.For(s_afterSnapshot);
+        Say($"  {s_afterSnapshot.TotalSeconds:0} s after it, while its old events are deleted: {behind}; p99 {Ratio(behind, before):0.00} times of before; {disk.Take()}");
     }
 
-    // Until the node begins its snapshot.
-    static async Task Hurry(ClusterClient client, string node, int startsAfter, CancellationToken cancellationToken)
+    // Writes at full speed until the node begins its snapshot.
+    static async Task WriteUntilSnapshot(ClusterClient client, string node, int startsAfter, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var writing = Task.WhenAll(Enumerable.Range(0, HurryWriters).Select(async writer =>
+        var writing = Task.WhenAll(Enumerable.Range(0, FastWriters).Select(async writer =>
         {
             while (!end.IsCancellationRequested)
             {

@@ -49,6 +49,6 @@ internal static class StatusWatch
             await timer.WaitForNextTickAsync(cancellationToken);
         }
 
-        throw new TimeoutException($"Waited {limit.TotalSeconds:0} s in vain for node {node} {what}. It said last: {last?.ToString() ?? "nothing"}.");
+        throw new TimeoutException($"Waited {limit.TotalSeconds:0} s without success for node {node} {what}. Its last status: {last?.ToString() ?? "nothing"}.");
     }
 }

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 
 /// <summary>
-/// Kills all children when this process ends, even by kill -9: the kernel then closes a pipe to a small shell that
-/// knows them.
+/// Kills all children when this process ends, even by kill -9: the kernel then closes a pipe to a small shell script
+/// that has their ids.
 /// </summary>
 internal static class ChildGuard
 {
@@ -31,17 +31,17 @@ internal static class ChildGuard
         {
             if (s_children.Count == 0 && s_pipe is null) AppDomain.CurrentDomain.ProcessExit += (_, _) => KillAll();
             s_children.Add(processId);
-            Tell($"watch {processId}");
+            Send($"watch {processId}");
         }
     }
 
-    /// <summary>After its end another process may get the number.</summary>
+    /// <summary>Call it when a child has exited, because its process id may be reused.</summary>
     public static void Forget(int processId)
     {
         lock (s_gate)
         {
             s_children.Remove(processId);
-            Tell($"forget {processId}");
+            Send($"forget {processId}");
         }
     }
 
@@ -66,7 +66,7 @@ internal static class ChildGuard
         }
     }
 
-    static void Tell(string line)
+    static void Send(string line)
     {
         if (OperatingSystem.IsWindows()) return;
         try
@@ -75,7 +75,7 @@ internal static class ChildGuard
         }
         catch (IOException)
         {
-            // A new guard gets all children.
+            // The guard has died. Start a new one, and register all children with it.
             s_pipe = Open();
             foreach (var child in s_children) s_pipe.WriteLine($"watch {child}");
         }

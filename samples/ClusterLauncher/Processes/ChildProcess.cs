@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 
-/// <summary>It dies with this process.</summary>
+/// <summary>A child process with captured output. It is killed when this process ends.</summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
     readonly Process _process;
@@ -39,7 +39,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     public bool HasExited => _process.HasExited;
 
     /// <summary>Whether it was killed, or asked to terminate, while it ran.</summary>
-    public bool WasToldToEnd { get; private set; }
+    public bool WasStopped { get; private set; }
 
     /// <summary>Without <paramref name="input"/> its stdin is closed.</summary>
     public static ChildProcess Start(ProcessStartInfo start, OutputLog? errors = null, bool input = false,
@@ -64,13 +64,13 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public void Kill()
     {
-        WasToldToEnd |= !_process.HasExited;
+        WasStopped |= !_process.HasExited;
         if (!_process.HasExited) _process.Kill();
     }
 
     public void Terminate()
     {
-        WasToldToEnd |= !_process.HasExited;
+        WasStopped |= !_process.HasExited;
         Signal(Signals.Terminate);
     }
 
@@ -97,7 +97,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         _exited.TrySetResult(_process.ExitCode);
     }
 
-    // After its end another process may have the number.
+    // After the exit, the process id may have been reused.
     void Signal(Action<int> send)
     {
         if (!_process.HasExited) send(Id);

@@ -3,11 +3,11 @@ using AkkaRaft.Tool;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 
-/// <summary><c>cluster.txt</c> in a data folder: the founders, and the current nodes.</summary>
+/// <summary><c>cluster.txt</c> in a data folder: the initial members, and the current nodes.</summary>
 internal static class ClusterNote
 {
     /// <summary>Restores the nodes of the folder's last run.</summary>
-    /// <exception cref="InvalidOperationException">The folder belongs to a cluster with other founders.</exception>
+    /// <exception cref="InvalidOperationException">The folder belongs to a cluster with other initial members.</exception>
     public static async Task Claim(HashmapCluster cluster)
     {
         Directory.CreateDirectory(cluster.DataFolder);
@@ -25,7 +25,7 @@ internal static class ClusterNote
 
     public static void Write(HashmapCluster cluster)
     {
-        // In one step, for concurrent readers.
+        // Replace the file atomically, because other processes read it.
         var next = FileIn(cluster.DataFolder) + ".next";
         File.WriteAllLines(next, [cluster.InitialMembers, cluster.Peers]);
         File.Move(next, FileIn(cluster.DataFolder), overwrite: true);

@@ -5,7 +5,7 @@ namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 
 internal static class FreePorts
 {
-    // Below the ports of outgoing connections (Linux: from 32768).
+    // Below the ephemeral ports (from 32768 on Linux).
     const int Lowest = 20_000;
     const int Highest = 32_000;
 

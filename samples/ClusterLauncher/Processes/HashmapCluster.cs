@@ -29,7 +29,7 @@ internal sealed class HashmapCluster : IAsyncDisposable
 
     public IReadOnlyList<HashmapNode> Nodes => _nodes;
 
-    /// <summary>The first configuration. Each start of a founder repeats it.</summary>
+    /// <summary>The first configuration. Every start of an initial member passes it again.</summary>
     public string InitialMembers { get; }
 
     public string DataFolder { get; }
@@ -77,7 +77,7 @@ internal sealed class HashmapCluster : IAsyncDisposable
         var taken = _nodes.Select(n => int.Parse(n.Address.Split(':')[1], CultureInfo.InvariantCulture))
             .Where(p => !FreePorts.IsFree(p)).ToList();
         if (taken.Count > 0)
-            throw new InvalidOperationException($"Somebody listens already at port {string.Join(", ", taken)} of "
+            throw new InvalidOperationException($"Another process listens on port {string.Join(", ", taken)} of "
                 + $"{Host}. Choose others with --base-port.");
     }
 

@@ -88,7 +88,7 @@ internal sealed class HashmapNode(string id, string address, bool joins, string 
         _paused = _stopping = false;
         var program = HashmapProgram.StartedBy(StartedBy, Program, arguments(this));
         foreach (var (name, value) in Environment) program.Environment[name] = value;
-        _process = Launch(program, new OutputLog(LogFile, onLine: Hear));
+        _process = Launch(program, new OutputLog(LogFile, onLine: OnLogLine));
         LastEvent = "started";
         _ready = _process.Errors.WaitFor("ready", IsReady, Timeout.InfiniteTimeSpan);
     }
@@ -139,8 +139,8 @@ internal sealed class HashmapNode(string id, string address, bool joins, string 
         if (_process is not null) await _process.DisposeAsync();
     }
 
-    // Without time and level.
-    void Hear(string line)
+    // Records a log line as the last event, without its time and level.
+    void OnLogLine(string line)
     {
         if (IsReady(line)) return;
         var words = line.Split(' ', 3);

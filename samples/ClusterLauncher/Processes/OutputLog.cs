@@ -91,10 +91,10 @@ internal sealed class OutputLog : IDisposable
     }
 
     /// <inheritdoc />
-    public void Dispose() => Close("it was let go");
+    public void Dispose() => Close("it was disposed");
 
     TimeoutException Missed(string what, string because) =>
-        new($"Waited for {what} in vain: {because}. The last lines of the output:{Environment.NewLine}  "
+        new($"Gave up waiting for {what}: {because}. The last lines of the output:{Environment.NewLine}  "
             + $"{string.Join(Environment.NewLine + "  ", Last(30))}");
 
     sealed record Waiter(Func<string, bool> Wanted, TaskCompletionSource<string> Found);

@@ -9,7 +9,7 @@ using AkkaRaft.Tool;
 
 namespace AkkaRaft.Samples.ClusterLauncher.Traffic;
 
-/// <summary>Its operations throw <see cref="RaftException"/>.</summary>
+/// <summary>The launcher's client. Its operations throw <see cref="RaftException"/>.</summary>
 internal sealed class ClusterClient : IAsyncDisposable
 {
     readonly ActorSystem _system;
@@ -39,7 +39,7 @@ internal sealed class ClusterClient : IAsyncDisposable
     {
         var done = await _client.ProposeDetailed<Answer>(new Put(key, Compact(json)),
             cancellationToken: cancellationToken);
-        RefuseIfRefused(done.Value);
+        ThrowIfRefused(done.Value);
         return done.Answerer;
     }
 
@@ -48,7 +48,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         (await _client.Query<Answer>(new Get(key), cancellationToken: cancellationToken)).Value;
 
     public async Task Add(string key, string amount, CancellationToken cancellationToken = default) =>
-        RefuseIfRefused(await _client.Propose<Answer>(new Add(key, amount), cancellationToken: cancellationToken));
+        ThrowIfRefused(await _client.Propose<Answer>(new Add(key, amount), cancellationToken: cancellationToken));
 
     /// <summary>A node's own value, once it has applied <paramref name="minIndex"/>.</summary>
     public async Task<string?> GetLocal(string node, string key, LogIndex minIndex)
@@ -62,7 +62,7 @@ internal sealed class ClusterClient : IAsyncDisposable
     public async Task<bool> Cas(string key, string expected, string replacement)
     {
         var done = await _client.Propose<Answer>(new Cas(key, Compact(expected), Compact(replacement)));
-        RefuseIfRefused(done);
+        ThrowIfRefused(done);
         return done.Yes;
     }
 
@@ -111,7 +111,7 @@ internal sealed class ClusterClient : IAsyncDisposable
     static string Compact(string json) =>
         JsonValue.TryParse(json, out var value, out var error) ? value : throw new FormatException(error);
 
-    static void RefuseIfRefused(Answer result)
+    static void ThrowIfRefused(Answer result)
     {
         if (result.Refusal is { } refusal) throw new FormatException(refusal);
     }

@@ -43,7 +43,7 @@ internal sealed class LoadGenerator(ClusterClient client) : IAsyncDisposable
         while (!cancellationToken.IsCancellationRequested)
         {
             var now = _time.GetTimestamp();
-            // A slow cluster must not get the backlog later.
+            // Cap the backlog, so that a slow cluster gets no burst later.
             due = Math.Min(due + (Rate * _time.GetElapsedTime(last, now).TotalSeconds), Rate);
             last = now;
             for (; due >= 1 && Volatile.Read(ref _inFlight) < MaxInFlight; due--)

@@ -2,7 +2,9 @@ using System.Threading.Channels;
 
 namespace AkkaRaft.Samples.Hashmap.Driving;
 
-/// <summary>A slow reader delays the clients, not the program's threads.</summary>
+/// <summary>
+/// Writes drive's answers through a bounded queue, so a slow reader applies backpressure without blocking threads.
+/// </summary>
 public sealed class AnswerWriter
 {
     readonly Channel<DriveAnswer> _answers = Channel.CreateBounded<DriveAnswer>(new BoundedChannelOptions(1024)

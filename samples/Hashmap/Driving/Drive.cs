@@ -9,7 +9,7 @@ namespace AkkaRaft.Samples.Hashmap.Driving;
 /// </summary>
 /// <remarks>
 /// Input is read only a little ahead: it ends when the work is nearly done. Lines not started some seconds later fail
-/// unsent. If the cluster does not answer, a pipe still tells its end, but a file must be read on.
+/// unsent. If the cluster does not answer, the end of a pipe is still detected, but a file must be read ahead.
 /// </remarks>
 public sealed class Drive
 {
@@ -19,13 +19,16 @@ public sealed class Drive
     /// <summary>Lines of a file read ahead while no operation succeeds.</summary>
     public const int MaxLinesAhead = 10_000;
 
-    /// <summary>After so long without a success a file is read on.</summary>
+    /// <summary>If no operation succeeds for this long, the rest of an input file is read ahead.</summary>
     public static readonly TimeSpan Stall = TimeSpan.FromSeconds(3);
 
-    /// <summary>After the end of the input: so the program ends within 10 s and one operation's time-out.</summary>
+    /// <summary>
+    /// How long after the end of the input a line may still start. So the program exits within 10 s plus one
+    /// operation's timeout.
+    /// </summary>
     public static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(6.5);
 
-    static readonly TimeSpan RoomPoll = TimeSpan.FromMilliseconds(50);
+    static readonly TimeSpan SpacePoll = TimeSpan.FromMilliseconds(50);
 
     readonly Func<int, ISampleClient> _clientOf;
     readonly TimeSpan _timeout;
@@ -62,11 +65,11 @@ public sealed class Drive
     /// <exception cref="IOException">The reader of the answers has gone.</exception>
     public async Task Run(IAsyncEnumerable<byte[]?> lines)
     {
-        var running = _lanes.Select((lane, i) => Task.Run(() => RunLane(lane, _clientOf(i)))).Append(Hand(lines))
+        var running = _lanes.Select((lane, i) => Task.Run(() => RunLane(lane, _clientOf(i)))).Append(Dispatch(lines))
             .ToList();
         while (running.Count > 0)
         {
-            // The first failure ends all.
+            // The first failure ends the run.
             var ended = await Task.WhenAny([.. running, _output.Writing]);
             await ended;
             running.Remove(ended);
@@ -75,7 +78,7 @@ public sealed class Drive
         await _output.Finish();
     }
 
-    async Task Hand(IAsyncEnumerable<byte[]?> lines)
+    async Task Dispatch(IAsyncEnumerable<byte[]?> lines)
     {
         long i = 0;
         await foreach (var bytes in lines)
@@ -84,12 +87,12 @@ public sealed class Drive
             if (line.Error is { } error)
                 line = line with { Error = string.Create(CultureInfo.InvariantCulture, $"Line {i + 1}: {error}") };
             var lane = _lanes[i++ % _lanes.Length];
-            while (MustWait(lane)) await lane.WaitForRoom(RoomPoll);
+            while (MustWait(lane)) await lane.WaitForSpace(SpacePoll);
             Interlocked.Increment(ref _waiting);
             lane.Add(line);
         }
 
-        // Lines read during a stall may be as old as that.
+        // During a stall, the end of a file is detected up to this much later.
         EndOfInput(_hasInputEnded is null && IsStalled ? Stall : TimeSpan.Zero);
         foreach (var lane in _lanes) lane.Close();
     }
@@ -140,6 +143,6 @@ public sealed class Drive
     bool IsTooLate =>
         Volatile.Read(ref _inputEnd) is var end and not long.MaxValue && _time.GetElapsedTime(end) > StartLimit;
 
-    // Integers: floating point would lose the last digits.
+    // Nanoseconds, computed in integers because floating point would lose the last digits.
     long Now => (long)((Int128)_time.GetTimestamp() * 1_000_000_000 / _time.TimestampFrequency);
 }

@@ -66,5 +66,5 @@ public static class DriveCommand
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number is >= 1 and <= MaxClients
             ? number
-            : throw new FormatException($"\"{text}\" is no number of clients. It is from 1 to {MaxClients}.");
+            : throw new FormatException($"\"{text}\" is not a number of clients. It is from 1 to {MaxClients}.");
 }

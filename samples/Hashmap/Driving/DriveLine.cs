@@ -25,7 +25,7 @@ public sealed record DriveLine(string Id, object? Operation, string? Error)
     /// <summary>Options of a get; null for linearizable at the leader.</summary>
     public ReadOptions? Read { get; init; }
 
-    /// <summary>Stands for a line that is too long.</summary>
+    /// <summary>The placeholder for a line that is too long.</summary>
     public static readonly DriveLine TooLong =
         Unreadable($"It is longer than {LineReader.MaxLineBytes} bytes. {LineEnds}");
 
@@ -72,7 +72,7 @@ public sealed record DriveLine(string Id, object? Operation, string? Error)
         : Utf8Text.FaultIn(line) is { } found ? $"It is no text in UTF-8: {found}. {CodePage}"
         : null;
 
-    // A blank for JSON, even where it ends a line.
+    // JSON treats a lone CR as whitespace, even if the user meant it as a line ending.
     static bool HasLoneReturn(ReadOnlySpan<byte> line) => line.TrimEnd(" \t\r"u8).Contains((byte)'\r');
 
     // 7.0 stays 7.0. An object is rewritten, as it may have a line break.

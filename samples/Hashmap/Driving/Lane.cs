@@ -15,7 +15,7 @@ internal sealed class Lane
     public void Close() => _lines.Writer.TryComplete();
 
     /// <summary>Waits until a line is taken, or for the limit.</summary>
-    public Task WaitForRoom(TimeSpan limit) => _taken.WaitAsync(limit);
+    public Task WaitForSpace(TimeSpan limit) => _taken.WaitAsync(limit);
 
     public async IAsyncEnumerable<DriveLine> Take()
     {

@@ -11,7 +11,7 @@ public static class LineReader
     /// <summary>A longer line becomes null.</summary>
     public const int MaxLineBytes = 1024 * 1024;
 
-    // Small: it must still be done after the end of the input.
+    // Small, because what is buffered must still be run after the input has ended.
     const int ReadAhead = 8 * 1024;
 
     static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
@@ -54,7 +54,7 @@ public static class LineReader
         byte[]? Line(ReadOnlySequence<byte> bytes)
         {
             var line = tooLong || bytes.Length > MaxLineBytes ? null : bytes.ToArray();
-            // Joined files have one in the middle, too.
+            // Concatenated files may have a byte order mark at the start of any line.
             if (line is not null && line.AsSpan().StartsWith(ByteOrderMark)) line = line[ByteOrderMark.Length..];
             tooLong = false;
             return line;

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaRaft.Samples.Hashmap.Driving;
 
-/// <summary>Whether the writer of stdin has closed it: poll(2) tells it before a pipe is empty.</summary>
+/// <summary>Detects that the writer has closed stdin. poll(2) reports that before the pipe is drained.</summary>
 public static partial class StandardInput
 {
     const short PollHangUp = 0x10;

@@ -10,7 +10,7 @@ namespace AkkaRaft.Samples.Hashmap.Driving;
 /// <param name="stream">The stream.</param>
 public sealed class Utf8Source(Stream stream)
 {
-    // A waiting half pair, and the character that came instead of its other half.
+    // The most bytes for one UTF-16 unit: a pending unpaired surrogate, and the character that followed it.
     const int MostPerUnit = 6;
 
     readonly byte[] _raw = new byte[4096];
@@ -39,7 +39,7 @@ public sealed class Utf8Source(Stream stream)
     {
         _hasBegun = true;
         _end = stream.Read(_raw);
-        // No UTF-8 begins so: waiting delays no valid line.
+        // No UTF-8 text begins with these bytes, so waiting for a second byte delays no valid line.
         if (_end == 1 && _raw[0] is 0xFE or 0xFF) _end += stream.Read(_raw.AsSpan(1));
         _isBigEndian = _raw is [0xFE, 0xFF, ..];
         _isUtf16 = _end > 1 && (_isBigEndian || _raw is [0xFF, 0xFE, ..]);
@@ -95,7 +95,7 @@ public sealed class Utf8Source(Stream stream)
         return written;
     }
 
-    // Half a pair, or half a unit.
+    // At the end of the input, writes an unpaired surrogate or an odd byte as invalid UTF-8.
     int WriteRest(Span<byte> into)
     {
         var written = _half == 0 ? 0 : WriteHalf(_half, into);

@@ -9,7 +9,7 @@ internal sealed class Audit
     readonly HashSet<(string Account, long Balance)> _confirmed = [];
     readonly Dictionary<(string Kind, int Node, string Account), long> _last = [];
 
-    /// <summary>The first thing that must not happen.</summary>
+    /// <summary>The first violation found, or null.</summary>
     public string? Fault { get; private set; }
 
     public void Read(int node, string line)

@@ -22,7 +22,7 @@ internal static class KillDemo
             return options is ["--help" or "-h"] ? 0 : 2;
         }
 
-        // The members get Ctrl-C too. Their end ends the demo, which then deletes the data.
+        // The members get Ctrl-C too. When they exit, the demo ends and deletes the data.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         var folder = Directory.CreateTempSubdirectory("akkaraft-ledger-");
         try

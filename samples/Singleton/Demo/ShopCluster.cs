@@ -21,14 +21,14 @@ internal sealed class ShopCluster(string program, int size, string folder, bool 
     readonly int _firstPort = FreePorts.InARow(size);
     readonly List<ShopNode> _started = [];
 
-    /// <summary>Those that were not told to end, and should be running.</summary>
+    /// <summary>The nodes that were not stopped on purpose, and should be running.</summary>
     public List<ShopNode> Members { get; } = [];
 
     public IEnumerable<WorkerWrite> Writes => _started.SelectMany(node => node.Writes);
 
     public int PortOf(int id) => _firstPort + id - 1;
 
-    /// <summary>It joins the first member, or founds the cluster.</summary>
+    /// <summary>Starts a node, which joins the first member or forms the cluster.</summary>
     public void Start(int id, params string[] options)
     {
         var child = ChildProcess.Start(new ProcessStartInfo("dotnet",
@@ -71,7 +71,7 @@ internal sealed class ShopCluster(string program, int size, string folder, bool 
         for (var clock = Stopwatch.StartNew(); !isReached(); await Task.Delay(100))
         {
             if (clock.Elapsed < Patience && !Members.Any(node => node.Child.HasExited)) continue;
-            throw new TimeoutException($"Waited {clock.Elapsed.TotalSeconds:0} s in vain for {what}."
+            throw new TimeoutException($"Waited {clock.Elapsed.TotalSeconds:0} s without success for {what}."
                 + string.Concat(Members.Select(node => $"\n{node} {(node.Child.HasExited ? "has ended" : "runs")}; "
                     + $"members {node.Last("members")}; health {node.Last("health")}; its log ends:\n  "
                     + string.Join("\n  ", node.Child.Errors.Last(5)))));

@@ -12,16 +12,16 @@ internal static class ActionCommands
     {
         var timers = List(app, "timers", "Lists the timers by name.",
             (client, timeout) => client.ListTimers(timeout).Select(Line));
-        timers.Add(Order(app, "resume", "Resumes timers that are held after a restore or recovery.", "timer",
+        timers.Add(Operation(app, "resume", "Resumes timers that are held after a restore or recovery.", "timer",
             (client, which, timeout) => client.ResumeTimers(which, timeout)));
-        timers.Add(Order(app, "drop", "Deletes timers, so that they never fire.", "timer",
+        timers.Add(Operation(app, "drop", "Deletes timers, so that they never fire.", "timer",
             (client, which, timeout) => client.DropTimers(which, timeout)));
 
         var outbox = List(app, "outbox", "Lists the undelivered outbox messages, oldest first.",
             (client, timeout) => client.ListOutbox(timeout).Select(Line));
-        outbox.Add(Order(app, "retry", "Delivers failed or held messages again.", "message",
+        outbox.Add(Operation(app, "retry", "Delivers failed or held messages again.", "message",
             (client, which, timeout) => client.RetryOutbox(which, timeout)));
-        outbox.Add(Order(app, "drop", "Deletes messages. The state machine gets no result for them.", "message",
+        outbox.Add(Operation(app, "drop", "Deletes messages. The state machine gets no result for them.", "message",
             (client, which, timeout) => client.DropOutbox(which, timeout)));
         return [timers, outbox];
     }
@@ -48,8 +48,8 @@ internal static class ActionCommands
         return command;
     }
 
-    static Command Order(OperatorProgram app, string verb, string description, string noun,
-        Func<RaftClient, RaftSelection, TimeSpan, Task<long>> order)
+    static Command Operation(OperatorProgram app, string verb, string description, string noun,
+        Func<RaftClient, RaftSelection, TimeSpan, Task<long>> operation)
     {
         var options = new ClientOptionSet(app, Patience);
         var isTimer = noun == "timer";
@@ -70,7 +70,7 @@ internal static class ActionCommands
         command.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
         {
             var name = result.GetValue(one);
-            var selected = await order(client, name is not null ? RaftSelection.Named(name)
+            var selected = await operation(client, name is not null ? RaftSelection.Named(name)
                 : result.GetValue(held) ? RaftSelection.Held : RaftSelection.Failed, timeout);
             Console.WriteLine($"{verb}: {selected} {noun}{(selected == 1 ? "" : "s")}");
             return name is not null && selected == 0 ? 1 : ExitCodes.Done;

@@ -54,7 +54,7 @@ public static class BackupCommands
         }
     }
 
-    static async Task<int> Make(OperatorProgram app, ClientOptions said, string file, RaftBackupOptions options,
+    static async Task<int> Make(OperatorProgram app, ClientOptions target, string file, RaftBackupOptions options,
         bool hasTimeout)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
@@ -63,15 +63,16 @@ public static class BackupCommands
             return ExitCodes.Failure;
         }
 
-        StderrLogger.Say($"writes a backup of cluster {said.Cluster} to {file}"
+        StderrLogger.Say($"writing a backup of cluster {target.Cluster} to {file}"
             + (options.From is { } node ? $", from node {node}" : "")
-            + (options.Overwrite ? ", in place of a file of that name" : ""));
-        // An unreachable node is left for another long before the backup's timeout.
-        await using var session = ClientSession.Open(app, said with { Timeout = SilenceOf(said.Timeout) });
+            + (options.Overwrite ? ", replacing any existing file" : ""));
+        // A short request timeout, so that the client moves on from an unreachable node long before the backup times
+        // out.
+        await using var session = ClientSession.Open(app, target with { Timeout = RequestTimeoutOf(target.Timeout) });
         try
         {
             var backup = await session.Backup(
-                client => client.Backup(file, options, new Lines(), hasTimeout ? said.Timeout : null));
+                client => client.Backup(file, options, new Lines(), hasTimeout ? target.Timeout : null));
             return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
         }
         catch (RaftException failed)
@@ -88,10 +89,10 @@ public static class BackupCommands
         }
     }
 
-    static TimeSpan SilenceOf(TimeSpan timeout) =>
+    static TimeSpan RequestTimeoutOf(TimeSpan timeout) =>
         timeout < TimeSpan.FromSeconds(10) ? timeout : TimeSpan.FromSeconds(10);
 
-    /// <summary>One line a second, and one for each node and for the end.</summary>
+    /// <summary>Prints progress at most once a second, and always for a new node and at the end.</summary>
     sealed class Lines : IProgress<RaftBackupProgress>
     {
         readonly System.Diagnostics.Stopwatch _since = new();
@@ -100,9 +101,9 @@ public static class BackupCommands
         public void Report(RaftBackupProgress value)
         {
             var line = BackupText.Progress(value);
-            var isWorthIt = value.TotalBytes == 0 || value.Bytes == value.TotalBytes || !_since.IsRunning
+            var isDue = value.TotalBytes == 0 || value.Bytes == value.TotalBytes || !_since.IsRunning
                 || _since.Elapsed >= BetweenLines;
-            if (line == _last || !isWorthIt) return;
+            if (line == _last || !isDue) return;
             _last = line;
             _since.Restart();
             StderrLogger.Say(line);

@@ -5,24 +5,24 @@ using System.CommandLine.Parsing;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// Finds a word that the parser silently takes for a part of an option although it may be data, or the reverse. A line
-/// with only one valid reading passes, such as <c>status --json true</c>.
+/// Finds an argument that the parser would silently treat as part of an option although it may be data, or the reverse.
+/// A line with only one valid interpretation passes, such as <c>status --json true</c>.
 /// </summary>
 public static class AmbiguousWords
 {
     /// <summary>Why a command line must be refused, or null.</summary>
     /// <param name="args">The command line.</param>
-    /// <param name="parsed">What the parser made of it.</param>
+    /// <param name="parsed">The parser's result.</param>
     public static string? FaultIn(IReadOnlyList<string> args, ParseResult parsed)
     {
         ArgumentNullException.ThrowIfNull(args);
         ArgumentNullException.ThrowIfNull(parsed);
         if (parsed.Action is HelpAction) return HelpOrArgument(args, parsed);
         return parsed.Errors.Count > 0 ? null : args.TakeWhile(word => word != "--")
-            .Select((_, place) => FlagOrArgument(args, place, parsed)).FirstOrDefault(fault => fault is not null);
+            .Select((_, index) => FlagOrArgument(args, index, parsed)).FirstOrDefault(fault => fault is not null);
     }
 
-    /// <summary>Help ends with exit code 0, which a script takes for success.</summary>
+    /// <summary>Help exits with 0, which a script would mistake for success.</summary>
     static string? HelpOrArgument(IReadOnlyList<string> args, ParseResult parsed)
     {
         var help = parsed.RootCommandResult.Command.Options.OfType<HelpOption>().FirstOrDefault();
@@ -35,9 +35,9 @@ public static class AmbiguousWords
             : null;
     }
 
-    static string? FlagOrArgument(IReadOnlyList<string> args, int place, ParseResult parsed)
+    static string? FlagOrArgument(IReadOnlyList<string> args, int index, ParseResult parsed)
     {
-        var parts = args[place].Split(['=', ':'], 2);
+        var parts = args[index].Split(['=', ':'], 2);
         var flag = parts[0];
         if (!parsed.CommandResult.Children.OfType<OptionResult>()
             .Any(given => given.Option.ValueType == typeof(bool) && given.IdentifierToken?.Value == flag)) return null;
@@ -51,17 +51,17 @@ public static class AmbiguousWords
                     : null;
         }
 
-        var next = args.ElementAtOrDefault(place + 1);
+        var next = args.ElementAtOrDefault(index + 1);
         if (!bool.TryParse(next, out _) || !LacksText(parsed)) return null;
         var asArgument = parsed.RootCommandResult.Command.Parse(
-            [.. args.Take(place), $"{flag}=true", .. args.Skip(place + 1)], parsed.Configuration);
+            [.. args.Take(index), $"{flag}=true", .. args.Skip(index + 1)], parsed.Configuration);
         return asArgument.Errors.Count == 0
             ? $"\"{next}\" may be an argument or the value of {flag}. Nothing was done. Put an argument before the "
                 + $"option, or write {flag}={next}."
             : null;
     }
 
-    /// <summary>Whether the command has room for one more key, value or name.</summary>
+    /// <summary>Whether the command accepts one more key, value or name.</summary>
     static bool LacksText(ParseResult parsed) => parsed.CommandResult.Command.Arguments
         .Any(argument => argument.ValueType == typeof(string) && !IsGiven(argument, parsed));
 

@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 /// <summary>Runs a command line. An invalid one gets a hint and exit code 2.</summary>
 public static class CommandLineProgram
 {
-    // "@" begins a key, not the name of a response file.
+    // Response files are disabled, because a key may begin with "@".
     static readonly ParserConfiguration Parser = new()
         { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
@@ -50,8 +50,8 @@ public static class CommandLineProgram
         }
         catch (Exception problem)
         {
-            StderrLogger.Say(OurOwn(problem)
-                ?? $"{root.Name} cannot go on: {problem.GetType().Name}: {problem.Message}");
+            StderrLogger.Say(UserMessage(problem)
+                ?? $"{root.Name} cannot continue: {problem.GetType().Name}: {problem.Message}");
             return ExitCodes.Failure;
         }
     }
@@ -63,15 +63,15 @@ public static class CommandLineProgram
         return code;
     }
 
-    // Messages for users; Akka wraps them while a system starts.
-    static string? OurOwn(Exception? problem) => problem switch
+    // Finds a message that is meant for users. Akka wraps such exceptions while a system starts.
+    static string? UserMessage(Exception? problem) => problem switch
     {
         null => null,
         RaftSettingsException or FormatException => problem.Message,
-        _ => OurOwn(problem.InnerException),
+        _ => UserMessage(problem.InnerException),
     };
 
-    // With its parent commands.
+    // The command's name, preceded by those of its parents.
     static string Path(ParseResult parsed)
     {
         var names = new Stack<string>();

@@ -12,7 +12,7 @@ public static class DurationText
     ];
 
     /// <summary>Reads a duration of 1 ms to 1 day.</summary>
-    /// <exception cref="FormatException">The text is no duration.</exception>
+    /// <exception cref="FormatException">The text is not a duration.</exception>
     public static TimeSpan Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -21,7 +21,7 @@ public static class DurationText
         var length = Units.FirstOrDefault(u => u.Unit == unit).Length;
         if (length == TimeSpan.Zero
             || !decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
-            throw new FormatException($"\"{text}\" is no duration. A duration is a number with a unit, such as 500ms, "
+            throw new FormatException($"\"{text}\" is not a duration. A duration is a number with a unit, such as 500ms, "
                 + "20s, 2m or 1h.");
 
         // Compared before the multiplication, which could overflow.

@@ -2,22 +2,22 @@ using System.Runtime.InteropServices;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>SIGINT (Ctrl-C) and SIGTERM. Until it is disposed of they do not end the process.</summary>
+/// <summary>Catches SIGINT (Ctrl-C) and SIGTERM. Until this is disposed, they do not end the process.</summary>
 public sealed class EndSignal : IDisposable
 {
-    readonly TaskCompletionSource _came = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly PosixSignalRegistration _interrupt;
     readonly PosixSignalRegistration _term;
 
-    /// <summary>Begins to listen.</summary>
+    /// <summary>Registers the handlers.</summary>
     public EndSignal()
     {
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         _term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
     }
 
-    /// <summary>Completes when one of them has come.</summary>
-    public Task Came => _came.Task;
+    /// <summary>Completes at the first signal.</summary>
+    public Task Came => _received.Task;
 
     /// <inheritdoc />
     public void Dispose()
@@ -29,6 +29,6 @@ public sealed class EndSignal : IDisposable
     void OnSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        _came.TrySetResult();
+        _received.TrySetResult();
     }
 }

@@ -6,7 +6,7 @@ public static class ExitCodes
     /// <summary>Done.</summary>
     public const int Done = 0;
 
-    /// <summary>The data says no, as for a missing key.</summary>
+    /// <summary>A negative result, such as a missing key or a failed condition.</summary>
     public const int DataSaysNo = 1;
 
     /// <summary>The command line is invalid.</summary>
@@ -18,9 +18,11 @@ public static class ExitCodes
     /// <summary>It may have been applied.</summary>
     public const int Unknown = 4;
 
-    /// <summary>The program cannot start or go on (EX_SOFTWARE of sysexits.h).</summary>
+    /// <summary>The program cannot start or continue (EX_SOFTWARE of sysexits.h).</summary>
     public const int Failure = 70;
 
-    /// <summary>A lock stayed taken (EX_TEMPFAIL of sysexits.h). Not 1, which a command often returns.</summary>
+    /// <summary>
+    /// The lock was not free in time (EX_TEMPFAIL of sysexits.h). Not 1, which commands often return.
+    /// </summary>
     public const int Busy = 75;
 }

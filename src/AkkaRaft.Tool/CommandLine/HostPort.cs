@@ -18,12 +18,12 @@ public sealed record HostPort(string Host, int Port)
             || text.AsSpan(0, colon).ContainsAny(" \t@/=,\"")
             || !int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             || port is < 1 or > IPEndPoint.MaxPort)
-            throw new FormatException($"\"{text}\" is no place to listen at. It is host:port, the port from 1 to "
+            throw new FormatException($"\"{text}\" is not an address. Write host:port, with a port from 1 to "
                 + $"{IPEndPoint.MaxPort}, such as 0.0.0.0:4051.");
         return new HostPort(text[..colon], port);
     }
 
-    /// <summary>This machine's address as the node sees it. Sends nothing.</summary>
+    /// <summary>The local address from which this machine would reach the node. Sends nothing.</summary>
     public static string LocalTowards(HostPort node)
     {
         try
@@ -35,7 +35,7 @@ public sealed record HostPort(string Host, int Port)
         }
         catch (SocketException)
         {
-            // No route now. Later, answers use the client's own connection.
+            // There is no route yet. Any address will do, because replies use the client's own connection.
             return IPAddress.Loopback.ToString();
         }
     }

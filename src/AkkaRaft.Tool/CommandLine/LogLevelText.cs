@@ -17,7 +17,7 @@ public static class LogLevelText
             if (name == text) return level;
         }
 
-        throw new FormatException($"\"{text}\" is no log level. The levels are "
+        throw new FormatException($"\"{text}\" is not a log level. The levels are "
             + $"{string.Join(", ", Levels.Select(l => l.Name))}.");
     }
 }

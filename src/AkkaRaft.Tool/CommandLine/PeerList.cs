@@ -10,7 +10,7 @@ public static class PeerList
     public static IReadOnlyList<RaftMember> Default(int basePort) => Parse(["1", "2", "3"], basePort);
 
     /// <summary>Reads nodes, also several with commas. With base port 0 each needs its address.</summary>
-    /// <exception cref="FormatException">An item is no node, or appears twice.</exception>
+    /// <exception cref="FormatException">An item is not a node, or appears twice.</exception>
     public static IReadOnlyList<RaftMember> Parse(IEnumerable<string> items, int basePort)
     {
         ArgumentNullException.ThrowIfNull(items);
@@ -41,7 +41,7 @@ public static class PeerList
             || number > MaxPort - basePort || text[0] == '0')
         {
             throw new FormatException(
-                $"\"{text}\" is no node. A node is a number from 1 to {MaxPort - basePort}, then it "
+                $"\"{text}\" is not a node. A node is a number from 1 to {MaxPort - basePort}, then it "
                 + $"is at {Host} and port {basePort} + number, or id=host:port.");
         }
 

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>Words of command lines for users to copy.</summary>
+/// <summary>Quotes arguments for the command lines that the tool suggests.</summary>
 public static class ShellWord
 {
     static readonly SearchValues<char> Plain =

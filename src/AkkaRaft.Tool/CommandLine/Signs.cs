@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tool;
 
-/// <summary>Names characters that look like syntax but are not, such as typographic quotation marks.</summary>
+/// <summary>Describes characters that look like syntax but are not, such as typographic quotation marks.</summary>
 public static class Signs
 {
     const string Quotes = "\u00ab\u00b4\u00bb\u2018\u2019\u201a\u201b\u201c\u201d\u201e\u201f"

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// stdout for results. .NET's own ignores a closed pipe, and a lost result would end with exit code 0.
+/// Writes results to stdout. .NET's own stream ignores a closed pipe, so a lost result would still exit with 0.
 /// </summary>
 public static partial class StandardOutput
 {
@@ -13,13 +13,13 @@ public static partial class StandardOutput
     const int TryAgain = 11;
     const short PollOut = 4;
 
-    /// <summary>Why stdout is not writable, or null. Ask before any change.</summary>
+    /// <summary>Why stdout is not writable, or null. Call it before making any change.</summary>
     public static string? Obstacle()
     {
         if (!OperatingSystem.IsLinux()) return null;
         // Writes no byte, but fails for a closed or read-only descriptor.
         return WriteTo(Descriptor, [], 0) < 0 && Marshal.GetLastPInvokeError() == BadDescriptor
-            ? "stdout is closed, there is nowhere to write the result to. Nothing was done."
+            ? "stdout is closed, so the result cannot be written. Nothing was done."
             : null;
     }
 

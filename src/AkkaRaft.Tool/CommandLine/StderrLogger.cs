@@ -5,8 +5,8 @@ using Akka.Event;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// Writes the log to stderr, one line for each event. Above debug level only AkkaRaft's and the sample's events, and
-/// Akka's errors except for unreachable peers, which the node reports itself.
+/// Writes the log to stderr, one line per event. Above debug level it prints only AkkaRaft's events and Akka's warnings
+/// and errors, except those about connections, which the node reports itself.
 /// </summary>
 public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
@@ -27,13 +27,13 @@ public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
 
     static bool IsVerbose => Context.System.Settings.LogLevel == "DEBUG";
 
-    /// <summary>Holds lines back: a failed start must print one sentence only.</summary>
+    /// <summary>Buffers log lines, so that a failed start can print its error alone.</summary>
     public static void Hold()
     {
         lock (Gate) Holding = true;
     }
 
-    /// <summary>Writes the held lines.</summary>
+    /// <summary>Writes the buffered lines, and stops buffering.</summary>
     public static void Release()
     {
         lock (Gate)
@@ -73,16 +73,16 @@ public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     void Log(LogEvent e)
     {
         if (IsVerbose) Write(OneLine(Format(e)));
-        else if (IsForPeople(e) && _strangers.Filtered(Format(e)) is { } line) Write(OneLine(line));
+        else if (IsRelevant(e) && _strangers.Filtered(Format(e)) is { } line) Write(OneLine(line));
     }
 
-    static bool IsForPeople(LogEvent e)
+    static bool IsRelevant(LogEvent e)
     {
         if (e.LogClass?.FullName?.StartsWith("AkkaRaft.", StringComparison.Ordinal) == true) return true;
         return e.LogLevel() >= LogLevel.WarningLevel && !IsAboutConnections(e) && !IsAboutClosing(e);
     }
 
-    // Akka's own transport says this now and then when a command ends, after the result.
+    // Akka's DotNetty transport sometimes logs this at shutdown, after the result.
     static bool IsAboutClosing(LogEvent e) =>
         $"{e.Message}".StartsWith("Unable to REMOVE channel", StringComparison.Ordinal);
 

@@ -1,25 +1,25 @@
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// Akka.Remote logs an error for each message to another address than the node's own, many a second from one client.
-/// This logs each address once.
+/// Deduplicates the error that Akka.Remote logs for each message to an address other than the node's own. One client
+/// can cause many per second; this logs each address once.
 /// </summary>
 public sealed class StrangerFilter
 {
-    /// <summary>Further addresses are not logged: no client can fill the memory or the log.</summary>
+    /// <summary>Further addresses are not logged, so that no client can exhaust memory or flood the log.</summary>
     public const int MaxAddresses = 64;
 
     const string Before = "for non-local recipient [";
 
-    readonly HashSet<string> _told = new(StringComparer.Ordinal);
+    readonly HashSet<string> _logged = new(StringComparer.Ordinal);
 
     /// <summary>The line to log; null for a repetition.</summary>
     public string? Filtered(string line)
     {
         ArgumentNullException.ThrowIfNull(line);
         if (AddressIn(line) is not { } address) return line;
-        if (_told.Count >= MaxAddresses || !_told.Add(address)) return null;
-        return _told.Count < MaxAddresses
+        if (_logged.Count >= MaxAddresses || !_logged.Add(address)) return null;
+        return _logged.Count < MaxAddresses
             ? $"{line} Another process uses an address for this node that is not its own; logged once for {address}."
             : $"{line} Another process uses an address for this node that is not its own. This is the {MaxAddresses}th "
             + "such address; further ones are not logged.";

@@ -1,15 +1,19 @@
 namespace AkkaRaft.Tool;
 
-/// <summary>The arguments as typed. .NET replaces invalid UTF-8 by U+FFFD, but Linux still has the bytes.</summary>
+/// <summary>
+/// Detects arguments with invalid UTF-8. .NET replaces it by U+FFFD, but Linux still has the original bytes.
+/// </summary>
 public static class TypedArguments
 {
     const char Replacement = '\ufffd';
 
-    /// <summary>Why this process's arguments are not as typed; null if they are, or it is unknown.</summary>
+    /// <summary>
+    /// Describes this process's first argument with invalid UTF-8; null if there is none, or it is unknown.
+    /// </summary>
     public static string? FaultIn(IReadOnlyList<string> args)
     {
         ArgumentNullException.ThrowIfNull(args);
-        // U+FFFD may really be typed.
+        // The user may really have typed U+FFFD, so only the original bytes can decide.
         if (!OperatingSystem.IsLinux() || !args.Any(HasReplacement)) return null;
         try
         {
@@ -21,7 +25,10 @@ public static class TypedArguments
         }
     }
 
-    /// <summary>Why the arguments are not as typed; null if they are, or belong to another command line.</summary>
+    /// <summary>
+    /// Describes the first argument with invalid UTF-8; null if there is none, or the bytes are of another command
+    /// line.
+    /// </summary>
     /// <param name="args">The arguments from .NET.</param>
     /// <param name="commandLine">With a NUL after each word.</param>
     public static string? FaultIn(IReadOnlyList<string> args, byte[] commandLine)
@@ -35,7 +42,7 @@ public static class TypedArguments
             var found = Utf8Text.FaultIn(word);
             if (found is null ? Encoding.UTF8.GetString(word) != args[i] : !HasReplacement(args[i])) return null;
             if (found is null) continue;
-            fault ??= $"Argument {i + 1} is no text in UTF-8: {found}. Nothing was done. "
+            fault ??= $"Argument {i + 1} is not valid UTF-8: {found}. Nothing was done. "
                 + "Set the terminal to UTF-8, or save the script in it: "
                 + "iconv -f WINDOWS-1252 -t UTF-8 SCRIPT, if that is its code page.";
         }

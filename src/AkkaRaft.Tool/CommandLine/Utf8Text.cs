@@ -14,11 +14,11 @@ public static class Utf8Text
         if (Utf8.IsValid(bytes)) return null;
         var at = FirstFault(bytes);
         var before = Encoding.UTF8.GetString(bytes[..at]);
-        // Without half a character.
+        // Do not split a surrogate pair.
         var from = Math.Max(0, before.Length - Shown);
         if (from > 0 && char.IsLowSurrogate(before[from])) from++;
-        var place = at == 0 ? "at its very beginning" : $"after {before[from..]}";
-        return string.Create(CultureInfo.InvariantCulture, $"byte {at + 1}, {place}, is {What(bytes[at..])}");
+        var location = at == 0 ? "at its very beginning" : $"after {before[from..]}";
+        return string.Create(CultureInfo.InvariantCulture, $"byte {at + 1}, {location}, is {What(bytes[at..])}");
     }
 
     static int FirstFault(ReadOnlySpan<byte> bytes)

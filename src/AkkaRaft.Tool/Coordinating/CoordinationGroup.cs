@@ -5,10 +5,10 @@ using AkkaRaft.Dashboard;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>What the commands for a group of <see cref="CoordinationMachine"/> share.</summary>
+/// <summary>Shared defaults and checks of the commands for a <see cref="CoordinationMachine"/> group.</summary>
 internal static class CoordinationGroup
 {
-    /// <summary>For finding the leader, and for one reply.</summary>
+    /// <summary>The timeout for finding the leader, and for one reply.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     const int BasePort = 4250;
@@ -26,7 +26,7 @@ internal static class CoordinationGroup
         (client, cancellation) => new RaftLocks(client).ListHolders(cancellation)
             .Select(holder => new[] { holder.Name, holder.Owner, $"{holder.FencingToken}" }));
 
-    /// <summary>None for an application's own program, which has its own state machine.</summary>
+    /// <summary>Empty for an application's own program, which has another state machine.</summary>
     public static IEnumerable<Command> Commands(OperatorProgram app)
     {
         if (!app.ServesAnyGroup) return [];
@@ -35,8 +35,8 @@ internal static class CoordinationGroup
     }
 
     /// <summary>Runs a command if the group has the right state machine, and turns errors into exit codes.</summary>
-    public static Task<int> Run(OperatorProgram app, ClientOptions said, Func<RaftClient, Task<int>> run) =>
-        ReplicaCommands.Run(app, said, async (client, _) =>
+    public static Task<int> Run(OperatorProgram app, ClientOptions target, Func<RaftClient, Task<int>> run) =>
+        ReplicaCommands.Run(app, target, async (client, _) =>
         {
             try
             {
@@ -46,10 +46,10 @@ internal static class CoordinationGroup
             }
             catch (QueryFailedException refused) when (!refused.AwaitsUpgrade)
             {
-                StderrLogger.Say($"The group {said.Group} of cluster {said.Cluster} is not a coordination group: it "
+                StderrLogger.Say($"The group {target.Group} of cluster {target.Cluster} is not a coordination group: it "
                     + "does not answer the queries of CoordinationMachine. Nothing was changed. Use --cluster, --group "
                     + $"and --peers to name a group of {app.Name} serve or of WithRaftCoordination.");
-                if (said.Log == Akka.Event.LogLevel.DebugLevel) StderrLogger.Say(refused.Message);
+                if (target.Log == Akka.Event.LogLevel.DebugLevel) StderrLogger.Say(refused.Message);
                 return ExitCodes.NotApplied;
             }
 

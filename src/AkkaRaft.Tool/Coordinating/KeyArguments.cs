@@ -4,7 +4,7 @@ using static AkkaRaft.Coordination.KeyValueStore;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>Reads keys, lock names, revisions and values, and refuses a mistake before anything is sent.</summary>
+/// <summary>Parses keys, lock names, revisions and values, and rejects invalid ones before anything is sent.</summary>
 internal static class KeyArguments
 {
     public static Argument<string> Required(string name, string description) => new(name)

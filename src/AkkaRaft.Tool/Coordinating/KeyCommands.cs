@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 /// <summary><c>kv</c>, and what its verbs share.</summary>
 internal static class KeyCommands
 {
-    /// <summary>Does what a valid command line says; returns the exit code.</summary>
+    /// <summary>Runs a validated command, and returns the exit code.</summary>
     public delegate Task<int> Work(KeyValueStore keys, bool asJson);
 
     public static Command Create(OperatorProgram app) =>

@@ -73,11 +73,12 @@ internal static class KeyReads
             var saved = result.GetValue(resume);
             if (revision is not null && saved is not null)
                 throw new FormatException("Give either --after or --resume.");
-            var from = revision is { } whole ? new WatchPosition(whole) : WatchPosition.Parse(saved ?? "");
+            var from = revision is { } given ? new WatchPosition(given) : WatchPosition.Parse(saved ?? "");
             return async (keys, asJson) =>
             {
                 var printer = new WatchPrinter(asJson, withPositions: saved is not null);
-                // An interrupted listing starts over. It keeps its revision: keys that it has printed may be gone.
+                // An interrupted listing restarts from the beginning, but keeps its revision: keys that it has already
+                // printed may have been deleted since, and the watch must report that.
                 if (from is null ? result.GetValue(present) : from.IsListing)
                     from = await List(keys, start, from?.Revision, printer);
                 from ??= new WatchPosition((await keys.Prefix(start, limit: 1)).Revision);

@@ -40,7 +40,7 @@ internal static class KeyText
 
     public static string Line(JsonObject json) => json.ToJsonString(ReplicaCommands.Readable);
 
-    /// <summary>For a message.</summary>
+    /// <summary>The key, shortened and quoted for a message.</summary>
     public static string Quoted(string key) => JsonSerializer.Serialize(ShortText.Of(key), ReplicaCommands.Readable);
 
     /// <summary>Writes lines together, so that a reader gets a revision at once.</summary>
@@ -63,7 +63,7 @@ internal static class KeyText
     static string Field(ReadOnlySpan<byte> value) =>
         Utf8.IsValid(value) ? Field(Encoding.UTF8.GetString(value)) : Base64 + Convert.ToBase64String(value);
 
-    // Also text that would look like one of the two escaped forms.
+    // Quotes text with control characters, and text that would look like one of the two escaped forms.
     static string Field(string text) =>
         text.Any(char.IsControl) || text.StartsWith('"') || text.StartsWith(Base64, StringComparison.Ordinal)
             ? JsonSerializer.Serialize(text, ReplicaCommands.Readable)

@@ -16,8 +16,8 @@ internal static class LockCommand
     /// <summary>As in a shell.</summary>
     const int CannotStart = 127;
 
-    /// <summary>For each step of leaving the queue. The group may be down.</summary>
-    static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
+    /// <summary>The timeout of each step of leaving the lock's queue, since the group may be down.</summary>
+    static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(5);
 
     public static Command Create(OperatorProgram app)
     {
@@ -56,8 +56,8 @@ internal static class LockCommand
             var holder = new CoordinationOptions { ClockDriftBound = ClockDriftBound };
             holder.LeaseDuration = result.Or(lease, holder.LeaseDuration);
             if (result.GetValue(owner) is { Length: > 0 } text) holder.Owner = text;
-            var said = options.Read(result) with { Timeout = CoordinationGroup.Patience };
-            return CoordinationGroup.Run(app, said, async client =>
+            var target = options.Read(result) with { Timeout = CoordinationGroup.Patience };
+            return CoordinationGroup.Run(app, target, async client =>
             {
                 using var locks = new RaftLocks(client, holder);
                 return await Run(locks, result.GetRequiredValue(name),
@@ -81,7 +81,7 @@ internal static class LockCommand
         }
         catch (RaftException unavailable)
         {
-            // Whatever became of the request, the command has not run.
+            // Whatever the request's outcome is, the command has not run.
             StderrLogger.Say($"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run. "
                 + unavailable.Message);
             return ExitCodes.NotApplied;
@@ -100,14 +100,14 @@ internal static class LockCommand
         var holder = "";
         try
         {
-            await locks.DisposeAsync().AsTask().WaitAsync(Farewell);
-            holder = await locks.GetHolder(name).WaitAsync(Farewell) is { } found
+            await locks.DisposeAsync().AsTask().WaitAsync(LeaveTimeout);
+            holder = await locks.GetHolder(name).WaitAsync(LeaveTimeout) is { } found
                 ? $" It is held by {KeyText.Quoted(found.Owner)}."
                 : " Nobody holds it now. For a minute after a restore or recovery, no lock is granted.";
         }
         catch (Exception unknown) when (unknown is RaftException or TimeoutException)
         {
-            // The request ends with its lease.
+            // The queued request expires with its lease.
         }
 
         StderrLogger.Say($"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run.{holder}");

@@ -115,7 +115,7 @@ internal sealed class ServeCommand
             systemName,
             () => ApplicationFile.ForNode(ProgramHocon.Node(address, listen, log), file),
             system => Raft.Get(system).Start(Props.Create<CoordinationMachine>(), node),
-            (system, group) => _ = SayHowToConnect(group, address, systemName));
+            (system, group) => _ = PrintHowToConnect(group, address, systemName));
     }
 
     RaftSettings Identified(ParseResult result, Config raft)
@@ -151,7 +151,7 @@ internal sealed class ServeCommand
         var host = Setting(given, "public-hostname") ?? listed?.Host ?? Setting(given, "hostname");
         var port = PortIn(given, "public-port") ?? listed?.Port ?? PortIn(given, "port");
         return host is not null && port is not null ? new HostPort(host, port.Value) : throw new FormatException(
-            $"At which address do the others reach node \"{node.NodeId}\"? Say --address HOST:PORT.");
+            $"At which address do the others reach node \"{node.NodeId}\"? Give --address HOST:PORT.");
     }
 
     static string? Setting(Config given, string key) =>
@@ -159,10 +159,10 @@ internal sealed class ServeCommand
 
     static int? PortIn(Config given, string key) => Setting(given, key) is not (not (null or "0") and var text) ? null
         : ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port
-        : throw new FormatException($"--config: {Tcp}.{key} is \"{ShortText.Of(text)}\", which is no port.");
+        : throw new FormatException($"--config: {Tcp}.{key} is \"{ShortText.Of(text)}\", which is not a port.");
 
-    /// <summary>The operators' commands serve any group, so they have no default for this one.</summary>
-    async Task SayHowToConnect(RaftGroup group, HostPort address, string systemName)
+    /// <summary>The operator commands have no defaults for this group, so print the options that they need.</summary>
+    async Task PrintHowToConnect(RaftGroup group, HostPort address, string systemName)
     {
         await Task.WhenAny(group.WhenReady);
         if (!group.WhenReady.IsCompletedSuccessfully) return;

@@ -15,7 +15,7 @@ internal sealed partial class SupervisedProcess : IDisposable
     static readonly (PosixSignal Signal, int Number)[] Signals =
         [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, 2), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, 15)];
 
-    /// <summary>Descendants that outlive the child by less than this are not worth a message.</summary>
+    /// <summary>No message is printed for descendants that outlive the child by less than this.</summary>
     static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1);
 
     readonly Lock _gate = new();
@@ -32,7 +32,7 @@ internal sealed partial class SupervisedProcess : IDisposable
 
     public CancellationToken Interrupted => _interrupted.Token;
 
-    /// <summary>The exit code of a process that this signal has ended.</summary>
+    /// <summary>The shell's exit code for the signal that has interrupted the wait: 128 plus its number.</summary>
     public int InterruptedCode { get; private set; }
 
     /// <summary>Runs the child, and returns its exit code when no descendant is left.</summary>

@@ -10,15 +10,15 @@ internal sealed record WatchPosition(long Revision, int Lines = 0, bool IsListin
     public long Complete => Lines == 0 ? Revision : Revision - 1;
 
     /// <returns>Null for an empty text, which is what a script has at its first start.</returns>
-    /// <exception cref="FormatException">It is no position.</exception>
+    /// <exception cref="FormatException">It is not a position.</exception>
     public static WatchPosition? Parse(string text) => text.Split('.') switch
     {
         [""] => null,
-        [var whole] when Number(whole) is { } revision => new(revision),
-        [var whole, "present"] when Number(whole) is { } revision => new(revision, IsListing: true),
-        [var whole, var part] when (Number(whole), Number(part)) is (> 0 and long revision,
+        [var first] when Number(first) is { } revision => new(revision),
+        [var first, "present"] when Number(first) is { } revision => new(revision, IsListing: true),
+        [var first, var part] when (Number(first), Number(part)) is (> 0 and long revision,
             > 0 and <= int.MaxValue and long lines) => new(revision, (int)lines),
-        _ => throw new FormatException($"\"{ShortText.Of(text)}\" is no position. Give --resume the position of a "
+        _ => throw new FormatException($"\"{ShortText.Of(text)}\" is not a position. Give --resume the position of a "
             + "line that it has printed, or \"\" for the first start."),
     };
 

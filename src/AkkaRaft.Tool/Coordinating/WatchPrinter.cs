@@ -7,14 +7,14 @@ internal sealed class WatchPrinter(bool asJson, bool withPositions)
 {
     bool _hasWarned;
 
-    public void Present(long revision, KeyPage page) => KeyText.Write(page.Entries.Select((entry, place) => Line(
-        new WatchPosition(revision, IsListing: page.Next is not null || place + 1 < page.Entries.Count), "present",
+    public void Present(long revision, KeyPage page) => KeyText.Write(page.Entries.Select((entry, index) => Line(
+        new WatchPosition(revision, IsListing: page.Next is not null || index + 1 < page.Entries.Count), "present",
         new KeyChange(entry.Key, entry))));
 
     /// <summary>Leaves out the lines up to <paramref name="start"/>.</summary>
     public void Changes(KeyChanges changed, WatchPosition start) => KeyText.Write(changed.Changes
-        .Select((change, place) => Line(
-            new WatchPosition(changed.Revision, place + 1 < changed.Changes.Count ? place + 1 : 0),
+        .Select((change, index) => Line(
+            new WatchPosition(changed.Revision, index + 1 < changed.Changes.Count ? index + 1 : 0),
             change.Entry is null ? "delete" : "put", change))
         .Skip(changed.Revision == start.Revision ? start.Lines : 0));
 

@@ -5,7 +5,7 @@ namespace AkkaRaft.Tool;
 /// <summary>Shows and changes the members of a cluster. After a failure, repeat the command.</summary>
 public static class MembersCommands
 {
-    /// <summary>Longer than an election.</summary>
+    /// <summary>The default timeout, which is longer than an election.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(20);
 
     static readonly TimeSpan LongestCatchUp = TimeSpan.FromHours(1);
@@ -20,7 +20,7 @@ public static class MembersCommands
             "Lists the members: address, role, storage id, and replication progress as known to the leader.") { json };
         options.AddTo(command);
         command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(json), "",
-            (client, said) => client.GetConfiguration(said.Timeout)));
+            (client, target) => client.GetConfiguration(target.Timeout)));
         command.Add(Add(app));
         command.Add(Promote(app));
         command.Add(OfNode(app, "demote", "Demotes a voter to a learner, which receives the log but cannot vote.",
@@ -54,18 +54,18 @@ public static class MembersCommands
             { Description = "Keep the node a learner: it receives the log, but does not vote." };
         var wait = WaitOption();
         return Changing(app, "add", "Adds a node as a learner, and promotes it to a voter once it has caught up.",
-            [member], [learner, wait], (result, said, json) =>
+            [member], [learner, wait], (result, target, json) =>
         {
             var (added, stays) = (result.GetRequiredValue(member), result.GetValue(learner));
-            return Run(app, said, json,
+            return Run(app, target, json,
                 $"adds node {added}{(stays ? " as a learner" : ", which votes as soon as it has caught up")}",
                 async (client, _) =>
             {
-                if ((await client.GetConfiguration(said.Timeout))
+                if ((await client.GetConfiguration(target.Timeout))
                     .Find(added.Id) is { Role: RaftMemberRole.Voter, Storage: { } storage })
                     StderrLogger.Say($"node {added.Id} votes already, with storage {storage}. If it has another one "
                         + $"by now, because its disk was lost, remove it first: members remove {added.Id}");
-                var with = await client.AddMember(added, stays, said.Timeout);
+                var with = await client.AddMember(added, stays, target.Timeout);
                 return stays
                     ? with
                     : await client.WaitUntilVoter(added.Id, new CatchUpLines(StderrLogger.Say),
@@ -83,11 +83,11 @@ public static class MembersCommands
                 + "until they respond.",
         };
         return Changing(app, "promote",
-            "Promotes a learner to a voter immediately.", [node], [force], (result, said, json) =>
+            "Promotes a learner to a voter immediately.", [node], [force], (result, target, json) =>
         {
             var id = result.GetRequiredValue(node);
-            return Run(app, said, json, $"makes learner {id} a voter",
-                (client, _) => client.PromoteMember(id, result.GetValue(force), said.Timeout));
+            return Run(app, target, json, $"makes learner {id} a voter",
+                (client, _) => client.PromoteMember(id, result.GetValue(force), target.Timeout));
         });
     }
 
@@ -107,26 +107,26 @@ public static class MembersCommands
         };
         return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
             + "With auto-join and without --group, it is removed from every group of its process.",
-            [node, more], [force], async (result, said, json) =>
+            [node, more], [force], async (result, target, json) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
             IReadOnlyList<GroupId> others = [];
-            var exitCode = await Run(app, said, json, plan, async (client, _) =>
+            var exitCode = await Run(app, target, json, plan, async (client, _) =>
             {
                 // A group that kept a stopped node as a voter would lose its majority at the next restart.
                 if (app.ServesAnyGroup && result.GetResult("--group") is null)
                 {
-                    var leader = await client.FindLeader(said.Timeout);
-                    others = (await client.GetStatus(leader.Node, said.Timeout)).Bootstrap.OtherGroups;
+                    var leader = await client.FindLeader(target.Timeout);
+                    others = (await client.GetStatus(leader.Node, target.Timeout)).Bootstrap.OtherGroups;
                 }
 
-                return await RemoveAll(client, said);
+                return await RemoveAll(client, target);
             });
             foreach (var group in others)
             {
                 if (exitCode == ExitCodes.Done)
-                    exitCode = await Run(app, said with { Group = group }, json, $"{plan} from group {group}",
+                    exitCode = await Run(app, target with { Group = group }, json, $"{plan} from group {group}",
                         RemoveAll);
             }
 
@@ -148,11 +148,11 @@ public static class MembersCommands
         var member = MemberArgument("member",
             "The node and its new address, as ID=HOST:PORT. It may already be running there.");
         return Changing(app, "move", "Changes a node's address. It keeps its role and data.",
-            [member], [], (result, said, json) =>
+            [member], [], (result, target, json) =>
         {
             var moved = result.GetRequiredValue(member);
-            return Run(app, said, json, $"moves node {moved.Id} to {moved.Address}",
-                (client, _) => client.MoveMember(moved, said.Timeout));
+            return Run(app, target, json, $"moves node {moved.Id} to {moved.Address}",
+                (client, _) => client.MoveMember(moved, target.Timeout));
         });
     }
 
@@ -165,11 +165,11 @@ public static class MembersCommands
         return Changing(app, "replace",
             "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
             + "run it again to resume.",
-            [old, member], [wait], (result, said, json) =>
+            [old, member], [wait], (result, target, json) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
-            return Run(app, said, json, $"adds node {by}, waits until it votes, and removes node {gone}",
-                (client, _) => Replace(client, gone, by, said.Timeout, result.Or(wait, LongestCatchUp)));
+            return Run(app, target, json, $"adds node {by}, waits until it votes, and removes node {gone}",
+                (client, _) => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)));
         });
     }
 
@@ -195,11 +195,11 @@ public static class MembersCommands
         Func<RaftClient, NodeId, TimeSpan, Task<RaftConfiguration>> change)
     {
         var node = NodeArgument("id", "The node id.");
-        return Changing(app, name, description, [node], [], (result, said, json) =>
+        return Changing(app, name, description, [node], [], (result, target, json) =>
         {
             var id = result.GetRequiredValue(node);
-            return Run(app, said, json, string.Format(System.Globalization.CultureInfo.InvariantCulture, plan, id),
-                (client, _) => change(client, id, said.Timeout));
+            return Run(app, target, json, string.Format(System.Globalization.CultureInfo.InvariantCulture, plan, id),
+                (client, _) => change(client, id, target.Timeout));
         });
     }
 
@@ -218,7 +218,7 @@ public static class MembersCommands
         return command;
     }
 
-    static async Task<int> Run(OperatorProgram app, ClientOptions said, bool asJson, string plan,
+    static async Task<int> Run(OperatorProgram app, ClientOptions target, bool asJson, string plan,
         Func<RaftClient, ClientOptions, Task<RaftConfiguration>> change)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
@@ -228,14 +228,14 @@ public static class MembersCommands
         }
 
         if (plan.Length > 0) StderrLogger.Say(plan);
-        await using var session = ClientSession.Open(app, said);
+        await using var session = ClientSession.Open(app, target);
         try
         {
-            var outcome = await session.Members(client => change(client, said));
+            var outcome = await session.Members(client => change(client, target));
             if (outcome.Result is not { } configuration)
             {
                 var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
-                // For a read without a leader.
+                // Only a plain listing has no plan; it fails if there is no leader.
                 if (code == ExitCodes.NotApplied && plan.Length == 0)
                     StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
                         + $"permanently lost, use {app.Name} recover.");

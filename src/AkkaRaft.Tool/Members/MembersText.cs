@@ -59,9 +59,9 @@ public static class MembersText
         ArgumentNullException.ThrowIfNull(progress);
         return progress switch
         {
-            { Role: null } => $"node {progress.Node} is no member yet",
+            { Role: null } => $"node {progress.Node} is not a member yet",
             { Role: RaftMemberRole.Voter } => $"node {progress.Node} votes",
-            { Trouble: { } trouble } => $"node {progress.Node} gets nothing: {trouble}",
+            { Trouble: { } trouble } => $"node {progress.Node} is not catching up: {trouble}",
             { Transfer: { Total: > 0 } sent } =>
                 string.Create(CultureInfo.InvariantCulture,
                     $"node {progress.Node} gets a snapshot: {100 * sent.Stored / sent.Total} %"),

@@ -11,8 +11,8 @@ internal static class ReplicaCommands
     public static readonly JsonSerializerOptions Readable =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>For one reply, and for finding the leader.</summary>
-    static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
+    /// <summary>The timeout for one reply, and for finding the leader.</summary>
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     public static IEnumerable<Command> Create(OperatorProgram app) => [Verify(app), Resync(app)];
 
@@ -73,7 +73,7 @@ internal static class ReplicaCommands
             }
             catch (RaftException unverified)
             {
-                // The resync itself is done, and must not look as if it were not.
+                // The resync itself has succeeded, so the exit code must not suggest otherwise.
                 StderrLogger.Say($"The replicas were not verified afterwards: {unverified.Message}");
                 return ExitCodes.Done;
             }
@@ -82,7 +82,7 @@ internal static class ReplicaCommands
     }
 
     /// <summary>Runs a command against the leader, and turns its errors into exit codes.</summary>
-    public static async Task<int> Run(OperatorProgram app, ClientOptions said,
+    public static async Task<int> Run(OperatorProgram app, ClientOptions target,
         Func<RaftClient, TimeSpan, Task<int>> run)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
@@ -92,11 +92,11 @@ internal static class ReplicaCommands
         }
 
         await using var session =
-            ClientSession.Open(app, said with { Timeout = said.Timeout < Silence ? said.Timeout : Silence });
+            ClientSession.Open(app, target with { Timeout = target.Timeout < RequestTimeout ? target.Timeout : RequestTimeout });
         try
         {
             await session.Client.FindLeader();
-            return await run(session.Client, said.Timeout);
+            return await run(session.Client, target.Timeout);
         }
         catch (RaftException failed)
         {

@@ -32,7 +32,7 @@ public static class TransferCommand
     public static string Plan(NodeId? to) =>
         $"asks the leader to hand over to {(to is { } node ? $"node {node}" : "the most up-to-date voter")}";
 
-    static async Task<int> Run(OperatorProgram app, ClientOptions said, NodeId? to)
+    static async Task<int> Run(OperatorProgram app, ClientOptions target, NodeId? to)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
         {
@@ -41,11 +41,11 @@ public static class TransferCommand
         }
 
         StderrLogger.Say(Plan(to));
-        await using var session = ClientSession.Open(app, said);
-        var outcome = await session.TransferLeadership(to, said.Timeout);
+        await using var session = ClientSession.Open(app, target);
+        var outcome = await session.TransferLeadership(to, target.Timeout);
         if (outcome.Result is not { } leader) return outcome.SayWhyNot(isQuery: false);
-        var told = new JsonObject
+        var json = new JsonObject
             { ["leader"] = leader.Node.Value, ["address"] = leader.Address, ["term"] = leader.Term.Value };
-        return StandardOutput.WriteLine(told.ToJsonString(Readable), ExitCodes.Done);
+        return StandardOutput.WriteLine(json.ToJsonString(Readable), ExitCodes.Done);
     }
 }

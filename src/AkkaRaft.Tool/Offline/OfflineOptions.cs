@@ -39,7 +39,7 @@ public sealed class OfflineOptionSet
         _cluster = CommonOptions.Cluster(app);
         _config = ConfigFile.Option(
             $"A HOCON file {(app.ServesAnyGroup ? "or appsettings.json " : "")}with the settings that the node runs "
-            + "with: data-dir, or the journal plug-in of an external database.");
+            + "with: data-dir, or the journal plugin of an external database.");
     }
 
     /// <summary>Adds the options to a command.</summary>
@@ -53,10 +53,10 @@ public sealed class OfflineOptionSet
         if (!_app.ServesAnyGroup) return;
 
         command.Add(_group);
-        command.Validators.Add(result => ApplicationFile.Complete(result, FileOf(result), said =>
-            ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, said)
+        command.Validators.Add(result => ApplicationFile.Complete(result, FileOf(result), settings =>
+            ApplicationFile.WhichCluster(result.GetResult(_cluster) is not null, settings)
             ?? (result.GetResult(_data) is null && FileOf(result) is null
-                ? "Where is the node's data? Say --data DIR, or --config FILE with the node's own akka.raft.data-dir."
+                ? "Where is the node's data? Give --data DIR, or --config FILE with the node's own akka.raft.data-dir."
                 : !NamesNode(result) && ApplicationFile.Node(FileOf(result)) is null ? "Which node? Name its id."
                 : null)));
     }

@@ -19,7 +19,7 @@ public static class OfflineText
         text.AppendLine(report.SnapshotLast is { } snapshot
             ? string.Create(CultureInfo.InvariantCulture,
                 $"snapshot up to entry {snapshot.Index} of term {snapshot.Term}, {report.SnapshotBytes} bytes; the "
-                + $"log begins behind entry {report.Base.Index}")
+                + $"log begins after entry {report.Base.Index}")
             : report is { Corruption: null, MayHaveAcknowledged: null } ? "no snapshot; the log is complete"
             : "no snapshot");
         if (report.Corruption is { } corruption)
@@ -59,7 +59,7 @@ public static class OfflineText
         var most = group.Most;
         var last = group.GetReports().Max(report => report.Lost?.Last ?? LogIndex.Zero);
         text.AppendLine(CultureInfo.InvariantCulture,
-            $"all nodes go on with the log of node {most.Node}, which ends at entry {most.LastEntry.Index}");
+            $"all nodes continue with the log of node {most.Node}, which ends at entry {most.LastEntry.Index}");
         text.Append(last > most.LastEntry.Index
             ? string.Create(CultureInfo.InvariantCulture,
                 $"lost: entries {most.LastEntry.Index.Next} to {last}, as far as they were acknowledged, and what no "

@@ -4,7 +4,7 @@ using Akka.Actor;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// <c>recover ID</c>: for a majority that is lost or has moved. Changes nothing without <c>--write</c>.
+/// <c>recover ID</c>: recovers from a lost majority, or from changed addresses. A dry run without <c>--write</c>.
 /// </summary>
 public static class RecoverCommand
 {
@@ -54,7 +54,7 @@ public static class RecoverCommand
             if (result.GetValue(lostRows))
             {
                 if (result.GetResult(survivors) is not null || result.GetResult(addresses) is not null)
-                    result.AddError("--lost-rows brings back all nodes as they were: it goes with neither --survivors "
+                    result.AddError("--lost-rows recovers all nodes together, so it allows neither --survivors "
                         + "nor --addresses.");
                 return;
             }
@@ -62,13 +62,13 @@ public static class RecoverCommand
             if (result.GetResult(addresses) is not null)
             {
                 if (result.GetResult(survivors) is not null)
-                    result.AddError("--addresses and --survivors do not go together: a node that has moved is not "
+                    result.AddError("--addresses and --survivors cannot be combined: a node that has moved is not "
                         + "lost. Change the addresses first.");
                 return;
             }
 
             if (result.GetValue(write) && result.GetResult(survivors) is null && Console.IsInputRedirected)
-                result.AddError("--write needs --survivors: name all nodes that are left.");
+                result.AddError("--write needs --survivors: list all surviving nodes.");
         });
         command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), async (system, settings) =>
         {
@@ -77,7 +77,7 @@ public static class RecoverCommand
             if (result.GetValue(addresses) is { Length: > 0 } moved)
                 return ChangeAddresses(app, node, PeerList.Parse(moved, app.BasePort), result.GetValue(write));
             return await Recover(node, result.GetValue(survivors), result.GetValue(write), settings.AutoJoin
-                ? "start them as before: they join by themselves."
+                ? "start them as before: they join automatically."
                 : $"start them with {app.Joining}; add further nodes with members add.");
         }));
         return command;
@@ -98,8 +98,8 @@ public static class RecoverCommand
         survivors ??= Asked(before);
         if (survivors is null)
         {
-            StderrLogger.Say("Nothing was changed. Look at each survivor in this way, take the one with the latest "
-                + "last entry, and name there all that are left: --survivors ID,...");
+            StderrLogger.Say("Nothing was changed. Run this on each survivor, choose the one with the latest "
+                + "last entry, and list all survivors there: --survivors ID,...");
             return ExitCodes.Done;
         }
 
@@ -111,7 +111,7 @@ public static class RecoverCommand
             return ExitCodes.Done;
         }
 
-        if (!Console.IsInputRedirected && Answer("Type the cluster's name to go on: ") != before.Cluster.Value)
+        if (!Console.IsInputRedirected && Answer("Type the cluster's name to continue: ") != before.Cluster.Value)
         {
             StderrLogger.Say("Nothing was changed.");
             return ExitCodes.NotApplied;
@@ -130,7 +130,7 @@ public static class RecoverCommand
         Console.WriteLine(OfflineText.Losses(group));
         if (!write)
         {
-            StderrLogger.Say("Nothing was changed. To do it, see that all nodes are stopped, and run this again with "
+            StderrLogger.Say("Nothing was changed. To proceed, stop all nodes, and run this again with "
                 + "--write.");
             return ExitCodes.Done;
         }
@@ -147,7 +147,7 @@ public static class RecoverCommand
             var before = node.Report;
             Console.WriteLine(OfflineText.Of(before));
             Console.WriteLine($"afterwards: {OfflineText.Moves(before, node.PlanAddresses(members))}");
-            StderrLogger.Say("Nothing was changed. To do it, run this again with --write, on each member.");
+            StderrLogger.Say("Nothing was changed. To proceed, run this again with --write, on each member.");
             return ExitCodes.Done;
         }
 

@@ -37,7 +37,7 @@ public static class RestoreCommand
             var initialMembers = named is null ? settings
                 : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).WithAutoJoin(false);
             var path = result.GetRequiredValue(file).FullName;
-            StderrLogger.Say($"makes the data of node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
+            StderrLogger.Say($"restoring node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
             await using var node = await RaftOfflineNode.Restore(system, initialMembers, path);
             StderrLogger.Say(named is null

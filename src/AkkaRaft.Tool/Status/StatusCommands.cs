@@ -30,16 +30,16 @@ public static class StatusCommands
 
     /// <summary>Shows each node's status; returns the exit code.</summary>
     public static Task<int> Status(OperatorProgram app, ClientOptions options, bool asJson) => Show(app, options,
-        told => (
-        asJson ? StatusJson.Status(told).ToJsonString() : StatusText.Status(told),
-        told.Silent.Count == 0 && told.Explanations.All(answer => answer.WhyStopped is null)
+        diagnosis => (
+        asJson ? StatusJson.Status(diagnosis).ToJsonString() : StatusText.Status(diagnosis),
+        diagnosis.Silent.Count == 0 && diagnosis.Explanations.All(answer => answer.WhyStopped is null)
             ? ExitCodes.Done
             : ExitCodes.DataSaysNo));
 
     /// <summary>Explains a missing leader or a stuck commit; returns the exit code.</summary>
     public static Task<int> Explain(OperatorProgram app, ClientOptions options, bool asJson) => Show(app, options,
-        told => (
-        asJson ? StatusJson.Diagnosis(told).ToJsonString() : StatusText.Diagnosis(told), told.IsWell
+        diagnosis => (
+        asJson ? StatusJson.Diagnosis(diagnosis).ToJsonString() : StatusText.Diagnosis(diagnosis), diagnosis.IsWell
             ? ExitCodes.Done
             : ExitCodes.DataSaysNo));
 
@@ -54,17 +54,17 @@ public static class StatusCommands
         }
 
         await using var session = ClientSession.Open(app, options);
-        var told = await session.Diagnose(options.Timeout);
-        if (app.ServesAnyGroup && told.Explanations.Count == 0) StderrLogger.Say(WhyNobodyAnswers(options));
-        var (text, code) = show(told);
-        return StandardOutput.WriteLine(text, told.Explanations.Count == 0 ? ExitCodes.NotApplied : code);
+        var diagnosis = await session.Diagnose(options.Timeout);
+        if (app.ServesAnyGroup && diagnosis.Explanations.Count == 0) StderrLogger.Say(WhyNobodyAnswers(options));
+        var (text, code) = show(diagnosis);
+        return StandardOutput.WriteLine(text, diagnosis.Explanations.Count == 0 ? ExitCodes.NotApplied : code);
     }
 
-    // A node silently drops messages for another one.
+    // A node silently drops messages for another cluster, group or address, so all causes look the same.
     static string WhyNobodyAnswers(ClientOptions options) =>
         "No node answers. Either no node runs at these addresses, or one of these does not match the nodes: cluster "
         + $"{options.Cluster} (--cluster), group {options.Group} (--group), ActorSystem {options.SystemName} "
-        + "(--system), their addresses letter for letter as in their own lists (--peers), and with TLS its settings "
+        + "(--system), their addresses exactly as in their member lists (--peers), and with TLS its settings "
         + "(--config).";
 
     static Command Create(OperatorProgram app, string name, string description,

@@ -5,7 +5,7 @@ namespace AkkaRaft.Tool;
 /// <summary>Nodes' status as plain text.</summary>
 public static class StatusText
 {
-    // Never wraps: a terminal can do that, and a script needs whole lines.
+    // Wide enough never to wrap: a terminal wraps by itself, and a script needs unbroken lines.
     const int Width = 400;
 
     /// <summary>A table of the nodes, and one of the leader's peers.</summary>
@@ -94,7 +94,7 @@ public static class StatusText
 
     static string Since(RaftJournalStatus journal) =>
         (journal.FailingFor is { } time ? $" for {Time(time)}" : "")
-        + (journal.RetryIn is { } retry ? $", and tries again in {Time(retry)}" : "");
+        + (journal.RetryIn is { } retry ? $", and retries in {Time(retry)}" : "");
 
     static string[] Cells(RaftExplanation answer)
     {

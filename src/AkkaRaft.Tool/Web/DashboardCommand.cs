@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace AkkaRaft.Tool;
 
-/// <summary><c>dashboard</c>: serves the page for incidents until a signal.</summary>
+/// <summary><c>dashboard</c>: serves the dashboard until SIGINT or SIGTERM.</summary>
 public static class DashboardCommand
 {
     const int HighestPort = 65_535;
@@ -34,7 +34,7 @@ public static class DashboardCommand
         return port;
     }
 
-    static async Task<int> Run(OperatorProgram app, ClientOptions said, int port)
+    static async Task<int> Run(OperatorProgram app, ClientOptions target, int port)
     {
         if (StandardOutput.Obstacle() is { } obstacle)
         {
@@ -43,7 +43,7 @@ public static class DashboardCommand
         }
 
         using var signal = new EndSignal();
-        await using var session = ClientSession.Open(app, said);
+        await using var session = ClientSession.Open(app, target);
         try
         {
             await using var page =

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// Serves the page for incidents to browsers on this machine. Its address has a secret: the page acts with the rights
-/// of who started it, and other accounts of the machine reach its port, too.
+/// Serves the dashboard to browsers on this machine. Its URL contains a secret, because the page acts with the rights
+/// of the user who started it, and other local users can reach its port.
 /// </summary>
 public sealed class LocalPage : IAsyncDisposable
 {
@@ -26,14 +26,14 @@ public sealed class LocalPage : IAsyncDisposable
 
     LocalPage(WebApplication app, string address) => (_app, Address) = (app, address);
 
-    /// <summary>Where it is, as in <c>http://localhost:4080/5f0c9a...</c>, for nobody else.</summary>
+    /// <summary>The secret URL, such as <c>http://localhost:4080/5f0c9a...</c>.</summary>
     public string Address { get; }
 
     /// <summary>Starts to serve it.</summary>
     /// <param name="client">A client of the group that it shows.</param>
     /// <param name="port">The port; 0 for a free one.</param>
     /// <param name="commands">What else can be done on the page.</param>
-    /// <exception cref="IOException">Somebody listens at the port already.</exception>
+    /// <exception cref="IOException">The port is in use.</exception>
     public static Task<LocalPage> Start(RaftClient client, int port, params IEnumerable<RaftDashboardCommand> commands)
     {
         ArgumentNullException.ThrowIfNull(client);
@@ -53,7 +53,7 @@ public sealed class LocalPage : IAsyncDisposable
             }
             catch (IOException) when (tried < Tries)
             {
-                // Somebody else was faster.
+                // Another process has bound the port first; try another.
             }
         }
     }
@@ -68,15 +68,15 @@ public sealed class LocalPage : IAsyncDisposable
     static async Task<LocalPage> Serve(RaftClient client, int port, Action<RaftDashboardOptions> configure)
     {
         var secret = RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true);
-        // Nothing from this machine's environment, such as other addresses to listen at.
+        // An empty builder ignores the environment, which could add other addresses to listen on.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        // Both 127.0.0.1 and ::1, whichever the browser takes for localhost: nobody else can answer in our place.
+        // Bind both 127.0.0.1 and ::1, so that no other process can answer for localhost on this port.
         builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.ListenLocalhost(port));
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.Logging.ClearProviders();
         var app = builder.Build();
-        app.Use((context, next) => Knows(context.GetRouteValue(Secret), secret) ? next(context) : Refuse(context));
+        app.Use((context, next) => IsSecret(context.GetRouteValue(Secret), secret) ? next(context) : Refuse(context));
         app.MapRaftDashboard($"/{{{Secret}}}", options =>
         {
             options.LocalBrowsersMayAct = true;
@@ -95,9 +95,9 @@ public sealed class LocalPage : IAsyncDisposable
         }
     }
 
-    // No time tells how much of a guess is right.
-    static bool Knows(object? said, string secret) => CryptographicOperations.FixedTimeEquals(
-        Encoding.UTF8.GetBytes(said as string ?? ""), Encoding.UTF8.GetBytes(secret));
+    // Compares in constant time, to prevent timing attacks.
+    static bool IsSecret(object? given, string secret) => CryptographicOperations.FixedTimeEquals(
+        Encoding.UTF8.GetBytes(given as string ?? ""), Encoding.UTF8.GetBytes(secret));
 
     static Task Refuse(HttpContext context)
     {

@@ -36,7 +36,7 @@ internal sealed class LocalClients
     async Task Watch(string node, ChildProcess process)
     {
         var exitCode = await process.Exited;
-        if (process.WasToldToEnd) return;
+        if (process.WasStopped) return;
         _stopped.TrySetException(new ShouldAssertException(
             $"Node {node} stopped by itself with exit code {exitCode}: {string.Join(" | ", process.Errors.Last(5))}"));
     }

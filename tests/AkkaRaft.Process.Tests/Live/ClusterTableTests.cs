@@ -117,13 +117,13 @@ public sealed class ClusterTableTests
     [InlineData("nothing", 0, "")]
     [InlineData("a😀😀", 4, "a😀…")]
     [InlineData("a😀😀", 3, "a…")]
-    public void Cut_text_is_one_line_of_the_width(string text, int width, string cut) => Fit.Cut(text, width).ShouldBe(cut);
+    public void Cut_text_is_one_line_of_the_width(string text, int width, string cut) => Fit.Truncate(text, width).ShouldBe(cut);
 
     [Fact]
     public void Line_that_is_typed_shows_its_end()
     {
-        Fit.CutStart("put key 123456789", 8).ShouldBe("…3456789");
-        Fit.CutStart("a😀😀", 4).ShouldBe("…😀");
+        Fit.TruncateStart("put key 123456789", 8).ShouldBe("…3456789");
+        Fit.TruncateStart("a😀😀", 4).ShouldBe("…😀");
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class ClusterTableTests
     [InlineData("ae\u0301", "a")]
     [InlineData("", "")]
     public void Backspace_takes_a_whole_sign(string typed, string left) =>
-        typed[..Fit.StartOfLastSign(typed)].ShouldBe(left);
+        typed[..Fit.StartOfLastCharacter(typed)].ShouldBe(left);
 
     static string[] Draw(int nodes, int width, int height)
     {

@@ -31,7 +31,7 @@ internal sealed class OutageRun(HashmapCluster cluster, IReadOnlyDictionary<Hash
         });
         if (outage.Kind == OutageKind.Absence) await WriteUntilCompacted(share);
 
-        var down = cluster.Nodes.Where(one => one.Process!.WasToldToEnd).ToList();
+        var down = cluster.Nodes.Where(one => one.Process!.WasStopped).ToList();
         foreach (var one in down) one.Start();
         await Task.WhenAll(down.Select(one => one.WhenReady(ClusterTest.Patience)));
     }

@@ -17,7 +17,7 @@ public sealed class TypedTextTests
     {
         var fault = FaultIn(asDotNetHasIt, Encoding.Latin1.GetBytes("café"));
 
-        fault.ShouldNotBeNull().ShouldStartWith("Argument 2 is no text in UTF-8: byte 4, after caf, is 0xE9");
+        fault.ShouldNotBeNull().ShouldStartWith("Argument 2 is not valid UTF-8: byte 4, after caf, is 0xE9");
         fault.ShouldContain("Nothing was done");
     }
 
