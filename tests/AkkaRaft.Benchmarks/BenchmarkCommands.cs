@@ -16,7 +16,7 @@ namespace AkkaRaft.Benchmarks;
 
 internal static class BenchmarkCommands
 {
-    public static RootCommand Root() => new("Measures AkkaRaft beside what else could be used.") { Compare(), FailOvers(), Micro(), One(), Client(), Node(), DotNextNode(), Floors(), FloorProcess(), TodayNode(),
+    public static RootCommand Root() => new("Compares AkkaRaft with its alternatives.") { Compare(), FailOvers(), Micro(), One(), Client(), Node(), DotNextNode(), Floors(), FloorProcess(), TodayNode(),
         KommanderNode(), Bars.BarCommands.Bar() };
 
     static Command Micro()
@@ -37,7 +37,7 @@ internal static class BenchmarkCommands
     static Command One()
     {
         var name = new Argument<string>("contender");
-        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => [1, 16, 100, 1000], AllowMultipleArgumentsPerToken = true, Description = "Operations under way at any time." };
+        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => [1, 16, 100, 1000], AllowMultipleArgumentsPerToken = true, Description = "Operations in flight at any time." };
         var rate = new Option<double>("--rate") { Description = "Operations that begin in a second; 0 for a closed loop." };
         var reads = new Option<bool>("--reads") { Description = "Reads instead of writes." };
         var kind = new Option<LoadKind>("--kind") { Description = "HandOver and Notify: coordination and etcd only." };

@@ -11,7 +11,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
-    public Task A_cluster_that_loses_its_nodes_one_by_one_says_how_it_is_and_why() => WithCluster(3, async cluster =>
+    public Task Status_and_explain_follow_a_cluster_that_loses_its_nodes_one_by_one() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await Eventually.Holds("a write", () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers), run => run.ExitCode == 0);
@@ -50,7 +50,7 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [Fact]
-    public async Task A_cluster_of_which_nobody_answers_is_exit_code_3()
+    public async Task An_unreachable_cluster_is_exit_code_3()
     {
         var nobody = $"1=127.0.0.1:{FreePorts.InARow(1)}";
 
@@ -61,7 +61,7 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
     }
 
     [Fact]
-    public async Task A_page_whose_port_is_taken_says_so()
+    public async Task The_dashboard_reports_a_port_in_use()
     {
         using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         taken.Start();
@@ -94,7 +94,7 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
         browser.DefaultRequestHeaders.Add("RequestVerificationToken", (string?)(await browser.GetFromJsonAsync<JsonNode>($"{page.Address}/token"))!["token"]);
 
         var group = (string?)(await browser.GetFromJsonAsync<JsonNode>($"{page.Address}/data"))!["groups"]![0]!["id"];
-        // Other accounts of this machine reach the port, but do not know the address.
+        // Other local users can reach the port, but do not know the secret URL.
         foreach (var guess in new[] { "/token", "/raft/token", $"{page.Address[..^1]}x/token" })
         {
             using var refusal = await browser.GetAsync(new Uri(new Uri(page.Address), guess));

@@ -16,8 +16,8 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
     // A burst that meets a fault may be refused for other reasons than overload.
     const int MostBurstsWithoutRefusal = 30;
 
-    // Little log: a node that was away for a moment needs a snapshot, in several pieces. The clients in the nodes retry
-    // while the first copy of a command is still in flight.
+    // A short log, so that a node needs a snapshot of several chunks even after a brief absence. The clients in the
+    // nodes retry while the first copy of a command is still in flight.
     static readonly string s_settings = $$"""
         akka.raft {
           max-pending-proposals = {{Bursts.Admitted}}
@@ -29,7 +29,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>Raft 8; thesis 6.3, 6.4.</summary>
     [Fact]
-    public async Task Cluster_of_killed_frozen_stopped_and_restarted_nodes_that_live_on_snapshots_is_linearizable()
+    public async Task A_cluster_under_kills_pauses_and_restarts_with_a_short_log_is_linearizable()
     {
         var settings = Path.Combine(Path.GetTempPath(), $"akkaraft-{Guid.NewGuid():N}.conf");
         await File.WriteAllTextAsync(settings, s_settings);
@@ -55,7 +55,7 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
             await cluster.Start(Patience);
             foreach (var session in remote) Load(session, s_clientsOfADriver);
             Task[] harm = [faults.Run(end.Token), bursts.Run(log.Say, end.Token)];
-            // The first failure ends the run; else only the token does.
+            // The first failure ends the run; otherwise only the token does.
             var first = await Task.WhenAny([local.StoppedByItself, Enough(), .. harm]);
             await end.CancelAsync();
             await Task.WhenAll([first, .. harm]);

@@ -5,7 +5,7 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public Task Commands_print_values_as_json_and_say_the_rest_by_their_exit_code() => WithCluster(1, async cluster =>
+    public Task Commands_print_values_as_json_and_report_outcomes_by_exit_code() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
 
@@ -130,7 +130,7 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     });
 
     [Fact]
-    public Task Second_server_on_a_data_folder_in_use_is_refused_with_one_sentence() => WithCluster(1, async cluster =>
+    public Task Second_server_on_a_data_folder_in_use_is_refused_with_one_line() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
         var node = cluster.Nodes[0];

@@ -25,7 +25,7 @@ public sealed class DurabilityTests(ITestOutputHelper output) : ClusterTest(outp
             var traces = await Task.WhenAll(cluster.Nodes.Select(node => Attach(node, isSlow: node != fast)));
             var writes = new List<Acknowledged>();
             for (var write = 0; write < WritesPerPhase; write++) writes.Add(await Add(session, ++amount));
-            // Else strace may leave before it has told of the last answer.
+            // Otherwise strace may detach before it has logged the last reply.
             await Add(session, ++amount);
             var calls = (await Task.WhenAll(traces.Select(async trace => (trace.Node, Calls: TracedCall.Read(await trace.Detach()))))).ToDictionary(trace => trace.Node, trace => trace.Calls);
             foreach (var write in writes) Check(write, calls);

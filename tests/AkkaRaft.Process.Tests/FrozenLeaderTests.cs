@@ -10,7 +10,7 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
 
     /// <summary>Thesis 6.4.</summary>
     [Fact]
-    public Task Leader_frozen_for_three_election_timeouts_is_replaced_and_gives_no_stale_answer_when_it_goes_on() => Freeze(s_threeElectionTimeouts, []);
+    public Task Leader_frozen_for_three_election_timeouts_is_replaced_and_gives_no_stale_answer_when_it_resumes() => Freeze(s_threeElectionTimeouts, []);
 
     /// <summary>Check-quorum comes too late: only each read's heartbeat round prevents a stale answer.</summary>
     [Fact]
@@ -28,7 +28,7 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
         await using var session = DriveSession.Start(cluster, 4);
         var first = await WriteFor(session, TimeSpan.Zero, value: 0);
         var old = cluster[first.Answer.Leader!];
-        // It knows only the old leader; its requests wait at the frozen process.
+        // This client knows only the old leader, so its requests queue at the frozen process.
         await using var besieger = DriveSession.Start(cluster, StaleReads, peers: $"{old.Id}={old.Address}", timeout: "60s");
         var warm = await besieger.Send(new DriveRequest(OperationKind.Get, "x"));
         warm.Answer.Value.ShouldBe(first.Request.Value);

@@ -2,19 +2,19 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>Design, section 4: after a failed write a node steps down and retries with a back-off.</summary>
+/// <summary>After a failed write, a node steps down and retries with backoff.</summary>
 public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const string Small = "3";
     const int DiskMegabytes = 24;
 
     [FactWith(Needs.Mounts)]
-    public Task Follower_with_a_full_disk_stops_acknowledging_while_the_others_go_on_and_recovers_when_there_is_room_again() =>
+    public Task Follower_with_a_full_disk_stops_acknowledging_and_recovers_when_space_is_free() =>
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
             var failing = cluster[Small].Process!.Errors.WaitFor("the error of the journal", line => line.Contains("a journal failed"), Patience);
             disk.Fill();
-            // The log has room that it has taken before.
+            // The WAL first uses up its preallocated space.
             while (!failing.IsCompleted) await Write(session, book, 200);
             var error = await failing;
             error.ShouldContain("full", Case.Insensitive);
@@ -52,7 +52,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
         });
 
     [FactWith(Needs.Mounts)]
-    public Task Follower_whose_disk_stays_full_stops_after_its_tries_with_a_sentence_and_can_be_started_again() =>
+    public Task Follower_whose_disk_stays_full_stops_after_its_retries_and_can_be_restarted() =>
         WithSmallDisk("2", async (cluster, disk, session, book) =>
         {
             disk.Fill();
@@ -98,7 +98,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             }
             finally
             {
-                // Its open files would keep the disk.
+                // Its open files would prevent the unmount.
                 await cluster[Small].DisposeAsync();
                 File.Delete(settings);
             }

@@ -12,7 +12,7 @@ public sealed class LeaderKillTests(ITestOutputHelper output) : ClusterTest(outp
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
         var book = new WriteBook();
-        var heartbeat = new LeaderPulse();
+        var heartbeat = new LeaderProgress();
         using var end = new CancellationTokenSource();
         var load = session.LoadInBursts(book.Next, operation =>
         {

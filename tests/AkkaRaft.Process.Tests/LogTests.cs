@@ -1,10 +1,10 @@
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>The log of a data folder on a real disk, and the move to it.</summary>
+/// <summary>The WAL of a data folder on a real disk, and the migration to it from SQLite.</summary>
 public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Strace)]
-    public Task A_sync_that_stands_for_five_seconds_costs_no_follower_its_leader() => WithCluster(3, async cluster =>
+    public Task A_sync_that_stalls_for_five_seconds_costs_no_follower_its_leader() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
@@ -22,7 +22,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [FactWith(Needs.Strace)]
-    public Task A_sync_that_a_signal_interrupts_is_repeated() => WithCluster(1, async cluster =>
+    public Task A_sync_that_a_signal_interrupts_is_retried() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
         await Add(cluster, 1);
@@ -35,7 +35,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [FactWith(Needs.Mounts)]
-    public Task With_too_little_room_for_the_move_a_node_goes_on_with_SQLite_and_says_so() => WithCluster(1, async cluster =>
+    public Task Without_space_for_the_migration_a_node_keeps_SQLite_and_logs_it() => WithCluster(1, async cluster =>
     {
         await using var disk = await SmallDisk.Mount(cluster.Nodes[0].DataFolder, 24);
         await using var node = await InSqlite(cluster);
@@ -47,11 +47,12 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [FactWith(Needs.Strace)]
-    public Task A_move_that_is_killed_at_each_of_its_steps_loses_nothing() => WithCluster(1, async cluster =>
+    public Task A_migration_that_is_killed_at_each_step_loses_nothing() => WithCluster(1, async cluster =>
     {
         var node = await InSqlite(cluster);
         var group = Path.Combine(node.DataFolder, "default");
-        // Before its mark, with a log that is just made, with the journals copied, and before the last mark.
+        // Before the first marker file, with a new empty WAL, with the journals copied, and before the last marker
+        // file.
         (string Call, string File, int Turn)[] steps =
         [
             ("fsync", Path.Combine(group, "log.group.partial"), 1),
@@ -73,7 +74,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [Fact]
-    public Task A_check_tells_a_folder_in_use_a_whole_one_and_a_damaged_one() => WithCluster(1, async cluster =>
+    public Task A_check_distinguishes_folders_that_are_in_use_intact_or_corrupt() => WithCluster(1, async cluster =>
     {
         var node = cluster.Nodes[0];
         await cluster.Start(Patience);
@@ -97,7 +98,7 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         }
     });
 
-    /// <summary>A stopped node with one visit, whose data moves at its next start.</summary>
+    /// <summary>A stopped node with one write in SQLite, whose data migrates at its next start.</summary>
     static async Task<HashmapNode> InSqlite(HashmapCluster cluster)
     {
         var node = cluster.Nodes[0];

@@ -5,12 +5,12 @@ namespace AkkaRaft.Process.Tests;
 
 public sealed class ManyClientsTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    /// <summary>A thousand ActorSystems fit into no test: each socket says what one of them would say first.</summary>
+    /// <summary>A thousand ActorSystems do not fit in a test, so each socket sends only the handshake of one.</summary>
     [FactWith(Needs.Linux)]
     public Task A_thousand_associations_need_fewer_than_sixty_threads() => WithCluster(1, async cluster =>
     {
         var node = cluster.Nodes[0];
-        // The runtime's own threads go by this number.
+        // The number of the runtime's own threads depends on this.
         node.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
         await cluster.Start(Patience);
         var clients = Enumerable.Range(0, 1000).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();

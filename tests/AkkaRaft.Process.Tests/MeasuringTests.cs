@@ -5,7 +5,7 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
 {
     /// <summary>The leader compacts its log before the voter's first start, and again during its absence.</summary>
     [Fact, Trait("RaftBug", "B62")]
-    public async Task Who_comes_late_and_who_was_away_catch_up_by_snapshot_under_full_load_and_every_write_is_applied_once()
+    public async Task Late_and_returning_nodes_catch_up_by_snapshot_under_load_and_each_write_is_applied_once()
     {
         var said = await Run("long-run", "--entries", "12000", "--away", "6000");
 
@@ -19,7 +19,7 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
         (await Run("big-state", "--megabytes", "16"))[^1].ShouldContain("all 3 nodes have all 1024 values");
 
     [Fact]
-    public async Task What_is_more_than_a_slow_disk_takes_is_refused_at_once_with_a_hint_and_nothing_is_unknown()
+    public async Task Load_beyond_a_slow_disk_gets_backpressure_with_a_retry_hint_and_no_unknown_outcome()
     {
         var said = await Run("overload", "--seconds", "3");
 

@@ -7,7 +7,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Shell)]
-    public Task The_service_has_the_same_orders_at_each_node_and_shows_how_it_is() => WithFolder(async folder =>
+    public Task The_service_has_the_same_orders_at_each_node_and_shows_its_status() => WithFolder(async folder =>
     {
         var url = $"http://localhost:{FreePorts.InARow(20) / 10 + 1}";   // the script adds the node's number
         var raft = FreePorts.InARow(3);

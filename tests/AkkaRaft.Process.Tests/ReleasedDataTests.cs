@@ -16,10 +16,10 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     ];
 
     [TheoryWith(Needs.Shell), MemberData(nameof(Formats))]
-    public Task Data_folders_of_each_format_open_whole(string format) => WithFolder(async folder =>
+    public Task Data_folders_of_each_format_open_intact(string format) => WithFolder(async folder =>
     {
         await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);
-        // The group goes over to the newest format; at the next start the data moves to the log.
+        // The group switches to the newest format; at the next start its data migrates to the WAL.
         for (var start = 1; start <= 2; start++)
         {
             await using var first = Serve(folder, 1, "released", Members);
@@ -40,7 +40,7 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     });
 
     [Theory, MemberData(nameof(Formats))]
-    public Task A_backup_of_each_format_is_restored_whole(string format) => WithFolder(async folder =>
+    public Task A_backup_of_each_format_is_restored_intact(string format) => WithFolder(async folder =>
     {
         var data = Path.Combine(folder, "node1");
         var restored = await Hashmap.Run(

@@ -9,19 +9,19 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
 {
     /// <summary>At the end the group switches to the new format.</summary>
     [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
-    public Task An_upgrade_goes_node_by_node_and_back_and_loses_nothing(string from) => WithCluster(3, async cluster =>
+    public Task A_rolling_upgrade_and_rollback_lose_nothing(string from) => WithCluster(3, async cluster =>
     {
         var release = Release.Of(from);
         var released = await Build(release);
         foreach (var node in cluster.Nodes) node.Program = released;
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
-        await load.GoesOn();
+        await load.MakesProgress();
 
         await Become(cluster.Nodes[0], null, load);
         await ThePageShowsBothReleases(cluster, release);
         await Become(cluster.Nodes[1], null, load);
-        await Become(cluster.Nodes[0], released, load);   // somebody has second thoughts
+        await Become(cluster.Nodes[0], released, load);   // a rollback
         await Become(cluster.Nodes[0], null, load);
         await Become(cluster.Nodes[2], null, load);
 
@@ -48,7 +48,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
             await old.WhenReady(Patience);
         }
 
-        await load.GoesOn();
+        await load.MakesProgress();
         await load.Judge(Report.WriteLine);
 
         // Clients may be upgraded last.
@@ -61,9 +61,9 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
-    /// <summary>Each start leaves a mark that release 0.1 does not know.</summary>
+    /// <summary>Each start writes an event that release 0.1 does not know.</summary>
     [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
-    public Task A_node_with_its_journals_in_a_database_goes_back_and_forth(string to) => WithFolder(async folder =>
+    public Task A_node_with_its_journals_in_a_database_upgrades_and_rolls_back(string to) => WithFolder(async folder =>
     {
         const string Only = "1=127.0.0.1:4711";
         var release = Release.Of(to);
@@ -124,7 +124,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
 
         """;
 
-    /// <summary>On disk: the node may hear of a format earlier.</summary>
+    /// <summary>Waits for the format on disk, since the node may learn of it earlier.</summary>
     static async Task StoresFormat(int format, HashmapCluster cluster, string node)
     {
         await using var client = Statuses.Client(cluster);
@@ -139,7 +139,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         node.Program = program;
         node.Start();
         await node.WhenReady(Patience);
-        await load.GoesOn();
+        await load.MakesProgress();
     }
 
     static async Task<string> Build(Release release)

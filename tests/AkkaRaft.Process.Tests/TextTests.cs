@@ -58,7 +58,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [FactWith(Needs.Shell)]
-    public Task Argument_that_is_no_utf_8_is_refused_and_u_fffd_is_not() => WithCluster(1, async cluster =>
+    public Task Argument_with_invalid_utf_8_is_refused_and_u_fffd_is_not() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
 

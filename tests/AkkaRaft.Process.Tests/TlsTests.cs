@@ -14,7 +14,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
         var book = new WriteBook();
-        var heartbeat = new LeaderPulse();
+        var heartbeat = new LeaderProgress();
         using var end = new CancellationTokenSource();
         var load = session.LoadInBursts(book.Next, operation =>
         {
@@ -74,7 +74,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>It has a foreign certificate, or speaks no TLS.</summary>
     [Theory, InlineData(true), InlineData(false)]
-    public Task Node_that_the_others_refuse_takes_no_part_and_they_go_on_without_it(bool speaksTls) => WithTls(async (cluster, authority) =>
+    public Task Node_that_the_others_refuse_takes_no_part_and_they_continue_without_it(bool speaksTls) => WithTls(async (cluster, authority) =>
     {
         using var foreign = new TestAuthority(cluster.DataFolder, "foreign");
         var stranger = cluster["3"];

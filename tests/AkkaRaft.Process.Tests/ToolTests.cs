@@ -7,7 +7,7 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Shell)]
-    public Task Installed_from_its_package_it_shows_how_a_running_cluster_is() => WithFolder(async folder =>
+    public Task Installed_from_its_package_it_shows_a_clusters_status() => WithFolder(async folder =>
     {
         await using var cluster = new HashmapCluster(3, folder);
         var start = cluster.Start(Patience);

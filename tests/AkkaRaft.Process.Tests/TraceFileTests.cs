@@ -9,7 +9,7 @@ public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTe
     const int Writes = 30;
 
     [FactWith(Needs.Strace)]
-    public async Task Each_line_is_one_write_to_the_kernel_and_what_was_told_survives_a_kill()
+    public async Task Each_line_is_one_write_to_the_kernel_and_survives_a_kill()
     {
         var folder = Directory.CreateTempSubdirectory("akkaraft-trace-");
         try

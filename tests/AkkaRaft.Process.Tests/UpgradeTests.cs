@@ -95,7 +95,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 
         public async Task Write(StockNode node)
         {
-            // Now and then: the nodes that are replaced meanwhile need the cores.
+            // A low rate, since the nodes that are being restarted need the cores.
             using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
             while (!_end.IsCancellationRequested && await pace.WaitForNextTickAsync())
             {

@@ -6,7 +6,7 @@ internal static class Eventually
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Asks less often the longer it takes. The <see cref="TimeoutException"/> has the last answer.</summary>
+    /// <summary>Polls with backoff. The <see cref="TimeoutException"/> contains the last answer.</summary>
     public static async Task<T> Holds<T>(string what, Func<Task<T>> ask, Func<T, bool> wanted, TimeSpan? patience = null)
     {
         var limit = patience ?? s_patience;
@@ -16,7 +16,7 @@ internal static class Eventually
             var answer = await ask();
             if (wanted(answer)) return answer;
             var passed = Stopwatch.GetElapsedTime(started);
-            if (passed > limit) throw new TimeoutException($"Waited {limit.TotalSeconds:0} s in vain for: {what}. The last answer: {answer}");
+            if (passed > limit) throw new TimeoutException($"Waited {limit.TotalSeconds:0} s without success for: {what}. The last answer: {answer}");
             await Task.Delay(Math.Clamp((int)passed.TotalMilliseconds / 10, 5, 50));
         }
     }

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>Each port once, so that a stopped node finds its own free at its next start.</summary>
+/// <summary>Returns each port once, so that a stopped node's port is still free at its next start.</summary>
 internal static class FreePort
 {
     // Below the kernel's ports for outgoing connections, and below the process tests' (ClusterLauncher's FreePorts).

@@ -9,7 +9,7 @@ internal static class RepositoryRoot
     public static string Read(params string[] parts) => File.ReadAllText(PathOf(parts));
 
     /// <summary>
-    /// Relative to the root, with '/'. Throws if there is none: a test would look at nothing and pass.
+    /// Relative to the root, with '/'. Throws if there is none, since a test would then pass vacuously.
     /// </summary>
     public static IReadOnlyList<string> Files(string folder, string pattern)
     {

@@ -86,7 +86,7 @@ internal sealed class TraceReplay(int voters)
         }
     }
 
-    /// <summary>The entries that a snapshot up to here stands for.</summary>
+    /// <summary>The entries that a snapshot up to this index covers.</summary>
     List<long> Before(long index)
     {
         index.ShouldBeLessThanOrEqualTo(_committed.Count, "a snapshot stands for what is committed");

@@ -4,7 +4,9 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Three clusters: one that does not act, one with a million timers, and one with a feed.</summary>
+/// <summary>
+/// Measures timers and feeds with three clusters: one with neither, one with a million timers, and one with a feed.
+/// </summary>
 internal static class ActionsBar
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

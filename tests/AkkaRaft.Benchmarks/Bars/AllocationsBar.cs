@@ -7,8 +7,8 @@ using AkkaRaft.Benchmarks.Workers;
 namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>
-/// Beside what stock Akka.Remote and Akka.Persistence.Sql allocate for the same bytes (<see cref="AllocationFloor"/>),
-/// with as many values in a message and an event as the leader's journal had on average.
+/// Compares the leader's allocations per write with those of stock Akka.Remote and Akka.Persistence.Sql for the same
+/// bytes (<see cref="AllocationFloor"/>), at the average batch size of the leader's journal.
 /// </summary>
 internal static class AllocationsBar
 {
@@ -18,7 +18,7 @@ internal static class AllocationsBar
     const int MostValues = 400;
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(25);
 
-    /// <summary>The bar is for the first of <paramref name="inFlight"/>; the others are only printed.</summary>
+    /// <summary>The goal applies to the first of <paramref name="inFlight"/>; the others are only printed.</summary>
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run, IReadOnlyList<int> inFlight)
     {
         var contender = new RaftContender();

@@ -6,7 +6,7 @@ namespace AkkaRaft.Benchmarks.Bars;
 internal static class BarCommands
 {
     public static Command Bar() =>
-        new("bar", "Measures one of the goals: what is wanted, what is seen, whether it is met.") { Recovery(),
+        new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
             Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(), Process() };
 
@@ -23,13 +23,13 @@ internal static class BarCommands
         var megabytes = new Option<int>("--megabytes") { DefaultValueFactory = _ => OwnBar.SnapshotMegabytes, Description = "The state, in million bytes." };
         var rate = new Option<double>("--rate") { DefaultValueFactory = _ => OwnBar.SnapshotRate, Description = "Writes that begin in a second meanwhile." };
         var settings = Settings();
-        return New(OwnBar.Snapshot, "Adds an empty learner to three nodes with a big state: how long the installation takes, and what writes feel of it.", [megabytes, rate, settings],
+        return New(OwnBar.Snapshot, "Adds an empty learner to three nodes with a big state: how long the installation takes, and how it affects writes.", [megabytes, rate, settings],
             (run, parsed) => SnapshotBar.Measure(run, parsed.GetValue(megabytes), parsed.GetValue(rate), parsed.GetValue(settings)!));
     }
 
     static Option<string> Settings() => new("--settings") { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
 
-    static Command Sizes() => New(OwnBar.Sizes, "Clusters of three, five and seven nodes: what each more costs.", [], (run, _) => SizesBar.Measure(run));
+    static Command Sizes() => New(OwnBar.Sizes, "Clusters of three, five and seven nodes: the cost of each additional node.", [], (run, _) => SizesBar.Measure(run));
 
     static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [], (run, _) => TlsBar.Measure(run));
 
@@ -83,19 +83,19 @@ internal static class BarCommands
             (run, parsed) => BuildsBar.Measure(run, parsed.GetValue(other), parsed.GetValue(settings)!));
     }
 
-    static Command Idle() => New(OwnBar.Idle, "Three nodes to which nobody says anything: what they use.", [], (run, _) => IdleBar.Measure(run));
+    static Command Idle() => New(OwnBar.Idle, "The CPU use of three idle nodes.", [], (run, _) => IdleBar.Measure(run));
 
     static Command Groups()
     {
         var groups = new Option<int>("--groups") { DefaultValueFactory = _ => OwnBar.GroupsCount, Description = "How many groups each process has." };
         var settings = Settings();
-        return New(OwnBar.Groups, "Three processes with many groups beside three with one: start, threads, idle CPU, writes.", [groups, settings],
+        return New(OwnBar.Groups, "Three processes with many groups beside three with one: startup, threads, idle CPU, writes.", [groups, settings],
             (run, parsed) => GroupsBar.Measure(run, parsed.GetValue(groups), parsed.GetValue(settings)!));
     }
 
     static Command Allocations()
     {
-        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => OwnBar.AllocationsInFlight, AllowMultipleArgumentsPerToken = true, Description = "Writes under way at any time; the bar is for the first." };
+        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => OwnBar.AllocationsInFlight, AllowMultipleArgumentsPerToken = true, Description = "Writes in flight at any time; the bar is for the first." };
         return New(OwnBar.Allocations, "What a write allocates at the leader, beside what stock Akka.Remote and Akka.Persistence.Sql allocate for the same bytes.", [inFlight],
             (run, parsed) => AllocationsBar.Measure(run, parsed.GetValue(inFlight)!));
     }

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary><c>Folder</c> is on the measured disk and is deleted afterwards.</summary>
+/// <summary>
+/// The parameters of one run of a benchmark. <c>Folder</c> is on the measured disk, and is deleted afterwards.
+/// </summary>
 internal sealed record BarRun(string Folder, int Rounds, TimeSpan Measured, Action<string> Tell)
 {
     readonly List<string> _notes = [];

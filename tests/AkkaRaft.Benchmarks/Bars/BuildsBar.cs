@@ -4,7 +4,7 @@ using AkkaRaft.Benchmarks.Workers;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>What a change costs plain writes: this build beside another one.</summary>
+/// <summary>Compares the cost of plain writes in this build and in another.</summary>
 internal static class BuildsBar
 {
     /// <summary>Without another build it compares this one with itself, which shows the noise.</summary>

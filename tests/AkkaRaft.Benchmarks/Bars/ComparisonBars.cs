@@ -3,7 +3,7 @@ using AkkaRaft.Benchmarks.Comparing;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Judged by the medians of the rounds' ratios.</summary>
+/// <summary>The goals of the comparison of all contenders, judged by the medians of the per-round ratios.</summary>
 internal static class ComparisonBars
 {
     const string Etcd = "etcd";

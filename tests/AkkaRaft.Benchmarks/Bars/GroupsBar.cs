@@ -9,8 +9,8 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>
-/// Three processes with many groups beside three with one: their start, their threads, what they use while nobody says
-/// anything, and writes over all groups. Both clusters live all the time; one of them writes, the other one is stopped.
+/// Compares three processes with many groups and three with one group: startup, threads, idle CPU, and writes over all
+/// groups. Both clusters stay up; one is paused while the other writes.
 /// </summary>
 internal static class GroupsBar
 {
@@ -20,7 +20,7 @@ internal static class GroupsBar
     const double WantedShare = 0.5;
     const int InFlight = 1000;
 
-    static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(30);
     static readonly TimeSpan s_firstWarmUp = TimeSpan.FromSeconds(15);
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(1);
 
@@ -70,7 +70,7 @@ internal static class GroupsBar
         await using var first = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, address);
         await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(), address);
         WorkerProcess[] all = [.. many.Nodes, first, second];
-        await IdleBar.Points(all, s_settling);
+        await IdleBar.Points(all, s_warmUp);
         var points = await IdleBar.Points(all, run.Measured * 4);
         run.Say($"idle: {Shown(points[..3], "0.00")} % of a core, Akka.Remote alone {Shown(points[3..], "0.00")} %");
         return (points[..3], points[3..].Average());

@@ -7,7 +7,7 @@ using AkkaRaft.Benchmarks.Workers;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>A node with many groups, and a client that writes to one after the other.</summary>
+/// <summary>A node with many groups, and a client that writes to them round-robin.</summary>
 internal static class GroupsProgram
 {
     public const string Node = "groups-node";

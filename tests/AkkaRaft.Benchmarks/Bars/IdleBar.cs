@@ -6,13 +6,15 @@ using AkkaRaft.Benchmarks.Workers;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Beside two processes with Akka.Remote alone, at the same time; in percent of a core.</summary>
+/// <summary>
+/// Compares the CPU of idle nodes with that of two processes with only Akka.Remote, in percent of a core.
+/// </summary>
 internal static class IdleBar
 {
     const double Wanted = 0.5;
 
-    // For connections, the start's garbage, and the JIT.
-    static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
+    // Time for connections, the collection of startup garbage, and the JIT.
+    static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(30);
 
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
@@ -21,7 +23,7 @@ internal static class IdleBar
         await using var first = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, address);
         await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(), address);
         WorkerProcess[] all = [.. cluster.Nodes, first, second];
-        await Points(all, s_settling);
+        await Points(all, s_warmUp);
 
         var leader = await cluster.Leader();
         var rounds = new List<IdleRound>();
@@ -48,7 +50,7 @@ internal static class IdleBar
             above <= Wanted);
     }
 
-    // All at once: the question costs each the same.
+    // Samples all processes at once, so that the sampling costs each the same.
     public static async Task<double[]> Points(WorkerProcess[] all, TimeSpan time)
     {
         var begun = Stopwatch.GetTimestamp();

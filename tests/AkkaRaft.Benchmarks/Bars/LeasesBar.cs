@@ -6,7 +6,7 @@ using AkkaRaft.Coordination;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>What it costs the leader of three nodes that leases are held.</summary>
+/// <summary>Measures the CPU that held leases cost the leader of three nodes.</summary>
 internal static class LeasesBar
 {
     const int Clients = 20;

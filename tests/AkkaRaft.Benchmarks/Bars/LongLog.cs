@@ -10,7 +10,7 @@ namespace AkkaRaft.Benchmarks.Bars;
 
 internal sealed record WrittenLog(double Seconds, long FileBytes);
 
-/// <summary>Written by a node, for a client with a session.</summary>
+/// <summary>Prepares a long log, through a real node and a client with a session.</summary>
 internal static class LongLog
 {
     public const string Kind = "long-log";
@@ -20,7 +20,7 @@ internal static class LongLog
         .WithNodeId(NodeId.Parse("1"))
         .WithMembers(RaftMember.Parse($"1={Address}"))
         .WithDataDir(data)
-        // As good as off.
+        // This disables snapshots.
         .WithSnapshotEntries(int.MaxValue)
         .WithSnapshotBytes(long.MaxValue);
 

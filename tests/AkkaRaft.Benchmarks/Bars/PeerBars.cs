@@ -7,7 +7,7 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>AkkaRaft beside the peers that also sync a write on a majority.</summary>
+/// <summary>Compares AkkaRaft with the peers that also sync a write on a majority.</summary>
 internal static class PeerBars
 {
     public const double KommanderGoal = 2;

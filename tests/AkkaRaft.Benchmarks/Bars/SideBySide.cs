@@ -6,7 +6,7 @@ namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>
 /// Clusters of three nodes take turns, while the others are paused. The first is compared with each peer. A peer that
-/// is missing or fails is reported so, and the others go on.
+/// is missing or fails is reported, and the others continue.
 /// </summary>
 internal sealed class SideBySide(BarRun run, params IContender[] contenders) : IAsyncDisposable
 {

@@ -9,9 +9,9 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>
-/// An empty learner joins three nodes under a steady load. Measured until its snapshot is durable, and until it serves
-/// from it; beside it the stream of Akka.Remote alone, and the writes before and meanwhile. The learner's process runs
-/// some seconds before it is added, as a spare one does.
+/// An empty learner joins three nodes under steady load. Measures the time until its snapshot is durable and until it
+/// serves, against a plain Akka.Remote stream, and the write latency before and during the transfer. The learner's
+/// process starts some seconds before it is added, like a spare node.
 /// </summary>
 internal static class SnapshotBar
 {

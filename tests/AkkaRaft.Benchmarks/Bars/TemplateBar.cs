@@ -3,7 +3,7 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>What a user loses who publishes the service of <c>dotnet new akkaraft</c> and tunes nothing.</summary>
+/// <summary>Compares the service of <c>dotnet new akkaraft</c>, published without tuning, with a tuned one.</summary>
 internal static class TemplateBar
 {
     const double Goal = 0.8;

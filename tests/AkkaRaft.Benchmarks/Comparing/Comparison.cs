@@ -10,9 +10,9 @@ using AkkaRaft.Benchmarks.Workers;
 namespace AkkaRaft.Benchmarks.Comparing;
 
 /// <summary>
-/// All clusters live from beginning to end, so that each is warm. One at a time has work, the others are stopped
-/// (SIGSTOP), in rounds whose order turns, so that other load on this machine meets all. <c>keep</c> gets the results
-/// after each part, since the whole takes hours.
+/// Compares all contenders. All clusters stay up throughout, so that each is warm. One at a time is loaded while the
+/// others are paused (SIGSTOP), in rotating order, so that other load on this machine affects all alike. <c>keep</c>
+/// gets the results after each part, since a full run takes hours.
 /// </summary>
 internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<ComparisonResult, Task> keep)
 {
@@ -121,7 +121,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
         }
     }
 
-    // A failure is missing from the medians; the others go on.
+    // A failed turn is left out of the medians, and the others continue.
     async Task Turn(RunningContender one, int round)
     {
         if (_missing.ContainsKey(one.Contender.Name)) return;
@@ -171,7 +171,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
         await worker.Run(load with { Measured = TimeSpan.Zero });
         var before = costed is null ? null : await ClusterUse.Of(costed);
         var report = await worker.Run(load with { WarmUp = TimeSpan.Zero });
-        // The nodes have done a closed loop's last writes, too.
+        // The nodes have also processed the closed loop's last writes in flight.
         if (before is not null) _costs.AddRange(await (await ClusterUse.Of(costed!)).Since(before, work, round, report.Done + load.InFlight));
 
         var result = Measured.Of(contender, work, round, load, report);

@@ -9,8 +9,8 @@ using AkkaRaft.Benchmarks.Load;
 namespace AkkaRaft.Benchmarks.Comparing;
 
 /// <summary>
-/// From the kill -9 of the leader to the next acknowledged write. Contenders take turns, so that other load on this
-/// machine meets all. <c>lowerTimeout</c> is the lower election timeout of all, in milliseconds.
+/// Measures the time from a kill -9 of the leader to the next acknowledged write. Contenders take turns, so that other
+/// load on this machine affects all alike. <c>lowerTimeout</c> is their lower election timeout, in milliseconds.
 /// </summary>
 internal sealed class FailOver(IReadOnlyList<IContender> contenders, string folder, int lowerTimeout, Action<string> say)
 {
@@ -91,7 +91,7 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
         {
             var (killed, report) = await KillUnderLoad(contender, inFlight: 1, s_short, s_short);
             var answers = report.AcknowledgedAt.Where(acknowledged => acknowledged > killed).ToList();
-            // The client gave up a write.
+            // The client has timed out on a write.
             if (answers.Count == 0) return double.PositiveInfinity;
             // Late answers of the killed leader do not count. No other node leads before half of the lower timeout.
             var next = answers.FindIndex(acknowledged => acknowledged - killed >= lowerTimeout * 1000L / 2);
@@ -120,7 +120,7 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
     {
         var leader = await contender.Cluster.Leader();
         var writes = contender.Client.Run(new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.Zero, before + after) { KeepTimes = true });
-        // At any moment of a heartbeat interval.
+        // Kill at a random phase of the heartbeat interval.
         await Task.Delay(before + Random.Shared.NextDouble() * s_latest);
         var killed = Stopwatch.GetTimestamp() * 1_000_000 / Stopwatch.Frequency;
         contender.Cluster.Kill(leader);

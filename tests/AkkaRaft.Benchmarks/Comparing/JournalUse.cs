@@ -2,7 +2,9 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Comparing;
 
-/// <summary>Read while the node runs. <c>Events</c> includes deleted ones, <c>FileBytes</c> the room ahead.</summary>
+/// <summary>
+/// A running node's WAL use. <c>Events</c> includes deleted ones, and <c>FileBytes</c> preallocated space.
+/// </summary>
 internal sealed record JournalUse(long Events, long FileBytes)
 {
     public static JournalUse Of(string dataFolder)
@@ -17,7 +19,7 @@ internal sealed record JournalUse(long Events, long FileBytes)
 
     static EventStream LogOf(LogScan found) => found.Contents.Streams.Single(stream => stream.Name == "log");
 
-    // A file may go while it is read.
+    // A segment may be deleted while it is read.
     static LogScan Read(string dataFolder)
     {
         for (var left = 20; ; left--)

@@ -5,12 +5,12 @@ using AkkaRaft.Benchmarks.Workers;
 
 namespace AkkaRaft.Benchmarks.Comparing;
 
-/// <summary>With a client in a process of its own.</summary>
+/// <summary>A contender's running cluster, with a client in a separate process.</summary>
 internal sealed class RunningContender : IAsyncDisposable
 {
     const int Tries = 5;
 
-    static readonly TimeSpan s_settling = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(3);
     static readonly TimeSpan s_settled = TimeSpan.FromSeconds(1);
 
     RunningContender(IContender contender, IContenderCluster cluster, WorkerProcess client)
@@ -41,7 +41,7 @@ internal sealed class RunningContender : IAsyncDisposable
         }
     }
 
-    /// <summary>The first seconds of a .NET process are its JIT's.</summary>
+    /// <summary>The JIT dominates the first seconds of a .NET process.</summary>
     public async Task WarmUp(TimeSpan time, int inFlight = 1000)
     {
         await Client.Run(new LoadRequest(LoadKind.Write, inFlight, 0, time, TimeSpan.Zero));
@@ -61,10 +61,10 @@ internal sealed class RunningContender : IAsyncDisposable
         Client.Resume();
         for (var tries = 0; tries < Tries; tries++)
         {
-            if (await Client.Run(new LoadRequest(LoadKind.Write, 100, 0, s_settling, s_settled)) is { Failed: 0, Done: > 0 }) return;
+            if (await Client.Run(new LoadRequest(LoadKind.Write, 100, 0, s_warmUp, s_settled)) is { Failed: 0, Done: > 0 }) return;
         }
 
-        throw new InvalidOperationException($"{Contender.Title} did not serve without failures within {Tries * (s_settling + s_settled).TotalSeconds:0} s after it had been stopped for others to be measured.");
+        throw new InvalidOperationException($"{Contender.Title} did not serve without failures within {Tries * (s_warmUp + s_settled).TotalSeconds:0} s after it had been stopped for others to be measured.");
     }
 
     /// <inheritdoc />

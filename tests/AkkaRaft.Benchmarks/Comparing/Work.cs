@@ -3,10 +3,10 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Comparing;
 
-/// <summary>In an open loop <c>InFlight</c> is the most that may be under way.</summary>
+/// <summary>A workload. In an open loop, <c>InFlight</c> is the limit beyond which operations are shed.</summary>
 internal sealed record Work(string Name, LoadKind Kind, int InFlight)
 {
-    // Far more than any load that a store bears: what is shed has no latency.
+    // Far above any sustainable load, because shed operations are missing from the latencies.
     const int MostOffered = 5000;
 
     public static Work Writes1000 { get; } = new("writes, 1000 in flight", LoadKind.Write, 1000);
@@ -39,7 +39,9 @@ internal sealed record Work(string Name, LoadKind Kind, int InFlight)
     /// <summary>The closed loop whose throughput an open loop takes a share of.</summary>
     public Work? Peak { get; init; }
 
-    /// <summary>Of the same contender in the same round, but for <see cref="HalfOfEtcd"/>.</summary>
+    /// <summary>
+    /// The peak is that of the same contender in the same round, except for <see cref="HalfOfEtcd"/>.
+    /// </summary>
     public double ShareOfPeak { get; init; }
 }
 

@@ -8,12 +8,12 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 namespace AkkaRaft.Benchmarks.Contenders;
 
 /// <summary>
-/// Network delay on loopback, without privileges. It listens at each node's public port, and forwards to the one that
-/// the node binds. Each direction holds its bytes back for <paramref name="oneWay"/>, while it goes on reading.
+/// Adds network delay on loopback, without privileges. It listens on each node's public port, and forwards to the one
+/// that the node binds. Each direction delays its bytes by <paramref name="oneWay"/>, and keeps reading meanwhile.
 /// </summary>
 internal sealed class DelayRelay(TimeSpan oneWay) : IDisposable
 {
-    // Beyond these a sender is held up, as by TCP's window.
+    // Beyond this many, the sender gets backpressure, as from TCP's window.
     const int ChunksInFlight = 256;
     const int ChunkBytes = 64 * 1024;
 
@@ -87,7 +87,7 @@ internal sealed class DelayRelay(TimeSpan oneWay) : IDisposable
             }
             finally
             {
-                // Releases a receiver that waits for room.
+                // Releases a receiver that is blocked on the full queue.
                 chunks.CompleteAdding();
             }
         });

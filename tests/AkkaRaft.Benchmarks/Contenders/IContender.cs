@@ -23,7 +23,7 @@ internal interface IContenderCluster : IAsyncDisposable
     /// <summary>Without spaces.</summary>
     string Endpoints { get; }
 
-    /// <summary>A killed node keeps its place.</summary>
+    /// <summary>A killed node keeps its index.</summary>
     IReadOnlyList<int> ProcessIds { get; }
 
     /// <summary>Waits until there is a leader.</summary>

@@ -15,10 +15,10 @@ internal sealed class KeptValues
         set => Volatile.Write(ref _values[key], value);
     }
 
-    /// <summary>One behind the other, each with its length.</summary>
+    /// <summary>The values in sequence, each with its length.</summary>
     public byte[] ToBytes()
     {
-        // Of one moment, even if another thread goes on writing.
+        // Copy the references first, since another thread may keep writing.
         byte[][] values = [.. _values];
         return ToBytes([.. values.Select(value => (ReadOnlyMemory<byte>)value)]);
     }

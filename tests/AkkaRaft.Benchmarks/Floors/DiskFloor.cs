@@ -7,8 +7,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaRaft.Benchmarks.Floors;
 
 /// <summary>
-/// 4 KiB over an old block, and fdatasync: nothing durable is faster. <c>OfThree</c> is with three processes at once,
-/// as three nodes on one disk.
+/// The disk's baseline: overwriting 4 KiB and calling fdatasync, the fastest durable write. <c>OfThree</c> is with
+/// three processes at once, like three nodes on one disk.
 /// </summary>
 internal sealed record DiskFloor(FloorFigures Alone, FloorFigures OfThree)
 {

@@ -12,7 +12,7 @@ internal sealed record FloorTime(TimeSpan WarmUp, TimeSpan Measured);
 /// <summary>Latencies in milliseconds.</summary>
 internal sealed record FloorFigures(double P50, double P99, double PerSecond);
 
-/// <summary>Each floor has processes of its own, as the nodes have.</summary>
+/// <summary>Runs each baseline (a "floor") in separate processes, like the nodes.</summary>
 internal static class FloorProcesses
 {
     static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);

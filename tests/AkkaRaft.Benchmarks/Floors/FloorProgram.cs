@@ -20,7 +20,7 @@ internal static class FloorProgram
     static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 }
 
-/// <summary>Looks like a store to the load.</summary>
+/// <summary>Presents one repeated operation to the load generator as a store.</summary>
 internal sealed class Repeated(Func<Task> once) : IStoreClient
 {
     public Task Write(int key, ReadOnlyMemory<byte> value) => once();

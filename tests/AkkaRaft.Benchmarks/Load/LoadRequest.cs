@@ -16,8 +16,8 @@ internal enum LoadKind
 }
 
 /// <summary>
-/// A closed loop (<c>Rate</c> 0) always has <c>InFlight</c> operations under way. An open loop begins <c>Rate</c> per
-/// second, whatever the answers do, and sheds those above <c>InFlight</c>. The warm-up is for the JIT.
+/// A load. A closed loop (<c>Rate</c> 0) always has <c>InFlight</c> operations in flight. An open loop starts
+/// <c>Rate</c> per second regardless of the answers, and sheds those above <c>InFlight</c>. The warm-up is for the JIT.
 /// </summary>
 internal sealed record LoadRequest(LoadKind Kind, int InFlight, double Rate, TimeSpan WarmUp, TimeSpan Measured)
 {
@@ -33,8 +33,9 @@ internal sealed record LoadRequest(LoadKind Kind, int InFlight, double Rate, Tim
 }
 
 /// <summary>
-/// Of the measured time only. <c>Shed</c> operations have no latency: a load with any is more than the store bears.
-/// <c>Histogram</c> is HdrHistogram V2, compressed, base64, in microseconds from when an operation was due.
+/// The result of a load, without its warm-up. <c>Shed</c> operations have no latency; any of them means that the load
+/// exceeded the store's capacity. <c>Histogram</c> is HdrHistogram V2, compressed, base64, in microseconds from when an
+/// operation was due.
 /// </summary>
 internal sealed record LoadReport(long Done, long Failed, long Shed, double Seconds, string Histogram)
 {

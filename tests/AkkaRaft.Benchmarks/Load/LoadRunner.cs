@@ -5,8 +5,8 @@ using HdrHistogram;
 namespace AkkaRaft.Benchmarks.Load;
 
 /// <summary>
-/// In an open loop latency counts from when an operation was due: a store that stands still delays all that were due
-/// meanwhile (no coordinated omission).
+/// Generates a load. In an open loop, latency counts from when an operation was due, so a stall delays all operations
+/// that were due during it (no coordinated omission).
 /// </summary>
 internal sealed class LoadRunner
 {
@@ -92,7 +92,7 @@ internal sealed class LoadRunner
         }
         catch (Exception problem)
         {
-            // Whenever it ended.
+            // Record a failure even outside the measured time.
             Interlocked.CompareExchange(ref _firstFailure, $"{problem.GetType().Name}: {problem.Message}", null);
             if (begin >= _measureFrom) Interlocked.Increment(ref _failed);
         }

@@ -3,7 +3,9 @@ using BenchmarkDotNet.Attributes;
 
 namespace AkkaRaft.Benchmarks.Micro;
 
-/// <summary>The rules alone, with journals and followers that answer at once. Figures are per proposal.</summary>
+/// <summary>
+/// The consensus core alone, with journals and followers that answer at once. Figures are per proposal.
+/// </summary>
 [MemoryDiagnoser]
 public class ReplicationBenchmarks
 {

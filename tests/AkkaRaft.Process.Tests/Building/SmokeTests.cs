@@ -1,6 +1,6 @@
 namespace AkkaRaft.Process.Tests.Building;
 
-/// <summary><c>./build.sh smoke</c>: what can be tried of Windows and of hosted CI on a Linux machine.</summary>
+/// <summary><c>./build.sh smoke</c>: the checks of Windows and of hosted CI that are possible on Linux.</summary>
 [Trait("Category", "Smoke")]
 public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
 {
@@ -35,19 +35,19 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
 
         await cluster.Start(Long);
         await using var load = JudgedLoad.Start(cluster);
-        await load.GoesOn();
+        await load.MakesProgress();
         // One of them leads. A node that returns needs a snapshot.
         foreach (var node in cluster.Nodes)
         {
             await node.Kill().WaitAsync(Patience);
-            await load.GoesOn();
+            await load.MakesProgress();
             node.Start();
             await node.WhenReady(Long);
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill())).WaitAsync(Patience);
         await cluster.Start(Long);
-        await load.GoesOn();
+        await load.MakesProgress();
         await load.Judge(Report.WriteLine);
 
         Directory.GetFiles(cluster["1"].DataFolder, "snapshot-*", SearchOption.AllDirectories).ShouldNotBeEmpty();

@@ -1,6 +1,9 @@
 namespace AkkaRaft.Process.Tests.Chaos;
 
-/// <summary>New keys keep each history short enough to judge; old ones are still read. No value comes twice.</summary>
+/// <summary>
+/// The chaos test's operations. New keys keep each history short enough to check; old ones are still read. Every
+/// written value is unique.
+/// </summary>
 internal sealed class ChaosMix(int seed, IReadOnlyList<string> nodes)
 {
     const int KeysAtATime = 80;
@@ -32,7 +35,7 @@ internal sealed class ChaosMix(int seed, IReadOnlyList<string> nodes)
             // The square makes the first keys the busiest.
             var share = _random.NextDouble();
             var key = Name(set, (int)(KeysAtATime * share * share));
-            // Far from what adds make; now and then a string, so that adds meet one.
+            // Far from the sums that adds produce; sometimes a string, so that adds also meet non-numbers.
             var fresh = _random.Next(10) == 0 ? $"\"{client}-{number}\"" : $"{number * 1000L}";
             return _random.Next(100) switch
             {

@@ -22,7 +22,10 @@ internal enum FaultKind
 /// <summary><c>Pick</c> chooses the node, modulo their number.</summary>
 internal sealed record Fault(FaultKind Kind, TimeSpan Pause, TimeSpan Lasts, int Pick, bool ByFreezing);
 
-/// <summary>Each deck has every kind, frequent ones several times. Half of the freezes outlast an election.</summary>
+/// <summary>
+/// Draws faults from shuffled decks. Each deck has every kind, and frequent ones several times. Half of the freezes
+/// outlast an election.
+/// </summary>
 internal sealed class FaultPlan(int seed)
 {
     static readonly FaultKind[] s_essential = [FaultKind.KillLeader, FaultKind.FreezeLeader, FaultKind.Absence, FaultKind.Transfer, FaultKind.StopLeader];

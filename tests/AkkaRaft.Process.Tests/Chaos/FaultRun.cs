@@ -2,7 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Chaos;
 
-/// <summary>After each fault all processes run again.</summary>
+/// <summary>Injects the planned faults. After each one, all processes run again.</summary>
 internal sealed class FaultRun(HashmapCluster cluster, ClusterClient client, FaultPlan plan, Action<string> say)
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);

@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests.Deploy;
 /// <summary>The environment that each file of samples/deploy gives a node.</summary>
 internal static class DeployFiles
 {
-    /// <summary>Stands for the node's own address, since tests bind to loopback.</summary>
+    /// <summary>Is replaced by the node's own address, since tests bind to loopback.</summary>
     public const string AnyAddress = "0.0.0.0";
 
     public static string PathOf(string file) => RepositoryRoot.PathOf("samples", "deploy", file);

@@ -113,7 +113,9 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         Directory.GetDirectories(folder, "akkaraft-*").ShouldBeEmpty();
     });
 
-    /// <summary>Strikes the member with the singleton and an entity, and waits until the others run all.</summary>
+    /// <summary>
+    /// Injects a fault into the member with the singleton and an entity, and waits until the others run all workers.
+    /// </summary>
     static async Task<ShopNode> Replace(ShopCluster cluster, Action<ShopNode> fault)
     {
         await cluster.AllUp();

@@ -79,11 +79,11 @@ public sealed class ClusterTableTests
     [InlineData("None", RaftRole.Leader, "Leader")]
     [InlineData("None", null, "no member")]
     [InlineData("Voter", null, "?")]
-    public void Role_of_a_node_is_what_it_does_as_the_member_that_it_is(string membership, RaftRole? role, string shown) =>
+    public void The_role_column_reflects_membership(string membership, RaftRole? role, string shown) =>
         (View(1) with { Membership = Enum.Parse<NodeMembership>(membership), Status = role is { } known ? View(1).Status! with { Role = known } : null }).Role.ShouldBe(shown);
 
     [Fact]
-    public void What_a_node_says_of_itself_does_not_repeat_its_name()
+    public void An_event_does_not_repeat_its_nodes_name()
     {
         var follower = Draw(nodes: 3, width: 80, height: 24)[3];
 
@@ -101,7 +101,7 @@ public sealed class ClusterTableTests
     }
 
     [Fact]
-    public void Help_is_read_whole_at_eighty_columns()
+    public void Help_is_fully_visible_at_eighty_columns()
     {
         var lines = Fit.Wrap(LauncherCommands.Help, 80).ToList();
 
@@ -117,7 +117,7 @@ public sealed class ClusterTableTests
     [InlineData("nothing", 0, "")]
     [InlineData("a😀😀", 4, "a😀…")]
     [InlineData("a😀😀", 3, "a…")]
-    public void Cut_text_is_one_line_of_the_width(string text, int width, string cut) => Fit.Truncate(text, width).ShouldBe(cut);
+    public void Truncated_text_is_one_line_of_the_width(string text, int width, string cut) => Fit.Truncate(text, width).ShouldBe(cut);
 
     [Fact]
     public void Line_that_is_typed_shows_its_end()
@@ -134,13 +134,13 @@ public sealed class ClusterTableTests
         Fit.Wrap("😀😀", 1).ShouldBe(["😀", "😀"]);
     }
 
-    /// <summary>Half a sign would be stored as U+FFFD.</summary>
+    /// <summary>Half a character would be stored as U+FFFD.</summary>
     [Theory]
     [InlineData("ab", "a")]
     [InlineData("a😀", "a")]
     [InlineData("ae\u0301", "a")]
     [InlineData("", "")]
-    public void Backspace_takes_a_whole_sign(string typed, string left) =>
+    public void Backspace_deletes_a_complete_character(string typed, string left) =>
         typed[..Fit.StartOfLastCharacter(typed)].ShouldBe(left);
 
     static string[] Draw(int nodes, int width, int height)

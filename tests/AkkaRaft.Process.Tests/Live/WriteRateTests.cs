@@ -47,7 +47,7 @@ public sealed class WriteRateTests
     }
 
     [Fact]
-    public void Node_that_gives_no_account_or_steps_down_has_no_rate()
+    public void Node_that_has_no_status_or_steps_down_has_no_rate()
     {
         Learn(RaftRole.Leader, term: 1, last: 100, applied: 100, quarters: 0);
         _rate.Learn(null, TimeSpan.FromSeconds(0.25));

@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests.Members;
 public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>
-    /// Killed are the newcomer, and leaders that have a learner, are being removed, or replace a node.
+    /// Kills the new node, and leaders that have a learner, are being removed, or are replacing a node.
     /// </summary>
     [Fact]
     public Task Grows_from_one_to_five_and_shrinks_to_three_under_load_while_nodes_are_killed_and_loses_nothing() => WithCluster(1, async cluster =>
@@ -17,7 +17,7 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         await using var client = Statuses.Client(cluster);
         await using var load = JudgedLoad.Start(cluster);
         var change = new Operator(cluster, Report.WriteLine);
-        await load.GoesOn();
+        await load.MakesProgress();
 
         Report.WriteLine("1 -> 3");
         await AddWhileItIsKilled(cluster, change, "2");
@@ -25,11 +25,11 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         Report.WriteLine("3 -> 5");
         await AddWhileTheLeaderIsKilled(cluster, client, load, change, "4");
         Operator.MembersOf(await AddWhileItIsKilled(cluster, change, "5")).ShouldBe("1 2 3 4 5");
-        await load.GoesOn();
+        await load.MakesProgress();
 
         Report.WriteLine("5 -> 3");
         var first = await RemoveTheLeader(cluster, client, change);
-        await load.GoesOn();
+        await load.MakesProgress();
         var (second, members) = await ReplaceWhileTheLeaderIsKilled(cluster, client, change, by: "6");
         await Remove(cluster, second);
         Operator.MembersOf(members).Split(' ').Length.ShouldBe(4);
@@ -40,7 +40,7 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
 
         string[] wanted = [.. new[] { "1", "2", "3", "4", "5", "6" }.Except([first, second, third])];
         Operator.MembersOf(members).ShouldBe(string.Join(' ', wanted));
-        await load.GoesOn();
+        await load.MakesProgress();
         await load.Judge(Report.WriteLine);
         await Statuses.WhenAllAgree(client, cluster);
         foreach (var node in wanted) await Statuses.When(client, node, "to go by the same members", status => MembersOf(status) == string.Join(' ', wanted));
@@ -67,7 +67,7 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         await change.DoDespite("is a learner", async _ =>
         {
             await KillAndRestart(cluster[await Leader(client)]);
-            await load.GoesOn();
+            await load.MakesProgress();
             node.Resume();
         }, "add", $"{node}");
     }

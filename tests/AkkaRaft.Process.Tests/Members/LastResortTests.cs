@@ -59,7 +59,7 @@ public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(outp
     });
 
     [Fact, Trait("RaftBug", "B74")]
-    public Task A_backup_of_a_running_cluster_becomes_a_new_one_that_goes_on() => WithFolder(async folder =>
+    public Task A_backup_of_a_running_cluster_is_restored_as_a_new_cluster() => WithFolder(async folder =>
     {
         await using var old = new HashmapCluster(3, Path.Combine(folder, "old"));
         await old.Start(Patience);

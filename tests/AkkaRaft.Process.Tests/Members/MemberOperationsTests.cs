@@ -38,7 +38,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     });
 
     [Fact]
-    public Task A_replacement_goes_on_where_it_was_though_the_command_the_newcomer_and_the_leader_are_killed() => WithCluster(3, async cluster =>
+    public Task A_replacement_resumes_after_kills_of_the_command_the_new_node_and_the_leader() => WithCluster(3, async cluster =>
     {
         var newcomer = cluster.Add("4");
         foreach (var initialMember in cluster.Nodes.SkipLast(1)) initialMember.Start();
@@ -48,7 +48,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         var change = new Operator(cluster, Report.WriteLine);
         string[] replace = ["replace", "2", $"{newcomer}"];
 
-        // Nobody repeats the command: the log says that the newcomer is to vote.
+        // Nobody retries the command: the log already records that the new node is to be promoted.
         await using (var first = change.Begin(replace))
         {
             await first.Errors.WaitFor("the newcomer to be a learner", line => line.Contains("is a learner", StringComparison.Ordinal), Patience);
@@ -145,9 +145,9 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     });
 
     [Fact]
-    public Task Founders_that_disagree_do_not_found_one_cluster_and_say_so() => WithCluster(3, async cluster =>
+    public Task Initial_members_with_different_lists_form_no_common_cluster_and_report_it() => WithCluster(3, async cluster =>
     {
-        // Its list of founders has one node more.
+        // Its list of initial members has one more node.
         await using var stranger = ChildProcess.Start(HashmapProgram.WithArguments(
             ["server", "3", .. cluster.InitialMembers.Split(','), $"4={cluster.FreeAddress()}", "--data", cluster["3"].DataFolder]));
         foreach (var node in cluster.Nodes.Take(2)) node.Start();
@@ -156,7 +156,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         await stranger.Errors.WaitFor("the word of the one", IsRefusal, Patience);
         foreach (var node in cluster.Nodes.Take(2)) await node.Process!.Errors.WaitFor($"the word of node {node.Id}", IsRefusal, Patience);
 
-        // The two are a majority of their three founders.
+        // These two are a majority of their three initial members.
         await using var client = Statuses.Client(cluster);
         await Patiently.Put(client, "k", "1");
         stranger.Errors.Lines.ShouldNotContain(line => line.Contains(" leads term ", StringComparison.Ordinal));

@@ -5,29 +5,31 @@ namespace AkkaRaft.Process.Tests.Members;
 
 public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    // No elections by accident: on a busy machine a leader may be silent for long.
+    // Long timeouts prevent spurious elections, since a leader on a busy machine may stall.
     const string Patient = "akka.raft { election-timeout-min = 2s, election-timeout-max = 4s }";
     static readonly TimeSpan s_longSilence = TimeSpan.FromSeconds(4);
 
-    /// <summary>Thesis 6.2: a leader that hears no majority steps down, though all hear it.</summary>
+    /// <summary>
+    /// Thesis 6.2: a leader that receives nothing from a majority steps down, even if all receive its messages.
+    /// </summary>
     [FactWith(Needs.Networks | Needs.IpRoute)]
     public Task A_leader_that_is_unplugged_deaf_mute_or_alone_is_replaced_and_nothing_that_was_acknowledged_is_lost() => WithNetwork(3, async (cluster, network, client, load) =>
     {
-        var old = cluster[await load.GoesOn()];
+        var old = cluster[await load.MakesProgress()];
         var stepDowns = StepDowns(old);
         await network.Unplug(old.Id);
-        (await load.GoesOnWithout(old.Id)).ShouldNotBe(old.Id);
+        (await load.MakesProgressWithout(old.Id)).ShouldNotBe(old.Id);
         await StepsDown(old, stepDowns);
         await network.Plug(old.Id);
         await Follows(client, old);
 
         foreach (var how in new[] { CutOff.Deaf, CutOff.Mute, CutOff.Alone })
         {
-            old = cluster[await load.GoesOn()];
+            old = cluster[await load.MakesProgress()];
             Report.WriteLine($"node {old.Id}, which leads, is {how}");
             stepDowns = StepDowns(old);
             await network.Cut(old.Id, how);
-            (await load.GoesOnWithout(old.Id)).ShouldNotBe(old.Id);
+            (await load.MakesProgressWithout(old.Id)).ShouldNotBe(old.Id);
             // The clients still reach it.
             await Statuses.When(client, old.Id, "to lead no more", status => status.Role != RaftRole.Leader);
             if (how != CutOff.Mute) await StepsDown(old, stepDowns);
@@ -40,7 +42,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     [FactWith(Needs.Networks | Needs.IpRoute)]
     public Task A_follower_that_is_cut_off_disturbs_nobody_and_catches_up() => WithNetwork(3, async (cluster, network, client, load) =>
     {
-        var leader = await load.GoesOn();
+        var leader = await load.MakesProgress();
         var before = await Statuses.When(client, leader, "to lead", status => status.Role == RaftRole.Leader);
         var follower = cluster.Nodes.First(node => node.Id != leader);
         foreach (var how in Enum.GetValues<CutOff>())
@@ -56,7 +58,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
                 await Statuses.When(client, follower.Id, "to ask whether it could win", status => status.Role == RaftRole.PreCandidate);
             }
 
-            await load.GoesOn();
+            await load.MakesProgress();
             await network.Heal(follower.Id);
             await Follows(client, follower);
             var after = (await client.TryStatus(leader, Patience, default))!;
@@ -69,7 +71,7 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     public Task Members_change_while_one_of_them_is_cut_off_which_learns_of_it_when_it_is_back() => WithNetwork(3, async (cluster, network, client, load) =>
     {
         var change = new Operator(cluster, Report.WriteLine);
-        var leader = await load.GoesOn();
+        var leader = await load.MakesProgress();
         var away = cluster.Nodes.First(node => node.Id != leader);
         await network.Unplug(away.Id);
         var newcomer = Add(cluster, network, "4");
@@ -80,15 +82,15 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
         await network.Plug(away.Id);
         await Statuses.When(client, away.Id, "to have heard of the newcomer", status => status.Configuration?.Find(NodeId.Parse("4")) is { Role: RaftMemberRole.Voter });
 
-        await load.GoesOn();
+        await load.MakesProgress();
         await network.Cut(away.Id, CutOff.Alone);
         await change.Do("remove", away.Id);
         await Statuses.When(client, away.Id, "to ask whether it could win", status => status.Role == RaftRole.PreCandidate);
-        leader = await load.GoesOn();
+        leader = await load.MakesProgress();
         var before = await Statuses.When(client, leader, "to lead", status => status.Role == RaftRole.Leader);
         await network.Heal(away.Id);
         await Statuses.When(client, away.Id, "to have heard that it was removed", status => status.IsRemoved);
-        await load.GoesOn();
+        await load.MakesProgress();
         var after = (await client.TryStatus(leader, Patience, default))!;
         (after.Role, after.Term).ShouldBe((RaftRole.Leader, before.Term), "It disturbed them.");
         (await away.Stop().WaitAsync(Patience)).ShouldBe(0);

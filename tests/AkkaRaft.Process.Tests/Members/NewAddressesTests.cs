@@ -2,7 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Members;
 
-/// <summary>docs/recovery.md: as pods come back, with their disks under new IP addresses.</summary>
+/// <summary>docs/recovery.md: all nodes return with their disks at new IP addresses, as pods do.</summary>
 public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int Values = 20;
@@ -12,7 +12,7 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
 
     /// <param name="late">A node that starts when the others serve already.</param>
     [Theory, MemberData(nameof(LateNodes))]
-    public Task A_cluster_goes_on_when_all_its_addresses_have_changed(string late) => WithCluster(3, async cluster =>
+    public Task A_cluster_serves_after_all_its_addresses_have_changed(string late) => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using (var client = Statuses.Client(cluster))
@@ -37,7 +37,7 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
         if (late.Length > 0) await StartAt(cluster, cluster[late]);
         await HaveTheAddresses(moved, cluster);
 
-        // The log has the addresses now: the founders and --address are enough.
+        // The log has the new addresses now, so the initial members and --address are enough.
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
         await cluster.Start(Patience);
         await HasAll(moved);

@@ -23,7 +23,7 @@ public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output
                 .WithContactPoints(peers.Split(',').Select(RaftMember.Parse))));
         clients.Count.ShouldBe(10);
 
-        // A field is lost at a restart from a snapshot.
+        // State in a field is lost at a restart from a snapshot.
         await clients[typeof(CountsInAField)].Propose(new Sell("first", 1), Patience);
         await Equal(typeof(CountsInAField));
         await three.Input.WriteLineAsync();

@@ -2,7 +2,7 @@ using Akka.Persistence;
 
 namespace AkkaRaft.Process.Tests.Persisting;
 
-/// <summary>Compares a journal at rest with what its writers and readers have seen.</summary>
+/// <summary>Compares a quiescent journal with what its writers and readers have seen.</summary>
 internal static class JournalAudit
 {
     /// <returns>The number of stored events. Those of a failed write may be among them.</returns>
@@ -25,7 +25,7 @@ internal static class JournalAudit
         // Queries see only the leader's tables. This reads every row of every node.
         var check = await Patiently.Do("a state check", () => admin.Raft.Verify(3 * ClusterTest.Patience));
         check.AreAllEqual.ShouldBeTrue($"{check}");
-        JournalNode.Damage(cluster).ShouldBeEmpty();
+        JournalNode.Failures(cluster).ShouldBeEmpty();
         return stored.Length;
     }
 

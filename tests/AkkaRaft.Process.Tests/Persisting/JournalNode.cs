@@ -36,7 +36,7 @@ internal static class JournalNode
     public static int Flushes(HashmapNode node) => File.ReadLines(node.LogFile).Count(line => line == Flushed);
 
     /// <summary>Each line that reports corruption, a repair or an end that the test has not caused.</summary>
-    public static IEnumerable<string> Damage(HashmapCluster cluster) => cluster.Nodes
+    public static IEnumerable<string> Failures(HashmapCluster cluster) => cluster.Nodes
         .SelectMany(node => File.ReadLines(node.LogFile))
         .Where(line => line.Contains("corrupt") || line.Contains("Have the disk checked"))
         .Concat(ChaosLog.Stops(cluster));

@@ -12,7 +12,7 @@ internal enum OutageKind
 }
 
 /// <param name="Kind">What happens.</param>
-/// <param name="Node">The place of its node in the cluster; null for the leader.</param>
+/// <param name="Node">The index of its node in the cluster; null for the leader.</param>
 /// <param name="Onset">The part of a share of events that is acknowledged before it.</param>
 /// <param name="Lasts">How long a pause takes. Half of them outlast an election.</param>
 internal sealed record Outage(OutageKind Kind, int? Node, double Onset, TimeSpan Lasts)

@@ -2,7 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Persisting;
 
-/// <summary>Begins each outage while the writers work at full speed, and lets them write on during it.</summary>
+/// <summary>Starts each outage while the writers run at full speed, and keeps them writing during it.</summary>
 internal sealed class OutageRun(HashmapCluster cluster, IReadOnlyDictionary<HashmapNode, PowerDisk> disks,
     ClusterClient admin, EventLoad load, Action<string> say)
 {
@@ -45,8 +45,8 @@ internal sealed class OutageRun(HashmapCluster cluster, IReadOnlyDictionary<Hash
 
     async Task CutPower(IReadOnlyList<HashmapNode> nodes)
     {
-        // The signal comes first, or a node would act on I/O errors that no real cut shows it. The cut does not wait
-        // for the process to end, so it also interrupts the syncs in flight.
+        // Kill first, or a node would act on I/O errors that a real power cut never shows it. The cut does not wait for
+        // the process to exit, so it also interrupts the syncs in flight.
         var ends = nodes.Select(node => node.Kill()).ToList();
         foreach (var node in nodes) disks[node].Cut();
         Cuts += nodes.Count;

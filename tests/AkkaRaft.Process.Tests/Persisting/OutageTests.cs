@@ -34,7 +34,7 @@ public sealed class OutageTests(ITestOutputHelper output) : ClusterTest(output)
         log.Say($"seed {Soak.ChaosSeed}, {Soak.JournalEvents} events, {plan.Count} faults");
         var started = cluster.Start(Patience);
         await using var admin = Statuses.Client(cluster);
-        // One client resends its writes after an outage. The other gives up, and its actors fail.
+        // One client retries its writes through an outage. The other times out, and its actors fail.
         await using var patient = new JournalClient(cluster);
         await using var impatient = new JournalClient(cluster, requestTimeout: "1500ms");
         await using var load = new EventLoad(patient, impatient);

@@ -12,7 +12,7 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
     [FactWith(Needs.Shell)]
     public Task The_lock_passes_on_when_its_command_ends_by_a_forwarded_signal() => WithNode(async (user, _) =>
     {
-        // A lock or a place in the queue that was not given up would outlast the last timeout.
+        // A lock or a queued request that was not released would outlast the last timeout.
         string[] locking = ["lock", "job", "--lease", "1m"];
         var first = user.Start([.. locking, "--owner", "ann", "--", "sh", "-c",
             $"tail -f /dev/null & trap 'kill $!; exit 7' TERM; {SaysToken}; wait"]);

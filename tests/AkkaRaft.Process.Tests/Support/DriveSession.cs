@@ -77,7 +77,9 @@ internal sealed class DriveSession : IAsyncDisposable
             while (!until.IsCancellationRequested && !(_mayBeKilled && _process.HasExited)) ended(await Send(next));
         }));
 
-    /// <summary>Rests after each burst: clients still meet on the same keys, and starting nodes get the cores.</summary>
+    /// <summary>
+    /// Pauses after each burst: clients still contend for the same keys, and starting nodes get the cores.
+    /// </summary>
     public Task LoadInBursts(Func<int, DriveRequest> next, Action<DriveOperation> ended, CancellationToken until) =>
         Task.WhenAll(Enumerable.Range(0, 2 * _clients).Select(async _ =>
         {

@@ -1,12 +1,12 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>Keeps <c>hashmap drive</c> at work, then judges the whole history.</summary>
+/// <summary>Keeps <c>hashmap drive</c> busy, then checks the complete history.</summary>
 internal sealed class JudgedLoad : IAsyncDisposable
 {
     readonly HashmapCluster _cluster;
     readonly DriveSession _session;
     readonly OperationMix _mix;
-    readonly LeaderPulse _pulse = new();
+    readonly LeaderProgress _progress = new();
     readonly CancellationTokenSource _end = new();
     readonly Task _load;
 
@@ -15,18 +15,18 @@ internal sealed class JudgedLoad : IAsyncDisposable
         _cluster = cluster;
         _session = DriveSession.Start(cluster, clients);
         _mix = new OperationMix(seed);
-        _load = _session.LoadInBursts(_mix.Next, _pulse.Note, _end.Token);
+        _load = _session.LoadInBursts(_mix.Next, _progress.Note, _end.Token);
     }
 
     public static JudgedLoad Start(HashmapCluster cluster, int clients = 4, int seed = 20_261_130) => new(cluster, clients, seed);
 
     /// <summary>Completes when one leader has acknowledged so many more.</summary>
-    public Task<string> GoesOn(int operations = 30) => _pulse.WhenAcknowledged(operations, TimeSpan.FromMinutes(2));
+    public Task<string> MakesProgress(int operations = 30) => _progress.WhenAcknowledged(operations, TimeSpan.FromMinutes(2));
 
-    public Task<string> GoesOnWithout(string leader, int operations = 30)
+    public Task<string> MakesProgressWithout(string leader, int operations = 30)
     {
-        _pulse.Forget(leader);
-        return GoesOn(operations);
+        _progress.Forget(leader);
+        return MakesProgress(operations);
     }
 
     /// <summary>Raft 8: nothing acknowledged is lost, and the history is linearizable.</summary>

@@ -1,9 +1,12 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>What begins after a command's end has a higher index, a read at least the same, over all keys.</summary>
+/// <summary>
+/// Checks real-time order across all keys: a command that begins after another has ended gets a higher index, and a
+/// read at least the same.
+/// </summary>
 internal static class LogOrder
 {
-    /// <summary>Null if all is well.</summary>
+    /// <summary>Null if the order holds.</summary>
     public static string? FindError(IEnumerable<DriveOperation> history)
     {
         var ok = history.Where(o => o.Answer.IsOk).ToList();

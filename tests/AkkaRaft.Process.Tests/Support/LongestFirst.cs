@@ -1,6 +1,8 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>A class of a minute or more, begun last, would run alone at the end.</summary>
+/// <summary>
+/// Starts the longest classes first. One of a minute or more, started last, would run alone at the end.
+/// </summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     static readonly string[] s_long =

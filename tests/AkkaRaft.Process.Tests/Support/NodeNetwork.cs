@@ -2,16 +2,16 @@ namespace AkkaRaft.Process.Tests.Support;
 
 internal enum CutOff
 {
-    /// <summary>It hears the others; they do not hear it.</summary>
+    /// <summary>It receives, but its messages are lost.</summary>
     Mute,
 
-    /// <summary>They hear it; it does not hear them.</summary>
+    /// <summary>It sends, but messages to it are lost.</summary>
     Deaf,
 
     Alone,
 }
 
-/// <summary>One network namespace per node, joined by a switch in another. This process is plugged in too.</summary>
+/// <summary>One network namespace per node, joined by a switch in another. This process is connected too.</summary>
 /// <remarks>Needs only iproute2. A one-way cut lets bare TCP acknowledgements through: without them the other direction
 /// would stop too.</remarks>
 internal sealed class NodeNetwork : IAsyncDisposable

@@ -1,6 +1,9 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>Keys change, so that each history stays short enough to judge. No value comes twice.</summary>
+/// <summary>
+/// A random mix of operations. Keys change, so that each history stays short enough to check. Every written value is
+/// unique.
+/// </summary>
 internal sealed class OperationMix(int seed)
 {
     const int KeysAtATime = 8;
@@ -20,7 +23,7 @@ internal sealed class OperationMix(int seed)
         {
             var number = _count++;
             var key = $"k{number / OperationsPerSet}-{_random.Next(KeysAtATime)}";
-            // Far from what adds make; now and then a string, so that adds meet one.
+            // Far from the sums that adds produce; sometimes a string, so that adds also meet non-numbers.
             var fresh = _random.Next(10) == 0 ? $"\"c{client}-{number}\"" : $"{number * 1000L}";
             switch (_random.Next(100))
             {

@@ -2,21 +2,23 @@ using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>Repeats the hashmap's member commands, as an operator would.</summary>
+/// <summary>Runs the hashmap's membership commands, and retries them as an operator would.</summary>
 internal sealed class Operator(HashmapCluster cluster, Action<string> say)
 {
-    const int MostRepetitions = 20;
+    const int MaxRetries = 20;
 
-    // Short: a command that gives up is repeated.
+    // Short, because a command that times out is retried.
     static readonly string[] s_patience = ["--timeout", "10s"];
     static readonly string[] s_waits = ["add", "replace"];
 
-    /// <summary>For a command and its repetitions.</summary>
+    /// <summary>For a command and its retries.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     public Task<string> Do(params string[] change) => Repeat(change, Begin(change));
 
-    /// <summary>Does <paramref name="harm"/> when stderr has <paramref name="when"/>, then repeats.</summary>
+    /// <summary>
+    /// Runs <paramref name="harm"/> when stderr has <paramref name="when"/>, then retries the command.
+    /// </summary>
     public async Task<string> DoDespite(string when, Func<ChildProcess, Task> harm, params string[] change)
     {
         for (var repeated = 0; ; repeated++)
@@ -27,7 +29,7 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
                 await process.Errors.WaitFor($"members {string.Join(' ', change)} to say \"{when}\"",
                     line => line.Contains(when, StringComparison.Ordinal), Patience);
             }
-            catch (TimeoutException) when (repeated < MostRepetitions)
+            catch (TimeoutException) when (repeated < MaxRetries)
             {
                 // On a busy machine it can time out before it gets that far.
                 if ((await End(change, process)).ExitCode == 0) throw;
@@ -60,7 +62,7 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
         var run = await End(change, first);
         for (var repeated = 0; run.ExitCode != 0; repeated++)
         {
-            if (repeated == MostRepetitions) throw new TimeoutException($"members {string.Join(' ', change)} was repeated {repeated} times in vain. The last time: {run}");
+            if (repeated == MaxRetries) throw new TimeoutException($"members {string.Join(' ', change)} failed after {repeated} retries. The last one: {run}");
             run = await End(change, Begin(change));
         }
 
@@ -74,7 +76,7 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
             var exitCode = await process.Exited.WaitAsync(Patience);
             var run = new HashmapRun(exitCode, string.Join('\n', process.Output.Lines), process.Errors.Lines);
             say($"members {string.Join(' ', change)}: {run}");
-            // 3 and 4 may be repeated; 137 was killed.
+            // Exit codes 3 and 4 are safe to retry; 137 means that it was killed.
             return exitCode is 0 or 3 or 4 or 137 ? run : throw new InvalidOperationException($"members {string.Join(' ', change)}: {run}");
         }
     }

@@ -2,7 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>A busy machine may have an election at any moment.</summary>
+/// <summary>Retries operations, since a busy machine may have an election at any moment.</summary>
 internal static class Patiently
 {
     public static Task Put(ClusterClient client, string key, string json) => Do($"a write of {key}", () => client.Put(key, json));

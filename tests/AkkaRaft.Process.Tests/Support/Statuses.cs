@@ -17,7 +17,7 @@ internal static class Statuses
     static async Task<Accounts> All(ClusterClient client, HashmapCluster cluster) =>
         new(await Task.WhenAll(cluster.Nodes.Select(n => Ask(client, n.Id))));
 
-    // Nodes move: the leader's answer gives their addresses to later questions.
+    // Nodes may move, so refresh their addresses from the leader for later requests.
     static Task<RaftStatus?> Ask(ClusterClient client, string node)
     {
         _ = client.TryFindLeader(s_patience, default);

@@ -1,6 +1,8 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>From strace -f -ttt -T -y. In seconds since 1970; the thread goes on only after <c>End</c>.</summary>
+/// <summary>
+/// A call from strace -f -ttt -T -y. Times are seconds since 1970; the thread continues only after <c>End</c>.
+/// </summary>
 internal sealed record TracedCall(int Thread, string Name, string Arguments, double Start, double End)
 {
     const string Unfinished = " <unfinished ...>";

@@ -10,7 +10,7 @@ public sealed class AccountsTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_leaders_status_tells_of_its_disk_and_of_its_peers()
+    public async Task A_leaders_status_reports_its_disk_and_its_peers()
     {
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
@@ -31,7 +31,7 @@ public sealed class AccountsTests
     }
 
     [Fact]
-    public async Task A_node_that_has_stopped_says_why_when_the_group_is_asked_why_there_is_no_leader()
+    public async Task A_diagnosis_reports_why_a_node_has_stopped()
     {
         await using var cluster = new LocalCluster(1);
         var group = cluster.Start(1);

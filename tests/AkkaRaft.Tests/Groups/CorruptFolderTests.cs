@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace AkkaRaft.Tests.Groups;
 
-/// <summary>Real data folders with corrupt files: what is refused changes nothing, and the ways out work.</summary>
+/// <summary>Real data folders with corrupt files: a refused start changes nothing, and the remedies work.</summary>
 public sealed class CorruptFolderTests
 {
     const long Marker = 7_777_777;

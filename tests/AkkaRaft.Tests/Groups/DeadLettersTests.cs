@@ -18,7 +18,7 @@ public sealed class DeadLettersTests : IAsyncLifetime
 
     /// <summary>Node 3 was never started; node 1 blocks node 2, which then stops.</summary>
     [Fact]
-    public async Task What_a_node_says_to_a_peer_that_is_away_is_no_dead_letter()
+    public async Task Messages_to_an_unreachable_peer_are_not_dead_letters()
     {
         _cluster.Start(1);
         _cluster.Start(2);
@@ -39,7 +39,7 @@ public sealed class DeadLettersTests : IAsyncLifetime
 
         system.ActorSelection($"{AddressOf(2)}/user/orders").Tell("of the application");
         await Eventually.Holds("the application's dead letter is told", () => letters.Any(letter => letter.Message is "of the application"), Patience);
-        // The transport has its own dead letters: frames that came when the connection was cut.
+        // The transport has its own dead letters: frames that arrived while the connection was closing.
         letters.Where(letter => letter.Message is IRaftWireMessage).ShouldBeEmpty();
 
         Task IsSuppressedFor(int node) => Eventually.Holds(

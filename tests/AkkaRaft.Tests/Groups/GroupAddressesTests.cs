@@ -71,7 +71,7 @@ public sealed class GroupAddressesTests : IAsyncLifetime
 
     /// <summary>The process dies during the write.</summary>
     [Fact]
-    public async Task A_change_that_was_cut_off_has_changed_nothing()
+    public async Task An_interrupted_change_has_changed_nothing()
     {
         await RunStopAndMove();
         await Offline(1, offline => offline.ChangeAddresses(Members[1]));
@@ -84,7 +84,7 @@ public sealed class GroupAddressesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_cannot_be_is_refused_and_changes_nothing()
+    public async Task An_invalid_request_is_refused_and_changes_nothing()
     {
         await RunStopAndMove();
         await Offline(1, offline =>

@@ -51,7 +51,7 @@ public sealed class GroupBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Any_member_gives_it_when_it_is_named_and_only_members_do()
+    public async Task Any_named_member_provides_the_backup_and_only_members_do()
     {
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node, InPieces);
@@ -72,7 +72,7 @@ public sealed class GroupBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task When_the_node_stops_that_sends_it_another_one_does_and_the_file_is_whole()
+    public async Task A_backup_fails_over_to_another_node_and_the_file_is_intact()
     {
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node, InPieces);
@@ -113,7 +113,7 @@ public sealed class GroupBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task State_machine_that_takes_no_snapshots_says_so()
+    public async Task A_backup_of_a_machine_without_snapshots_is_refused()
     {
         await using var cluster = new LocalCluster(1);
         var system = cluster.NewSystem(1);

@@ -22,7 +22,7 @@ public sealed class GroupMembershipTests
             (await first.Propose<long>(new Increase(1), Patience)).ShouldBe(node);
         }
 
-        // Only all three together know it: two of them make a majority.
+        // Two of the three are a majority, so only together are they certain to have it.
         (await cluster.Groups[3].Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(3);
         var leader = int.Parse((await first.Client.FindLeader(Patience)).Node.Value);
         var left = await first.Client.RemoveMember(new NodeId($"{leader}"), timeout: Patience);
@@ -33,7 +33,7 @@ public sealed class GroupMembershipTests
     }
 
     [Fact]
-    public async Task Each_step_may_be_asked_for_again_and_what_cannot_be_is_refused_with_the_reason()
+    public async Task Each_step_is_safe_to_retry_and_an_invalid_one_is_refused_with_the_reason()
     {
         await using var cluster = new LocalCluster(2);
         var first = cluster.Start(1, Founding(cluster));
@@ -59,7 +59,7 @@ public sealed class GroupMembershipTests
     }
 
     [Fact]
-    public async Task Nodes_that_are_not_there_are_no_majority_unless_that_is_forced()
+    public async Task A_majority_of_unreachable_nodes_is_refused_unless_forced()
     {
         await using var cluster = new LocalCluster(3);
         var client = cluster.Start(1, Founding(cluster)).Client;

@@ -11,7 +11,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
 
     [Fact]
-    public async Task A_survivor_goes_on_alone_keeps_what_it_had_and_grows_again()
+    public async Task A_survivor_continues_alone_keeps_its_data_and_grows_again()
     {
         await RunAndStop();
 
@@ -32,7 +32,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
         (await third.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(4);
     }
 
-    /// <summary>It would cut entries acknowledged since the recovery.</summary>
+    /// <summary>It would truncate entries that were acknowledged after the recovery.</summary>
     [Fact, Trait("RaftBug", "B71")]
     public async Task A_lost_node_that_comes_back_is_refused_until_it_is_added_with_an_empty_folder()
     {
@@ -76,7 +76,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Looking_changes_nothing()
+    public async Task Inspection_changes_nothing()
     {
         await RunAndStop();
 
@@ -95,7 +95,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
 
     /// <summary>Programs often end in this order.</summary>
     [Fact]
-    public async Task Data_may_be_given_free_after_its_actor_system_has_ended()
+    public async Task Data_may_be_released_after_its_actor_system_has_ended()
     {
         await RunAndStop();
 
@@ -113,7 +113,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
 
     /// <summary>The crash is between the two writes of a recovery.</summary>
     [Fact, Trait("RaftBug", "B08")]
-    public async Task A_recovery_that_was_cut_off_after_its_first_write_has_changed_nothing_but_the_term()
+    public async Task A_recovery_interrupted_after_its_first_write_has_changed_only_the_term()
     {
         await RunAndStop();
         await Offline(2, async node => await node.Stores.Persist(new PersistTerm(new Term(node.Report.Term.Value + ManualRecovery.TermsAhead), new NodeId("2"))));
@@ -124,7 +124,7 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_cannot_be_is_refused_and_changes_nothing()
+    public async Task An_invalid_request_is_refused_and_changes_nothing()
     {
         await RunAndStop();
 

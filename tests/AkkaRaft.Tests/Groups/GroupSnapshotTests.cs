@@ -10,7 +10,7 @@ public sealed class GroupSnapshotTests
         settings.WithSnapshotEntries(50).WithSnapshotTrailingEntries(10).WithSnapshotStoreChunkBytes(7).WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
 
     [Fact]
-    public async Task A_node_starts_from_its_snapshot_and_the_log_behind_it()
+    public async Task A_node_starts_from_its_snapshot_and_the_log_after_it()
     {
         await using var cluster = new LocalCluster(1, more: "akka.raft.journal.store = sqlite");
         for (var round = 1; round <= 3; round++)
@@ -47,7 +47,7 @@ public sealed class GroupSnapshotTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_cannot_be_read_stops_the_node_with_an_error_that_names_the_file_and_the_ways_out()
+    public async Task An_unreadable_snapshot_stops_the_node_with_an_error_that_names_the_file_and_the_remedies()
     {
         await using var cluster = new LocalCluster(1, more: "akka.raft.journal.store = sqlite");
         var group = cluster.Start(1, Often);

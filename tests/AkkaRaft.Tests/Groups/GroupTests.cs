@@ -6,7 +6,7 @@ public sealed class GroupTests
 
     [Fact]
     [Trait("RaftBug", "B92")]
-    public async Task Three_nodes_serve_and_go_on_when_the_leader_is_gone_and_it_comes_back_with_everything()
+    public async Task Three_nodes_survive_the_loss_of_their_leader_which_then_catches_up()
     {
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
@@ -160,7 +160,7 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task Stopping_the_node_gives_its_folder_free()
+    public async Task Stopping_the_node_releases_its_folder()
     {
         await using var cluster = new LocalCluster(1);
         var group = cluster.Start(1);

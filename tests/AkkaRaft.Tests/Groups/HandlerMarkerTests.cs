@@ -32,7 +32,7 @@ public sealed class HandlerMarkerTests
     }
 
     [Theory, InlineData(0), InlineData(5), InlineData(5000)]
-    public void A_corrupt_marker_says_nothing(int length)
+    public void A_corrupt_marker_is_ignored(int length)
     {
         var path = Path.GetTempFileName();
         File.WriteAllBytes(path, [.. Enumerable.Repeat((byte)0xFF, length)]);

@@ -19,7 +19,7 @@ public sealed record Increase(long By);
 
 public sealed record HowMany;
 
-/// <summary>Nodes in this process over real Akka.Remote and SQLite files.</summary>
+/// <summary>A group whose nodes run in this process, with real Akka.Remote and real files.</summary>
 public sealed class LocalCluster : IAsyncDisposable
 {
     const string Name = "tally";
@@ -63,7 +63,7 @@ public sealed class LocalCluster : IAsyncDisposable
     /// <summary>For nodes that start from now on; it overrides earlier settings.</summary>
     public void Configure(string more) => _more = ConfigurationFactory.ParseString(more).WithFallback(_more);
 
-    /// <summary>The list of founders stays.</summary>
+    /// <summary>Gives the node a new port. The list of initial members stays.</summary>
     public void Move(int node) => _ports[node - 1] = FreePort.Next();
 
     public ActorSystem NewSystem(int node, ActorSystemSetup? setup = null) =>

@@ -8,7 +8,7 @@ public sealed class LogStorageTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_group_whose_folder_was_emptied_begins_anew_and_the_others_go_on()
+    public async Task A_group_whose_folder_was_emptied_starts_empty_and_the_others_continue()
     {
         await using var cluster = new LocalCluster(1);
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
@@ -67,7 +67,7 @@ public sealed class LogStorageTests
 
     /// <summary>Its disk may be mounted later.</summary>
     [Fact]
-    public void A_folder_that_cannot_be_looked_into_is_not_taken_for_an_emptied_one()
+    public void An_unreadable_folder_is_not_mistaken_for_an_emptied_one()
     {
         using var data = new TempFolder();
         var group = Path.Combine(data.Path, "orders");

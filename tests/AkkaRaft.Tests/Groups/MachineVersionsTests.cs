@@ -5,7 +5,7 @@ public sealed class MachineVersionsTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact, Trait("RaftBug", "B89")]
-    public async Task The_group_goes_over_to_a_version_when_all_members_have_it()
+    public async Task The_group_switches_to_a_version_when_all_members_have_it()
     {
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2 }) cluster.Start(node);

@@ -11,10 +11,10 @@ public sealed class ManyGroupsTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Groups_without_work_rest_together_and_each_serves_at_once()
+    public async Task Idle_groups_quiesce_together_and_each_serves_at_once()
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.rest-after = 100ms");
-        var looked = new Sleepers();
+        var looked = new QuiescentNodes();
         var setup = ActorSystemSetup.Create(RaftSetup.Create().WithObserver(looked));
         var groups = StartAll(cluster, setup);
         await Eventually.Holds("all nodes rest", () => looked.Resting == 3 * Count);
@@ -63,12 +63,12 @@ public sealed class ManyGroupsTests
             .Start(Props.Create(() => new Tally()), RaftSettings.Create(system, $"group-{number}"))).ToList());
     }
 
-    /// <summary>Of the nodes of all systems.</summary>
-    sealed class Sleepers : INodeObserver
+    /// <summary>Observes which nodes of all systems are quiescent.</summary>
+    sealed class QuiescentNodes : INodeObserver
     {
-        readonly ConcurrentDictionary<RaftCore, bool> _rests = [];
+        readonly ConcurrentDictionary<RaftCore, bool> _isQuiescent = [];
 
-        public int Resting => _rests.Values.Count(rests => rests);
+        public int Resting => _isQuiescent.Values.Count(rests => rests);
 
         public void Joined(RaftCore core)
         {
@@ -79,7 +79,7 @@ public sealed class ManyGroupsTests
         }
 
         public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects) =>
-            _rests[core] = core.State.Quiescence.IsQuiescent;
+            _isQuiescent[core] = core.State.Quiescence.IsQuiescent;
 
         public void Left()
         {

@@ -9,7 +9,7 @@ public sealed class PostgresOperationTests(PostgresServer server) : IClassFixtur
 
     /// <summary>A dump reads for hours with a lock that allows writes.</summary>
     [FactWith(Needs.PostgreSql)]
-    public async Task A_node_starts_again_beside_a_long_reader_and_the_others_write_on()
+    public async Task A_node_restarts_during_a_long_read_and_the_others_keep_writing()
     {
         var connection = server.ConnectionString(server.CreateDatabase());
         await using var cluster = new LocalCluster(3, more: PostgresConf.Shipped(connection));

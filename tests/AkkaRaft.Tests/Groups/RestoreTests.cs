@@ -16,7 +16,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_cluster_has_all_that_the_backup_holds_and_goes_on()
+    public async Task A_new_cluster_has_all_of_the_backup_and_accepts_writes()
     {
         var backup = await Backup(3);
         var begin = new Term(RaftBackup.Verify(backup).LastEntry.Term.Value + ManualRecovery.TermsAhead);
@@ -95,7 +95,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Half_a_restored_node_does_not_start()
+    public async Task A_partially_restored_node_does_not_start()
     {
         var backup = await Backup(1);
         await Restore(1, backup);
@@ -104,9 +104,9 @@ public sealed class RestoreTests : IAsyncLifetime
         Should.Throw<RaftStorageException>(() => _new.Start(1)).Message.ShouldContain("log.group");
     }
 
-    /// <summary>An empty node would found the new cluster without its data.</summary>
+    /// <summary>An empty node would bootstrap the new cluster without its data.</summary>
     [Fact]
-    public async Task A_restore_that_was_cut_off_before_it_wrote_anything_is_not_started_either()
+    public async Task A_node_whose_restore_was_interrupted_before_any_write_does_not_start()
     {
         var backup = await Backup(1);
         Directory.CreateDirectory(_new.FolderOf(1));

@@ -40,7 +40,7 @@ public sealed class RunningGroupsTests
     }
 
     [Fact]
-    public async Task Who_waits_gets_the_group_when_it_is_started_also_after_a_start_that_failed()
+    public async Task A_waiter_gets_the_group_when_it_starts_also_after_a_failed_start()
     {
         await using var cluster = new LocalCluster(1);
         var system = cluster.NewSystem(1);

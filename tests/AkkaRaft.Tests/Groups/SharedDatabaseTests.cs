@@ -12,7 +12,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
     readonly string _connection = server.ConnectionString(server.CreateDatabase());
 
     [FactWith(Needs.PostgreSql)]
-    public async Task Of_two_processes_of_one_node_the_newer_goes_on_and_nothing_is_lost()
+    public async Task Of_two_processes_of_one_node_the_newer_continues_and_nothing_is_lost()
     {
         await using var cluster = new LocalCluster(3, more: Shipped);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
@@ -65,7 +65,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
     }
 
     [FactWith(Needs.PostgreSql)]
-    public async Task A_running_node_whose_database_lost_rows_refuses_to_go_on_with_less()
+    public async Task A_running_node_whose_database_lost_rows_refuses_to_continue()
     {
         await using var cluster = new LocalCluster(1, more: Shipped);
         var group = cluster.Start(1);

@@ -2,13 +2,13 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Tests.Groups;
 
-/// <summary>Data of earlier releases goes over to the log.</summary>
+/// <summary>The SQLite data of earlier releases migrates to the WAL.</summary>
 public sealed class SqliteMoveTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Journals_move_to_the_log_at_the_first_start_after_the_switch_and_earlier_releases_refuse_the_file()
+    public async Task Journals_migrate_to_the_WAL_after_the_switch_and_earlier_releases_refuse_the_file()
     {
         await using var cluster = new LocalCluster(1);
         var old = cluster.Start(1, settings => Small(settings).WithMaxFormat(3));
@@ -16,7 +16,7 @@ public sealed class SqliteMoveTests
         await cluster.Stop(1);
         IsInTheLog(cluster).ShouldBeFalse("format 3 can be read by release 0.2");
 
-        // The group switches while it runs; its data may move when it starts again.
+        // The group switches while it runs; its data can migrate at its next start.
         var switching = cluster.Start(1, Small);
         await cluster.UsesNewestFormat(1);
         (await switching.Propose<long>(new Increase(1), Patience)).ShouldBe(31);
@@ -38,12 +38,12 @@ public sealed class SqliteMoveTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_move_that_was_cut_off_begins_again(bool isGivenUp)
+    public async Task An_interrupted_migration_restarts(bool isGivenUp)
     {
         await using var cluster = await ReadyToMove();
         if (isGivenUp)
         {
-            // Only the last word was missing.
+            // Only the final commit was missing.
             (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
             await cluster.Stop(1);
         }
@@ -58,7 +58,7 @@ public sealed class SqliteMoveTests
 
     /// <summary>Its node says what to do.</summary>
     [Fact]
-    public async Task Damaged_data_does_not_move()
+    public async Task Corrupt_data_does_not_migrate()
     {
         await using var cluster = new LocalCluster(1);
         await cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite)).Propose<long>(new Increase(5), Patience);
@@ -71,7 +71,7 @@ public sealed class SqliteMoveTests
         IsInTheLog(cluster).ShouldBeFalse();
     }
 
-    /// <summary>An earlier release finds no journal of its own there, and must not begin anew.</summary>
+    /// <summary>An earlier release finds no journal of its own there, and must not start as an empty node.</summary>
     [Fact]
     public async Task A_group_that_began_in_the_log_is_refused_by_earlier_releases()
     {
@@ -104,7 +104,7 @@ public sealed class SqliteMoveTests
 
     /// <summary>As that of a node with a snapshot store of its own.</summary>
     [Fact]
-    public async Task A_snapshot_file_that_was_never_used_does_not_hold_the_move_back()
+    public async Task An_unused_snapshot_file_does_not_block_the_migration()
     {
         await using var cluster = await ReadyToMove();
         Change(cluster, "snapshots.db", "DROP TABLE snapshot");
@@ -115,13 +115,13 @@ public sealed class SqliteMoveTests
     }
 
     [Fact]
-    public async Task A_move_that_fails_gives_its_room_back_and_the_node_goes_on()
+    public async Task A_failed_migration_frees_its_space_and_the_node_continues()
     {
         await using var cluster = await ReadyToMove();
         var old = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite).WithSnapshotEntries(2));
         await Eventually.Holds("a snapshot", async () => (await old.GetStatus(Patience)).Snapshot.Last is not null, Patience);
         await cluster.Stop(1);
-        // The journals are copied by the time that this is in the way.
+        // This blocks the migration only after the journals have been copied.
         Directory.CreateDirectory(Path.Combine(cluster.FolderOf(1), "snapshots", SnapshotNames.OfSlot(1)));
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
@@ -134,7 +134,7 @@ public sealed class SqliteMoveTests
     }
 
     [Fact]
-    public async Task Thousands_of_small_events_move()
+    public async Task Thousands_of_small_events_migrate()
     {
         await using var cluster = await ReadyToMove(writes: 2100);
 

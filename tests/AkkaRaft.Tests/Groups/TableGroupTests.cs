@@ -43,7 +43,7 @@ public sealed class TableGroupTests
     }
 
     [Fact]
-    public async Task A_backup_that_is_cut_or_has_a_flipped_bit_is_refused_and_never_printed_wrong()
+    public async Task A_truncated_or_corrupt_backup_is_refused_and_never_printed_wrong()
     {
         await using var cluster = new LocalCluster(1);
         var client = await cluster.StartAll<Bank>();

@@ -27,7 +27,7 @@ public sealed class TwoClustersTests
     }
 
     [Fact]
-    public async Task A_second_cluster_that_formed_unheard_is_reported_by_both()
+    public async Task A_second_cluster_that_formed_in_isolation_is_reported_by_both()
     {
         await using var cluster = new LocalCluster(3);
         await StartAlone(cluster).Propose<long>(new Increase(1), Patience);

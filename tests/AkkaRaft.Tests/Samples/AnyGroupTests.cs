@@ -21,11 +21,11 @@ public sealed class AnyGroupTests : IDisposable
     }
 
     [Fact]
-    public void The_ActorSystem_is_called_like_the_cluster_unless_told() =>
+    public void The_ActorSystem_has_the_clusters_name_by_default() =>
         Client("--cluster", "orders", "--peers", "1=a:1").SystemName.ShouldBe("orders");
 
     [Fact]
-    public void The_file_of_a_node_says_what_the_options_leave_open()
+    public void A_nodes_file_supplies_what_the_options_omit()
     {
         File.WriteAllText(_file, """
             akka.raft { cluster-id = orders, group = stock, node-id = 1, members = ["1=a:1", "2=b:1"] }
@@ -38,7 +38,7 @@ public sealed class AnyGroupTests : IDisposable
     }
 
     [Fact]
-    public void The_file_of_a_client_counts_before_what_it_says_of_a_node()
+    public void A_files_client_settings_take_precedence_over_its_node_settings()
     {
         File.WriteAllText(_file, """
             akka.raft { cluster-id = mine, members = ["1=a:1"] }
@@ -59,14 +59,14 @@ public sealed class AnyGroupTests : IDisposable
     [InlineData("\"1\" is no member", "status", "--cluster", "c", "--peers", "1,2")]
     [InlineData("Which cluster?", "recover", "1", "--data", "d")]
     [InlineData("Where is the node's data?", "recover", "1", "--cluster", "c")]
-    public void What_nobody_has_said_is_asked_for_once(string question, params string[] args) =>
+    public void A_missing_setting_is_reported_once(string question, params string[] args) =>
         Root().Parse(args).Errors.ShouldHaveSingleItem().Message.ShouldStartWith(question);
 
     [Theory]
     [InlineData("backup", "f", "--verify")]
     [InlineData("members", "remove", "1", "--cluster", "c", "--peers", "1=a:1")]
     [InlineData("recover", "1", "--cluster", "c", "--data", "d")]
-    public void What_is_not_needed_is_not_asked_for(params string[] args) => Root().Parse(args).Errors.ShouldBeEmpty();
+    public void An_unneeded_setting_is_not_required(params string[] args) => Root().Parse(args).Errors.ShouldBeEmpty();
 
     /// <summary>The node's port is taken, and its certificate is for its host.</summary>
     [Fact]
@@ -96,7 +96,7 @@ public sealed class AnyGroupTests : IDisposable
     }
 
     [Fact]
-    public void Types_of_the_application_are_passed_by_and_its_journals_are_not()
+    public void The_applications_types_are_ignored_and_its_journals_are_not()
     {
         File.WriteAllText(_file, """
             akka { extensions = ["Mine, Mine"], actor.serializers.mine = "Mine, Mine" }

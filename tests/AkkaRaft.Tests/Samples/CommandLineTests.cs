@@ -106,7 +106,7 @@ public sealed class CommandLineTests
     [InlineData("add", "k", "\"1\"")]
     [InlineData("drive", "--clients", "0")]
     [InlineData("drive", "--clients", "many")]
-    public async Task What_cannot_be_understood_is_usage(params string[] args)
+    public async Task An_invalid_command_line_is_a_usage_error(params string[] args)
     {
         (await Run(args)).ShouldBe(ExitCodes.Usage);
 
@@ -125,7 +125,7 @@ public sealed class CommandLineTests
     [InlineData(OutcomeKind.Unknown, false, ExitCodes.Unknown)]
     [InlineData(OutcomeKind.Failed, true, ExitCodes.NotApplied)]
     [InlineData(OutcomeKind.Unknown, true, ExitCodes.NotApplied)]
-    public void Without_a_result_the_exit_code_tells_what_is_known(OutcomeKind kind, bool isQuery, int expected)
+    public void Without_a_result_the_exit_code_gives_the_outcome(OutcomeKind kind, bool isQuery, int expected)
     {
         OperationCommand.Print(new Outcome<Answer>(kind, null, null, null, "why"), isQuery).ShouldBe(expected);
     }
@@ -147,5 +147,5 @@ public sealed class CommandLineTests
     [InlineData("help")]
     [InlineData("help", "put")]
     [InlineData("--help")]
-    public async Task Help_that_was_asked_for_is_done(params string[] args) => (await Run(args)).ShouldBe(ExitCodes.Done);
+    public async Task Requested_help_is_exit_code_0(params string[] args) => (await Run(args)).ShouldBe(ExitCodes.Done);
 }

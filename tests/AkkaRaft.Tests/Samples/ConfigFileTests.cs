@@ -20,7 +20,7 @@ public sealed class ConfigFileTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("# nothing")]
-    public void A_file_may_say_nothing(string text) => Read(text).HasPath("akka").ShouldBeFalse();
+    public void A_file_may_be_empty(string text) => Read(text).HasPath("akka").ShouldBeFalse();
 
     [Fact]
     public void Its_settings_and_those_of_what_it_includes_are_read()
@@ -59,7 +59,7 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_text_is_refused_without_a_byte_of_it()
+    public void A_binary_file_is_refused_without_quoting_it()
     {
         File.WriteAllBytes(PathOf("my.conf"), [.. "akka"u8, 0xC3, 0x28, 0xFF]);
 

@@ -179,7 +179,7 @@ public sealed class DriveTests
     [Theory]
     [InlineData(OutcomeKind.Failed, "failed")]
     [InlineData(OutcomeKind.Unknown, "unknown")]
-    public async Task What_the_client_knows_is_what_is_answered(OutcomeKind kind, string expected)
+    public async Task The_answer_has_the_clients_outcome(OutcomeKind kind, string expected)
     {
         var run = Run(clients: 1);
         Send("""{"id":1,"op":"add","key":"k","value":1}""");
@@ -195,7 +195,7 @@ public sealed class DriveTests
     }
 
     [Fact]
-    public async Task An_add_to_what_is_no_number_is_ok_without_value_and_with_the_error()
+    public async Task An_add_to_a_non_number_is_ok_with_an_error_and_no_value()
     {
         var run = Run(clients: 1);
         Send("""{"id":1,"op":"add","key":"k","value":1}""");

@@ -57,7 +57,7 @@ public sealed class DriveTextTests
     [InlineData("latin1", """{"id":7,"op":"get","key":"é"}""", "7", "byte 27")]
     [InlineData("latin1", """{"id":"é","op":"get","key":"k"}""", "null", "byte 8")]
     [InlineData("latin1", "é", "null", "byte 1, at its very beginning, is 0xE9")]
-    public void Old_code_page_is_refused_with_the_place_and_the_way_out(
+    public void A_legacy_code_page_is_refused_with_the_position_and_the_remedy(
         string encoding, string line, string id, string place)
     {
         var read = DriveLine.Parse(Encoding.GetEncoding(encoding).GetBytes(line));
@@ -103,7 +103,7 @@ public sealed class DriveTextTests
     [InlineData("{\"op\":\"get\u201d,\"key\":\"k\"}", "end at byte 11, there is a typographic quotation mark")]
     [InlineData("{\"id\":\u00a01}", "non-breaking space (U+00A0")]
     [InlineData("{\u0000\"\u0000", "UTF-16")]
-    public void What_looks_like_a_sign_of_json_and_is_none_is_named(string line, string cause)
+    public void A_character_that_resembles_json_syntax_is_named(string line, string cause)
     {
         var read = DriveLine.Parse(Encoding.UTF8.GetBytes(line));
 

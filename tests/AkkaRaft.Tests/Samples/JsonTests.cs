@@ -28,7 +28,7 @@ public sealed class JsonTests
     [InlineData("{\"a\":1,\"a\":2}")]
     [InlineData("\"\\ud800\"")]
     [InlineData("\ud800")]
-    public void What_is_no_value_is_refused_with_a_reason(string text)
+    public void Invalid_json_is_refused_with_a_reason(string text)
     {
         JsonValue.TryParse(text, out _, out var error).ShouldBeFalse();
 
@@ -80,7 +80,7 @@ public sealed class JsonTests
     [InlineData("1e399", "0.1")]
     [InlineData("1e99999999999", "1")]
     [InlineData("1e401", "1")]
-    public void What_has_no_sum_of_a_size_that_can_be_kept_gives_none(string left, string right)
+    public void Non_numbers_and_oversized_sums_give_no_result(string left, string right)
     {
         JsonNumber.TryAdd(left, right, out var sum).ShouldBeFalse();
 
@@ -136,5 +136,5 @@ public sealed class JsonTests
     [InlineData("5 s")]
     [InlineData("1,5s")]
     [InlineData("5sec")]
-    public void What_is_no_duration_is_refused(string text) => Should.Throw<FormatException>(() => DurationText.Parse(text)).Message.ShouldContain("duration");
+    public void An_invalid_duration_is_refused(string text) => Should.Throw<FormatException>(() => DurationText.Parse(text)).Message.ShouldContain("duration");
 }

@@ -27,7 +27,7 @@ public sealed class LineReaderTests
     [Theory]
     [InlineData("\n")]
     [InlineData("")]
-    public async Task A_line_that_is_too_long_is_named_and_the_next_is_whole(string lastEnd)
+    public async Task A_line_that_is_too_long_is_reported_and_the_next_is_intact(string lastEnd)
     {
         var longest = new string('x', LineReader.MaxLineBytes);
 

@@ -112,7 +112,7 @@ public sealed class MapStateTests
         new Add("k", "\"1\""), new Add("k", "1e999999999"), new Add(null!, "1"), new Delete(null!));
 
     [Theory, MemberData(nameof(Refusable))]
-    public void What_no_data_could_accept_is_refused_without_an_exception(object operation)
+    public void An_invalid_operation_is_refused_without_an_exception(object operation)
     {
         _map.Put(new Put("k", "1"));
 

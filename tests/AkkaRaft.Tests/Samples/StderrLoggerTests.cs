@@ -10,7 +10,7 @@ public sealed class StderrLoggerTests
         + $"[akka.tcp://hashmap@{address}] inbound addresses [akka.tcp://hashmap@127.0.0.1:4051]";
 
     [Fact]
-    public void The_causes_are_told_from_the_outermost_to_the_innermost()
+    public void Causes_are_logged_from_the_outermost_to_the_innermost()
     {
         var problem = new InvalidOperationException("no journal", new IOException("no database", new SocketException((int)SocketError.ConnectionRefused)));
 
@@ -19,11 +19,11 @@ public sealed class StderrLoggerTests
     }
 
     [Fact]
-    public void A_cause_that_the_one_around_it_has_quoted_is_told_once() =>
+    public void A_cause_that_its_outer_exception_quotes_is_logged_once() =>
         StderrLogger.Causes(new AggregateException(new IOException("disk full"))).Split("disk full").Length.ShouldBe(2);
 
     [Fact]
-    public void A_message_for_another_address_is_told_once_for_each()
+    public void A_message_for_another_address_is_logged_once_per_address()
     {
         var filter = new StrangerFilter();
 
@@ -35,7 +35,7 @@ public sealed class StderrLoggerTests
     }
 
     [Fact]
-    public void Other_lines_are_told_each_time()
+    public void Other_lines_are_logged_each_time()
     {
         var filter = new StrangerFilter();
 
@@ -43,7 +43,7 @@ public sealed class StderrLoggerTests
     }
 
     [Fact]
-    public void However_many_addresses_there_are_only_so_many_are_told()
+    public void The_number_of_logged_addresses_is_bounded()
     {
         var filter = new StrangerFilter();
 

@@ -13,7 +13,7 @@ public sealed class TypedTextTests
     [Theory]
     [InlineData("caf\ufffd")]
     [InlineData("caf\ufffd\ufffd")]
-    public void Argument_that_is_no_utf_8_is_named_with_its_place(string asDotNetHasIt)
+    public void Argument_with_invalid_utf_8_is_named_with_its_position(string asDotNetHasIt)
     {
         var fault = FaultIn(asDotNetHasIt, Encoding.Latin1.GetBytes("café"));
 
@@ -28,7 +28,7 @@ public sealed class TypedTextTests
         FaultIn(key, Encoding.UTF8.GetBytes(key)).ShouldBeNull();
 
     [Fact]
-    public void Words_of_another_command_line_say_nothing_of_these_arguments()
+    public void The_bytes_of_another_command_line_are_ignored()
     {
         FaultIn("other\ufffd", "key"u8.ToArray()).ShouldBeNull();
         FaultIn("key", [0xE9]).ShouldBeNull();
@@ -40,7 +40,7 @@ public sealed class TypedTextTests
     [InlineData("−5", "typographic dash (−, U+2212")]
     [InlineData("{\n\"a\":\n «b»}", "at byte 9 there is a typographic quotation mark («, U+00AB")]
     [InlineData("[\"a”]", "begin or end at byte 4")]
-    public void Sign_that_keeps_a_text_from_being_json_is_named(string text, string cause)
+    public void A_character_that_makes_json_invalid_is_named(string text, string cause)
     {
         JsonValue.TryParse(text, out _, out var error).ShouldBeFalse();
 
@@ -64,7 +64,7 @@ public sealed class TypedTextTests
     [InlineData("\"\\ud83d\\u0041\"")]
     [InlineData("\"\\ude00\\ud83d\"")]
     [InlineData("\"\\u0022\\u005c\"")]
-    public void Escape_that_stands_for_no_sign_of_its_own_stays(string json) => PrintedJson.Of(json).ShouldBe(json);
+    public void An_escape_without_a_printable_character_stays(string json) => PrintedJson.Of(json).ShouldBe(json);
 
     [Fact]
     public void Dash_that_begins_no_option_is_named_and_what_was_understood_is_not()
@@ -80,12 +80,12 @@ public sealed class TypedTextTests
     [InlineData("my data; é", "'my data; é'")]
     [InlineData("it's", @"'it'\''s'")]
     [InlineData("", "''")]
-    public void Word_to_be_copied_is_one_word_to_the_shell(string word, string typed)
+    public void A_quoted_word_is_one_argument_to_the_shell(string word, string typed)
     {
         if (!OperatingSystem.IsWindows()) ShellWord.Of(word).ShouldBe(typed);
     }
 
     [Fact]
-    public void Long_text_is_not_cut_within_an_emoji() =>
+    public void Long_text_is_not_truncated_within_an_emoji() =>
         ShortText.Of(new string('x', 79) + "😀😀").ShouldBe(new string('x', 79) + "...");
 }

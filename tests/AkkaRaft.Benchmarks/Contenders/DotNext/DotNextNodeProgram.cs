@@ -11,8 +11,8 @@ internal static class DotNextNodeProgram
 {
     public const string Command = "dotnext-node";
 
-    // Each file of a log is flushed by itself. The default, a page, has room for 15 of our entries: with 1000 in flight
-    // it was always slower.
+    // Each log file is flushed separately. The default size, one page, holds 15 of our entries, and was always slower
+    // with 1000 in flight.
     const int ChunkBytes = 1 << 20;
 
     public static async Task<int> Run(LibraryNode own, bool followersFlush, int lowerElectionTimeout,

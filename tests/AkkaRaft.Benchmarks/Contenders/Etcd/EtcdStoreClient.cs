@@ -8,7 +8,7 @@ using Grpc.Net.Client;
 
 namespace AkkaRaft.Benchmarks.Contenders.Etcd;
 
-/// <summary>Speaks to the leader: a follower would forward each request, a round trip more.</summary>
+/// <summary>Talks to the leader directly, since a follower would forward each request and add a round trip.</summary>
 internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
 {
     // Of 1, 2, 4, 8 and 16 the fastest with 100 in flight. etcd does not limit the calls of a connection, so
@@ -107,7 +107,7 @@ internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
             }
             catch (RpcException) when (Stopwatch.GetElapsedTime(begun) < s_patience)
             {
-                // One search for all that failed with this node.
+                // All requests that failed on this node share one search for the leader.
                 await Search().ConfigureAwait(false);
             }
         }

@@ -18,7 +18,7 @@ internal enum ValueAnswer : byte
 {
     Done,
 
-    /// <summary>Or unknown: the node does not lead, or no longer.</summary>
+    /// <summary>The outcome may also be unknown: the node is not the leader, or has just been deposed.</summary>
     NotDone,
 }
 
@@ -31,10 +31,10 @@ internal enum NodeStanding : byte
     Leads,
 }
 
-/// <summary><paramref name="body"/> is gone when this returns.</summary>
+/// <summary><paramref name="body"/> is valid only during the call.</summary>
 internal delegate void FrameHandler(int id, byte kind, ReadOnlySpan<byte> body);
 
-/// <summary>Length, number, kind, body. Frames that are ready when the socket is free leave in one call.</summary>
+/// <summary>A connection of frames: length, id, kind and body. Frames that are waiting are sent as one batch.</summary>
 internal sealed class FrameConnection : IDisposable
 {
     const int Header = 2 * sizeof(int) + 1;
@@ -68,8 +68,8 @@ internal sealed class FrameConnection : IDisposable
             _sending = true;
         }
 
-        // In the background, so that frames of callers that were set free together leave together.
-        ThreadPool.UnsafeQueueUserWorkItem(static connection => _ = connection.SendGathered(), this, preferLocal: false);
+        // Send on the thread pool, so that the frames of callers that resume together are batched.
+        ThreadPool.UnsafeQueueUserWorkItem(static connection => _ = connection.SendBatch(), this, preferLocal: false);
     }
 
     public async Task Receive(FrameHandler handler)
@@ -109,7 +109,7 @@ internal sealed class FrameConnection : IDisposable
         return used;
     }
 
-    async Task SendGathered()
+    async Task SendBatch()
     {
         try
         {

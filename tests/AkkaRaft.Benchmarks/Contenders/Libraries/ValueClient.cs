@@ -50,7 +50,7 @@ internal sealed class ValueClient : IStoreClient
         }
     }
 
-    // One search for all that failed together.
+    // All requests that failed together share one search for the leader.
     Task Search()
     {
         lock (_gate) return _search is { IsCompleted: false } ? _search : _search = Find();

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 
 namespace AkkaRaft.Benchmarks.Contenders.Libraries;
 
-/// <summary>The connection is made anew when needed.</summary>
+/// <summary>A client's connection to one node. It reconnects on demand.</summary>
 internal sealed class ValueNode : IDisposable
 {
     static readonly TimeSpan s_callPatience = TimeSpan.FromSeconds(2);
@@ -47,7 +47,8 @@ internal sealed class ValueNode : IDisposable
             var id = Interlocked.Increment(ref _lastId);
             conversation.Questions[id] = question;
             conversation.Connection.Send(id, (byte)request, value.Span, key);
-            // The connection may have ended before it could give up this question.
+            // The connection may have ended before this request was registered, and then nothing else would complete
+            // it.
             if (conversation.Ended) question.TrySetResult(null);
             return await question.Task.ConfigureAwait(false);
         }

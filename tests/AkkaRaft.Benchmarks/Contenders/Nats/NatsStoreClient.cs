@@ -67,7 +67,7 @@ internal sealed class NatsStoreClient : IStoreClient
         RequestTimeout = s_callPatience,
     });
 
-    // The first client makes it.
+    // The first client creates the stream.
     Task Make() => Insist(() => _streams[0], stream => stream.CreateStreamAsync(new StreamConfig(Stream, [$"{Stream}.*"])
     {
         NumReplicas = _connections.Length,

@@ -3,7 +3,7 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Contenders.Raft;
 
-/// <summary>A state as big as it is told to be, with streamed snapshots.</summary>
+/// <summary>A state of any requested size, with streamed snapshots.</summary>
 internal sealed class BulkMachine : RaftStateMachine
 {
     public const string Name = "bulk";
@@ -27,7 +27,7 @@ internal sealed class BulkMachine : RaftStateMachine
         _bulk.Add(bytes);
     }
 
-    // Blocks are replaced, never changed: these are all of one moment.
+    // Blocks are replaced, never mutated, so this array is a consistent snapshot.
     static async IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks(byte[][] blocks)
     {
         await Task.CompletedTask;
@@ -44,7 +44,7 @@ internal sealed class BulkMachine : RaftStateMachine
     {
         _bulk.Clear();
         var place = 0;
-        var cutter = new BlockCutter(block =>
+        var cutter = new BlockSplitter(block =>
         {
             if (place < _values.Length) _values[place++] = block;
             else _bulk.Add(block);
@@ -53,7 +53,7 @@ internal sealed class BulkMachine : RaftStateMachine
     }
 
     /// <summary>Each block follows its length; pieces begin and end anywhere.</summary>
-    sealed class BlockCutter(Action<byte[]> take)
+    sealed class BlockSplitter(Action<byte[]> take)
     {
         readonly byte[] _length = new byte[sizeof(int)];
         byte[]? _block;

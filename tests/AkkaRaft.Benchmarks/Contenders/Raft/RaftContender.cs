@@ -6,7 +6,7 @@ using AkkaRaft.Samples.ClusterLauncher.Processes;
 
 namespace AkkaRaft.Benchmarks.Contenders.Raft;
 
-/// <summary>Ours with its defaults; <c>settings</c> is HOCON over them.</summary>
+/// <summary>AkkaRaft with its defaults; <c>settings</c> is HOCON that overrides them.</summary>
 internal sealed class RaftContender(string name = "akkaraft", string settings = "") : IContender
 {
     public DelayRelay? Relay { get; init; }

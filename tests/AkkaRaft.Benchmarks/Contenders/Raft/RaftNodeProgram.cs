@@ -35,7 +35,9 @@ internal static class RaftNodeProgram
     }
 }
 
-/// <summary>What applications write besides is in hocon/node.conf and hocon/client.conf.</summary>
+/// <summary>
+/// The benchmark's HOCON. hocon/node.conf and hocon/client.conf have the equivalent for applications.
+/// </summary>
 internal static class RaftHocon
 {
     public const string SystemName = "bench";

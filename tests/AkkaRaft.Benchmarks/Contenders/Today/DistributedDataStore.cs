@@ -8,7 +8,7 @@ using ClusterExtension = Akka.Cluster.Cluster;
 
 namespace AkkaRaft.Benchmarks.Contenders.Today;
 
-/// <summary>Without a majority in time there is no answer, and the client asks again.</summary>
+/// <summary>Without a majority in time there is no answer, and the client retries.</summary>
 internal sealed class DistributedDataStore : UntypedActor
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);

@@ -5,8 +5,8 @@ using AkkaRaft.Benchmarks.Contenders.Raft;
 namespace AkkaRaft.Benchmarks.Contenders.Today;
 
 /// <summary>
-/// PersistAsync: commands do not wait for each other, and Akka.Persistence writes what has gathered as one batch. A
-/// value changes when its event is confirmed, so that only journaled values are read.
+/// Uses PersistAsync, so commands do not wait for each other, and Akka.Persistence batches pending events. A value
+/// changes when its event is confirmed, so that only journaled values are read.
 /// </summary>
 internal sealed class SingletonStore : UntypedPersistentActor
 {

@@ -14,7 +14,7 @@ internal sealed class TodayClient : IStoreClient
 
     public const string Where = "where";
 
-    // By its defaults Akka.Cluster gives up a killed node after three quarters of a minute.
+    // With its defaults, Akka.Cluster needs about 45 s to remove a killed node.
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     static readonly TimeSpan s_attempt = TimeSpan.FromSeconds(5);
 

@@ -23,7 +23,7 @@ internal static class TodayNodeProgram
         return 0;
     }
 
-    // Alone, a store would count a majority of itself.
+    // Before the others are up, a node would count itself as a majority.
     static async Task AllAreUp(ActorSystem system, int nodes)
     {
         var cluster = ClusterExtension.Get(system);

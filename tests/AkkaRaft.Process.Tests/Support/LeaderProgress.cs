@@ -1,6 +1,6 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-internal sealed class LeaderPulse
+internal sealed class LeaderProgress
 {
     readonly Lock _gate = new();
     string? _leader;
