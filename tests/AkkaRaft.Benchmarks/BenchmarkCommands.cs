@@ -16,13 +16,16 @@ namespace AkkaRaft.Benchmarks;
 
 internal static class BenchmarkCommands
 {
-    public static RootCommand Root() => new("Compares AkkaRaft with its alternatives.") { Compare(), FailOvers(), Micro(), One(), Client(), Node(), DotNextNode(), Floors(), FloorProcess(), TodayNode(),
+    public static RootCommand Root() =>
+        new("Compares AkkaRaft with its alternatives.") { Compare(), FailOvers(), Micro(), One(), Client(), Node(),
+        DotNextNode(), Floors(), FloorProcess(), TodayNode(),
         KommanderNode(), Bars.BarCommands.Bar() };
 
     static Command Micro()
     {
         var options = new Argument<string[]>("options") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command("micro", "Runs the micro-benchmarks of the rules; what follows -- goes to BenchmarkDotNet.") { options };
+        var command = new Command("micro",
+            "Runs the micro-benchmarks of the rules; what follows -- goes to BenchmarkDotNet.") { options };
         command.SetAction(parsed =>
         {
             // A process of its own would need a build, which fails if artifacts/mutants has copies of this project.
@@ -37,20 +40,28 @@ internal static class BenchmarkCommands
     static Command One()
     {
         var name = new Argument<string>("contender");
-        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => [1, 16, 100, 1000], AllowMultipleArgumentsPerToken = true, Description = "Operations in flight at any time." };
-        var rate = new Option<double>("--rate") { Description = "Operations that begin in a second; 0 for a closed loop." };
+        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => [1, 16, 100, 1000],
+            AllowMultipleArgumentsPerToken = true, Description = "Operations in flight at any time." };
+        var rate = new Option<double>("--rate")
+            { Description = "Operations that begin in a second; 0 for a closed loop." };
         var reads = new Option<bool>("--reads") { Description = "Reads instead of writes." };
         var kind = new Option<LoadKind>("--kind") { Description = "HandOver and Notify: coordination and etcd only." };
         var bytes = new Option<int>("--bytes")
             { DefaultValueFactory = _ => LoadRequest.ValueBytes, Description = "The size of each value." };
-        var inside = new Option<bool>("--inside") { Description = "From the leader's process instead of a client's own." };
-        var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 10, Description = "Seconds that are not measured, for the first load; the others get a fifth." };
-        var seconds = new Option<double>("--seconds") { DefaultValueFactory = _ => 5, Description = "Seconds that are measured." };
+        var inside = new Option<bool>("--inside")
+            { Description = "From the leader's process instead of a client's own." };
+        var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 10,
+            Description = "Seconds that are not measured, for the first load; the others get a fifth." };
+        var seconds = new Option<double>("--seconds")
+            { DefaultValueFactory = _ => 5, Description = "Seconds that are measured." };
         var nodes = new Option<int>("--nodes") { DefaultValueFactory = _ => 3, Description = "How many nodes." };
-        var folder = new Option<string>("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
+        var folder = new Option<string>("--folder")
+            { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
         var command = new Command("one", "Puts loads on one contender, one after the other, to see where it stands.")
             { name, inFlight, rate, reads, kind, bytes, inside, warmUp, seconds, nodes, folder };
-        command.SetAction((parsed, _) => OneContender.Run(AllContenders.Named(parsed.GetValue(name)!), Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bench-{Guid.NewGuid():n}"), parsed.GetValue(nodes),
+        command.SetAction((parsed, _) =>
+            OneContender.Run(AllContenders.Named(parsed.GetValue(name)!),
+            Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bench-{Guid.NewGuid():n}"), parsed.GetValue(nodes),
             [.. parsed.GetValue(inFlight)!.Select((count, place) => new LoadRequest(
                 parsed.GetValue(reads) ? LoadKind.Read : parsed.GetValue(kind), count, parsed.GetValue(rate),
                 TimeSpan.FromSeconds(parsed.GetValue(warmUp) / (place == 0 ? 1 : 5)),
@@ -64,10 +75,12 @@ internal static class BenchmarkCommands
         var name = new Argument<string>("contender");
         var endpoints = new Argument<string>("endpoints");
         var settings = new Argument<string>("settings") { DefaultValueFactory = _ => "" };
-        var command = new Command("client", "A client in a process of its own; started by the others.") { name, endpoints, settings };
+        var command = new Command("client", "A client in a process of its own; started by the others.")
+            { name, endpoints, settings };
         command.Hidden = true;
         command.SetAction((parsed, _) => WorkerProgram.Client(
-            parsed.GetValue(settings) is { Length: > 0 } ours ? new RaftContender(settings: ours) : AllContenders.Named(parsed.GetValue(name)!), parsed.GetValue(endpoints)!));
+            parsed.GetValue(settings) is { Length: > 0 } ours ? new RaftContender(settings: ours)
+            : AllContenders.Named(parsed.GetValue(name)!), parsed.GetValue(endpoints)!));
         return command;
     }
 
@@ -79,7 +92,9 @@ internal static class BenchmarkCommands
         var settings = new Argument<string>("settings");
         var command = new Command("node", "A node of ours; started by the others.") { id, endpoints, folder, settings };
         command.Hidden = true;
-        command.SetAction((parsed, _) => RaftNodeProgram.Run(parsed.GetValue(id)!, parsed.GetValue(endpoints)!, parsed.GetValue(folder)!, parsed.GetValue(settings)!));
+        command.SetAction((parsed, _) =>
+            RaftNodeProgram.Run(parsed.GetValue(id)!, parsed.GetValue(endpoints)!, parsed.GetValue(folder)!,
+            parsed.GetValue(settings)!));
         return command;
     }
 
@@ -108,12 +123,19 @@ internal static class BenchmarkCommands
 
     static Command Floors()
     {
-        var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 2, Description = "Seconds that are not measured, for each floor." };
-        var seconds = new Option<double>("--seconds") { DefaultValueFactory = _ => 3, Description = "Seconds that are measured." };
-        var folder = new Option<string>("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
-        var command = new Command("floors", "Measures what nothing durable and nothing over Akka.Remote can be better than.") { warmUp, seconds, folder };
-        command.SetAction((parsed, _) => AllFloors.Print(Path.Combine(parsed.GetValue(folder)!, $"akkaraft-floors-{Guid.NewGuid():n}"),
-            new FloorTime(TimeSpan.FromSeconds(parsed.GetValue(warmUp)), TimeSpan.FromSeconds(parsed.GetValue(seconds)))));
+        var warmUp = new Option<double>("--warm-up")
+            { DefaultValueFactory = _ => 2, Description = "Seconds that are not measured, for each floor." };
+        var seconds = new Option<double>("--seconds")
+            { DefaultValueFactory = _ => 3, Description = "Seconds that are measured." };
+        var folder = new Option<string>("--folder")
+            { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
+        var command = new Command("floors",
+            "Measures what nothing durable and nothing over Akka.Remote can be better than.")
+            { warmUp, seconds, folder };
+        command.SetAction((parsed, _) =>
+            AllFloors.Print(Path.Combine(parsed.GetValue(folder)!, $"akkaraft-floors-{Guid.NewGuid():n}"),
+            new FloorTime(TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
+            TimeSpan.FromSeconds(parsed.GetValue(seconds)))));
         return command;
     }
 
@@ -121,7 +143,8 @@ internal static class BenchmarkCommands
     {
         var kind = new Argument<string>("kind");
         var arguments = new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command(FloorProgram.Command, "A process that a floor is measured with; started by the others.") { kind, arguments };
+        var command = new Command(FloorProgram.Command,
+            "A process that a floor is measured with; started by the others.") { kind, arguments };
         command.Hidden = true;
         command.SetAction((parsed, _) => FloorProgram.Run(parsed.GetValue(kind)!, parsed.GetValue(arguments)!));
         return command;
@@ -133,9 +156,12 @@ internal static class BenchmarkCommands
         var place = new Argument<int>("place");
         var endpoints = new Argument<string>("endpoints");
         var folder = new Argument<string>("folder");
-        var command = new Command(TodayNodeProgram.Command, "A node with Akka.Cluster; started by the others.") { contender, place, endpoints, folder };
+        var command = new Command(TodayNodeProgram.Command, "A node with Akka.Cluster; started by the others.")
+            { contender, place, endpoints, folder };
         command.Hidden = true;
-        command.SetAction((parsed, _) => TodayNodeProgram.Run(parsed.GetValue(contender)!, parsed.GetValue(place), parsed.GetValue(endpoints)!, parsed.GetValue(folder)!));
+        command.SetAction((parsed, _) =>
+            TodayNodeProgram.Run(parsed.GetValue(contender)!, parsed.GetValue(place), parsed.GetValue(endpoints)!,
+            parsed.GetValue(folder)!));
         return command;
     }
 }

@@ -14,20 +14,25 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
     public Task Status_and_explain_follow_a_cluster_that_loses_its_nodes_one_by_one() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
-        await Eventually.Holds("a write", () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers), run => run.ExitCode == 0);
+        await Eventually.Holds("a write", () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers),
+            run => run.ExitCode == 0);
         await ClusterNote.Claim(cluster);
 
-        var status = await Eventually.Holds("all nodes to know the leader", () => Status(cluster), all => all.All(node => node!["leader"] is not null));
+        var status = await Eventually.Holds("all nodes to know the leader", () => Status(cluster),
+            all => all.All(node => node!["leader"] is not null));
         status.Count(node => (string?)node!["role"] == "leader").ShouldBe(1);
         var leader = status.Single(node => (string?)node!["role"] == "leader")!;
         ((long)leader["journal"]!["writes"]!).ShouldBeGreaterThan(0);
         leader["peers"]!.AsArray().Count.ShouldBe(2);
-        var table = await Eventually.Holds("all nodes to answer", () => Hashmap.Run("status", "--peers", cluster.Peers), run => run.ExitCode == 0);
+        var table = await Eventually.Holds("all nodes to answer", () => Hashmap.Run("status", "--peers", cluster.Peers),
+            run => run.ExitCode == 0);
         Report.WriteLine(table.Output);
         table.Output.Split('\n')[0].ShouldStartWith("node  address");
         await Eventually.Holds("no trouble", () => Hashmap.Run("explain", "--peers", cluster.Peers), run => run.ExitCode == 0);   // a busy machine has some now and then
-        var ofLauncher = await Eventually.Holds("all nodes to answer the launcher", () => Launch("status", "--data", cluster.DataFolder), run => run.ExitCode == 0);
-        (await Launch("members", "--data", cluster.DataFolder)).Output.ShouldContain($"1  {cluster["1"].Address}  voter  ");
+        var ofLauncher = await Eventually.Holds("all nodes to answer the launcher",
+            () => Launch("status", "--data", cluster.DataFolder), run => run.ExitCode == 0);
+        (await Launch("members", "--data", cluster.DataFolder))
+            .Output.ShouldContain($"1  {cluster["1"].Address}  voter  ");
         ofLauncher.Output.ShouldContain("Leader");
 
         var followers = cluster.Nodes.Where(node => node.Id != (string?)leader["node"]).ToList();
@@ -36,10 +41,12 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
         await ThePageSays(cluster, $"\"what\":\"Node {followers[0].Id} does not answer.\"");
         var without = await Eventually.Holds("a status with a warning",
             () => Hashmap.Run("status", "--peers", cluster.Peers, "--json"), run => run.ExitCode == 1);
-        JsonNode.Parse(without.Output)!["nodes"]!.AsArray().Single(node => (string?)node!["node"] == followers[0].Id)!["answers"]!.GetValue<bool>().ShouldBeFalse();
+        JsonNode.Parse(without.Output)!["nodes"]!.AsArray()
+            .Single(node => (string?)node!["node"] == followers[0].Id)!["answers"]!.GetValue<bool>().ShouldBeFalse();
 
         await followers[1].Kill();
-        var why = await Eventually.Holds("the last node to lead no more", () => Hashmap.Run("explain", "--peers", cluster.Peers, "--json"),
+        var why = await Eventually.Holds("the last node to lead no more",
+            () => Hashmap.Run("explain", "--peers", cluster.Peers, "--json"),
             run => (string?)JsonNode.Parse(run.Output)!["no_leader"]!["findings"]?.AsArray().FirstOrDefault()?["cause"] == "no_majority");   // while it still leads there is none
         why.ExitCode.ShouldBe(1, $"{why}");
         var explained = await Launch("explain", "--data", cluster.DataFolder);
@@ -76,10 +83,13 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
 
     static async Task ThePageSays(HashmapCluster cluster, string wanted)
     {
-        await using var program = ChildProcess.Start(HashmapProgram.WithArguments("dashboard", "--peers", cluster.Peers));
-        var address = await program.Output.WaitFor("the page", line => line.StartsWith("http", StringComparison.Ordinal), Patience);
+        await using var program =
+            ChildProcess.Start(HashmapProgram.WithArguments("dashboard", "--peers", cluster.Peers));
+        var address = await program.Output.WaitFor("the page",
+            line => line.StartsWith("http", StringComparison.Ordinal), Patience);
         using var browser = new HttpClient();
-        await Eventually.Holds(wanted, () => browser.GetStringAsync($"{address}/data"), data => data.Contains(wanted, StringComparison.Ordinal));
+        await Eventually.Holds(wanted, () => browser.GetStringAsync($"{address}/data"),
+            data => data.Contains(wanted, StringComparison.Ordinal));
 
         program.Terminate();
 
@@ -91,7 +101,8 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
         await using var client = ClusterClient.Connect(cluster);
         await using var page = await LocalPage.Start(client.Raft, 0, PageCommands.Of(cluster));
         using var browser = new HttpClient();
-        browser.DefaultRequestHeaders.Add("RequestVerificationToken", (string?)(await browser.GetFromJsonAsync<JsonNode>($"{page.Address}/token"))!["token"]);
+        browser.DefaultRequestHeaders.Add("RequestVerificationToken",
+            (string?)(await browser.GetFromJsonAsync<JsonNode>($"{page.Address}/token"))!["token"]);
 
         var group = (string?)(await browser.GetFromJsonAsync<JsonNode>($"{page.Address}/data"))!["groups"]![0]!["id"];
         // Other local users can reach the port, but do not know the secret URL.
@@ -101,7 +112,8 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
             refusal.StatusCode.ShouldBe(HttpStatusCode.NotFound, guess);
         }
 
-        using var answer = await browser.PostAsJsonAsync($"{page.Address}/command", new { command = "kill", group, node = node.Id });
+        using var answer = await browser.PostAsJsonAsync($"{page.Address}/command",
+            new { command = "kill", group, node = node.Id });
 
         (await answer.Content.ReadAsStringAsync()).ShouldContain($"Node {node.Id} is killed.");
         node.IsAlive.ShouldBeFalse();
@@ -109,7 +121,8 @@ public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
 
     static async Task<JsonArray> Status(HashmapCluster cluster)
     {
-        var run = await Eventually.Holds("all nodes to answer", () => Hashmap.Run("status", "--peers", cluster.Peers, "--json"), run => run.ExitCode == 0);
+        var run = await Eventually.Holds("all nodes to answer",
+            () => Hashmap.Run("status", "--peers", cluster.Peers, "--json"), run => run.ExitCode == 0);
         return JsonNode.Parse(run.Output)!["nodes"]!.AsArray();
     }
 

@@ -101,7 +101,8 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
         }
     }
 
-    static async Task ReadAll(HashmapCluster cluster, IReadOnlyList<DriveSession> sessions, IReadOnlyCollection<string> keys)
+    static async Task ReadAll(HashmapCluster cluster, IReadOnlyList<DriveSession> sessions,
+        IReadOnlyCollection<string> keys)
     {
         var reads = await Task.WhenAll(cluster.Nodes.SelectMany((node, i) =>
             keys.Select(key => sessions[^(1 + i % 2)].Send(new DriveRequest(OperationKind.Get, key, Node: node.Id)))));
@@ -133,7 +134,8 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
         local.SelectMany(session => session.Breaches).ShouldBeEmpty();
         LogOrder.FindError(all).ShouldBeNull();
         var verdict = HashmapModel.Judge(histories);
-        if (verdict.Picture is { } picture) File.WriteAllText(Path.Combine(cluster.DataFolder, "counterexample.svg"), picture);
+        if (verdict.Picture is { } picture)
+            File.WriteAllText(Path.Combine(cluster.DataFolder, "counterexample.svg"), picture);
         verdict.Failure.ShouldBeNull();
         log.Say("linearizable, and no node stopped by itself");
 

@@ -37,7 +37,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     [Fact]
     public async Task Client_of_a_dead_cluster_says_that_nothing_was_applied()
     {
-        var run = await Hashmap.Run("put", "k", "1", "--peers", $"1=127.0.0.1:{FreePorts.InARow(1)}", "--timeout", "500ms");
+        var run = await Hashmap.Run("put", "k", "1", "--peers", $"1=127.0.0.1:{FreePorts.InARow(1)}", "--timeout",
+            "500ms");
 
         run.ExitCode.ShouldBe(3, $"{run}");
         run.Output.ShouldBeEmpty();
@@ -49,7 +50,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     {
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, 1, timeout: "300ms");
-        var warm = await Eventually.Holds("a write", () => session.Send(new DriveRequest(OperationKind.Put, "k", "1")), write => write.Answer.IsOk);
+        var warm = await Eventually.Holds("a write", () => session.Send(new DriveRequest(OperationKind.Put, "k", "1")),
+            write => write.Answer.IsOk);
         foreach (var follower in cluster.Nodes.Where(n => n.Id != warm.Answer.Leader)) follower.Pause();
 
         var write = await session.Send(new DriveRequest(OperationKind.Put, "k", "2"));
@@ -65,10 +67,12 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     {
         string[] lines =
         [
-            "nonsense", """{"id":"a","op":"frob","key":"k"}""", """{"id":3,"op":"put","key":"k","value":null}""", """{"id":4,"op":"put","key":"k","value":1}""",
+            "nonsense", """{"id":"a","op":"frob","key":"k"}""", """{"id":3,"op":"put","key":"k","value":null}""",
+                """{"id":4,"op":"put","key":"k","value":1}""",
         ];
         var nobody = $"1=127.0.0.1:{FreePorts.InARow(1)}";
-        await using var drive = ChildProcess.Start(HashmapProgram.WithArguments("drive", "--peers", nobody, "--clients", "2", "--timeout", "1s"), input: true);
+        await using var drive = ChildProcess.Start(
+            HashmapProgram.WithArguments("drive", "--peers", nobody, "--clients", "2", "--timeout", "1s"), input: true);
         foreach (var line in lines) await drive.Input.WriteLineAsync(line);
         await drive.Input.FlushAsync();
 
@@ -80,7 +84,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
         closed.Elapsed.ShouldBeLessThan(TimeSpan.FromSeconds(11));
 
         var answers = drive.Output.Lines.Select(line => System.Text.Json.Nodes.JsonNode.Parse(line)!).ToList();
-        answers.Select(a => a["id"]?.ToJsonString() ?? "null").Order(StringComparer.Ordinal).ShouldBe(["\"a\"", "3", "4", "null"]);
+        answers.Select(a => a["id"]?.ToJsonString() ?? "null").Order(StringComparer.Ordinal)
+            .ShouldBe(["\"a\"", "3", "4", "null"]);
         answers.ShouldAllBe(a => a["outcome"]!.GetValue<string>() == "failed");
     }
 
@@ -104,7 +109,8 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     }
 
     [Theory, InlineData("SIGTERM"), InlineData("SIGINT")]
-    public Task Signal_ends_a_node_under_load_with_exit_code_0_within_5_seconds(string signal) => WithCluster(3, async cluster =>
+    public Task Signal_ends_a_node_under_load_with_exit_code_0_within_5_seconds(string signal) =>
+        WithCluster(3, async cluster =>
     {
         // A shell starts background programs with SIGINT ignored; children inherit that.
         foreach (var node in cluster.Nodes) node.StartedBy = ["env", "--default-signal=INT"];
@@ -151,10 +157,13 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
 
         ShouldBeRefused(await Hashmap.Run("server", "1", $"1={node.Address}", "--data", elsewhere), "cannot listen");
         await node.Stop();
-        ShouldBeRefused(await Hashmap.Run("server", "2", $"2={node.Address}", "--data", node.DataFolder), "was made for hashmap/default/1");
+        ShouldBeRefused(await Hashmap.Run("server", "2", $"2={node.Address}", "--data", node.DataFolder),
+            "was made for hashmap/default/1");
         ShouldBeRefused(
-            await Hashmap.Run("server", "1", $"1={node.Address}", "--data", node.DataFolder, "--cluster", "other"), "the configuration says other/default/1");
-        ShouldBeRefused(await Hashmap.Run("server", "1", $"1={node.Address}", "--data", "/proc/nowhere"), "/proc/nowhere");
+            await Hashmap.Run("server", "1", $"1={node.Address}", "--data", node.DataFolder, "--cluster", "other"),
+            "the configuration says other/default/1");
+        ShouldBeRefused(await Hashmap.Run("server", "1", $"1={node.Address}", "--data", "/proc/nowhere"),
+            "/proc/nowhere");
         (await Hashmap.Run("server", "1", "2", "3")).ExitCode.ShouldBe(2);
     });
 

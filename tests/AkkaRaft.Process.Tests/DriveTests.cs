@@ -8,7 +8,8 @@ public sealed class DriveTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>Raft 8; thesis 6.3, 6.4.</summary>
     [Fact]
-    public Task Ten_thousand_mixed_operations_of_sixteen_clients_are_linearizable_while_the_leader_is_killed_twice() => WithCluster(3, async cluster =>
+    public Task Ten_thousand_mixed_operations_of_sixteen_clients_are_linearizable_while_the_leader_is_killed_twice() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
@@ -42,7 +43,8 @@ public sealed class DriveTests(ITestOutputHelper output) : ClusterTest(output)
     {
         foreach (var moment in new[] { Operations * 3 / 10, Operations * 6 / 10 })
         {
-            await Eventually.Holds($"{moment} operations to end", () => session.History.Count >= moment, TimeSpan.FromMinutes(2));
+            await Eventually.Holds($"{moment} operations to end", () => session.History.Count >= moment,
+                TimeSpan.FromMinutes(2));
             var leader = session.History.Last(o => o.Answer is { IsOk: true, Leader: not null }).Answer.Leader!;
             await cluster[leader].Kill();
             cluster[leader].Start();
@@ -52,7 +54,9 @@ public sealed class DriveTests(ITestOutputHelper output) : ClusterTest(output)
 
     void ReportOutcomes(IReadOnlyList<DriveOperation> history)
     {
-        foreach (var outcome in history.GroupBy(o => o.Answer.Outcome)) Report.WriteLine($"{outcome.Key}: {outcome.Count()}");
-        Report.WriteLine($"Leaders: {string.Join(", ", history.Where(o => o.Answer.IsOk).Select(o => o.Answer.Leader).Distinct())}");
+        foreach (var outcome in history.GroupBy(o => o.Answer.Outcome))
+            Report.WriteLine($"{outcome.Key}: {outcome.Count()}");
+        Report.WriteLine(
+            $"Leaders: {string.Join(", ", history.Where(o => o.Answer.IsOk).Select(o => o.Answer.Leader).Distinct())}");
     }
 }

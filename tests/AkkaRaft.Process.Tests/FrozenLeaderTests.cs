@@ -10,7 +10,8 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
 
     /// <summary>Thesis 6.4.</summary>
     [Fact]
-    public Task Leader_frozen_for_three_election_timeouts_is_replaced_and_gives_no_stale_answer_when_it_resumes() => Freeze(s_threeElectionTimeouts, []);
+    public Task Leader_frozen_for_three_election_timeouts_is_replaced_and_gives_no_stale_answer_when_it_resumes() =>
+        Freeze(s_threeElectionTimeouts, []);
 
     /// <summary>Check-quorum comes too late: only each read's heartbeat round prevents a stale answer.</summary>
     [Fact]
@@ -22,30 +23,36 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
         File.Delete(patient);
     }
 
-    Task Freeze(TimeSpan atLeast, string[] settings, [CallerMemberName] string name = "") => WithCluster(3, async cluster =>
+    Task Freeze(TimeSpan atLeast, string[] settings, [CallerMemberName] string name = "") =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, 4);
         var first = await WriteFor(session, TimeSpan.Zero, value: 0);
         var old = cluster[first.Answer.Leader!];
         // This client knows only the old leader, so its requests queue at the frozen process.
-        await using var besieger = DriveSession.Start(cluster, StaleReads, peers: $"{old.Id}={old.Address}", timeout: "60s");
+        await using var besieger = DriveSession.Start(cluster, StaleReads, peers: $"{old.Id}={old.Address}",
+            timeout: "60s");
         var warm = await besieger.Send(new DriveRequest(OperationKind.Get, "x"));
         warm.Answer.Value.ShouldBe(first.Request.Value);
 
         old.Pause();
         var frozen = Stopwatch.StartNew();
-        var latest = await WriteFor(session, atLeast, int.Parse(first.Request.Value!, CultureInfo.InvariantCulture) + 1);
+        var latest = await WriteFor(session, atLeast,
+            int.Parse(first.Request.Value!, CultureInfo.InvariantCulture) + 1);
         latest.Answer.Leader.ShouldNotBe(old.Id);
-        var reads = Enumerable.Range(0, StaleReads).Select(_ => besieger.Send(new DriveRequest(OperationKind.Get, "x"))).ToList();
+        var reads = Enumerable.Range(0, StaleReads).Select(_ => besieger.Send(new DriveRequest(OperationKind.Get, "x")))
+            .ToList();
         frozen.Elapsed.ShouldBeGreaterThanOrEqualTo(atLeast);
         old.Resume();
 
         var ended = await Task.WhenAll(reads);
-        foreach (var (outcome, count) in ended.CountBy(r => $"{r.Answer.Outcome} by {r.Answer.Leader ?? "nobody"}")) Report.WriteLine($"{count} {outcome}");
+        foreach (var (outcome, count) in ended.CountBy(r => $"{r.Answer.Outcome} by {r.Answer.Leader ?? "nobody"}"))
+            Report.WriteLine($"{count} {outcome}");
         ended.Where(r => r.Answer.IsOk && r.Answer.Value != latest.Request.Value).ShouldBeEmpty("Stale answers.");
         // The old leader forwards them. Without answers the line above proves nothing.
-        ended.Count(r => r.Answer.IsOk && r.Answer.Leader != old.Id).ShouldBeGreaterThanOrEqualTo(EnoughReads, $"Too few were answered: {ended[0]}");
+        ended.Count(r => r.Answer.IsOk && r.Answer.Leader != old.Id)
+            .ShouldBeGreaterThanOrEqualTo(EnoughReads, $"Too few were answered: {ended[0]}");
 
         HashmapModel.Judge(session.History, besieger.History).Failure.ShouldBeNull();
         await using var client = Statuses.Client(cluster);

@@ -12,7 +12,8 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
     public Task Follower_with_a_full_disk_stops_acknowledging_and_recovers_when_space_is_free() =>
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
-            var failing = cluster[Small].Process!.Errors.WaitFor("the error of the journal", line => line.Contains("a journal failed"), Patience);
+            var failing = cluster[Small].Process!.Errors.WaitFor("the error of the journal",
+                line => line.Contains("a journal failed"), Patience);
             disk.Fill();
             // The WAL first uses up its preallocated space.
             while (!failing.IsCompleted) await Write(session, book, 200);
@@ -21,11 +22,13 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             var last = await Write(session, book, 200);
             await using var client = Statuses.Client(cluster);
             var small = await client.TryStatus(Small, TimeSpan.FromSeconds(1), default);
-            (small?.DurableIndex.Value ?? 0).ShouldBeLessThan(last, "A node whose disk is full cannot have stored the last entries.");
+            (small?.DurableIndex.Value ?? 0)
+                .ShouldBeLessThan(last, "A node whose disk is full cannot have stored the last entries.");
 
             disk.Free();
 
-            await cluster[Small].Process!.Errors.WaitFor("the word that the journals work", line => line.Contains("its journals work again"), Patience);
+            await cluster[Small].Process!.Errors.WaitFor("the word that the journals work",
+                line => line.Contains("its journals work again"), Patience);
             await Write(session, book, 100);
             await Statuses.WhenAllAgree(client, cluster);
             await book.Verify(session);
@@ -46,7 +49,8 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             await Write(session, book, 100);
 
             disk.Free();
-            await small.WaitFor("the word that the journals work", line => line.Contains("its journals work again"), Patience);
+            await small.WaitFor("the word that the journals work", line => line.Contains("its journals work again"),
+                Patience);
             await Statuses.WhenAllAgree(client, cluster);
             await book.Verify(session);
         });
@@ -80,10 +84,12 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
         });
 
     Task WithSmallDisk(
-        string maxRestarts, Func<HashmapCluster, SmallDisk, DriveSession, WriteBook, Task> test, [CallerMemberName] string name = "")
+        string maxRestarts, Func<HashmapCluster, SmallDisk, DriveSession, WriteBook, Task> test,
+        [CallerMemberName] string name = "")
     {
         var settings = Path.Combine(Path.GetTempPath(), $"akkaraft-{Guid.NewGuid():N}.conf");
-        File.WriteAllText(settings, $"akka.raft.journal {{ max-restarts = {maxRestarts}, restart-backoff-max = 500ms }}");
+        File.WriteAllText(settings,
+            $"akka.raft.journal {{ max-restarts = {maxRestarts}, restart-backoff-max = 500ms }}");
         return WithCluster(3, async cluster =>
         {
             await using var disk = await SmallDisk.Mount(cluster[Small].DataFolder, DiskMegabytes);
@@ -112,7 +118,8 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
         await Eventually.Holds("another leader", LeaderOfAWrite, leader => leader is not null && leader != Small);
         cluster[Small].Resume();
 
-        async Task<string?> LeaderOfAWrite() => (await session.Send(new DriveRequest(OperationKind.Put, "who", "1"))).Answer.Leader;
+        async Task<string?> LeaderOfAWrite() =>
+            (await session.Send(new DriveRequest(OperationKind.Put, "who", "1"))).Answer.Leader;
     }
 
     static async Task<long> Write(DriveSession session, WriteBook book, int count)

@@ -95,7 +95,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
             foreach (var (number, node) in nodes)
             {
                 await node.DisposeAsync();
-                Report.WriteLine($"node {number}:\n{string.Join('\n', node.Output.Lines)}\n{string.Join('\n', node.Errors.Lines)}");
+                Report.WriteLine(
+                    $"node {number}:\n{string.Join('\n', node.Output.Lines)}\n{string.Join('\n', node.Errors.Lines)}");
             }
         }
     }
@@ -104,6 +105,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         ChildProcess.Start(user.Typed(Page["node"].Replace("NODE=1", $"NODE={node}")), input: true);
 
     static async Task<string> Says(ChildProcess node, string beginning) =>
-        (await Eventually.Holds(beginning, () => Task.FromResult(node.Output.Lines.FirstOrDefault(line => line.StartsWith(beginning, StringComparison.Ordinal))),
+        (await Eventually.Holds(beginning,
+            () => Task.FromResult(node.Output.Lines.FirstOrDefault(line =>
+            line.StartsWith(beginning, StringComparison.Ordinal))),
             line => line is not null))!;
 }

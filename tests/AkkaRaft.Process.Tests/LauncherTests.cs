@@ -34,14 +34,16 @@ public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output
 
         demo.Kill();
 
-        await Eventually.Holds("no process of that cluster to be left", () => Task.FromResult(ProcessesWith(folder.FullName)), left => left.Count == 0);
+        await Eventually.Holds("no process of that cluster to be left",
+            () => Task.FromResult(ProcessesWith(folder.FullName)), left => left.Count == 0);
         folder.Delete(recursive: true);
     }
 
     static List<string> ProcessesWith(string folder)
     {
         var found = new List<string>();
-        foreach (var process in Directory.EnumerateDirectories("/proc").Where(p => char.IsAsciiDigit(Path.GetFileName(p)[0])))
+        foreach (var process in Directory.EnumerateDirectories("/proc")
+            .Where(p => char.IsAsciiDigit(Path.GetFileName(p)[0])))
         {
             try
             {

@@ -7,7 +7,8 @@ public sealed class LeaderKillTests(ITestOutputHelper output) : ClusterTest(outp
 
     /// <summary>Raft 5.4.3.</summary>
     [Fact]
-    public Task Leader_killed_again_and_again_under_load_loses_no_acknowledged_write_and_adds_none_twice() => WithCluster(3, async cluster =>
+    public Task Leader_killed_again_and_again_under_load_loses_no_acknowledged_write_and_adds_none_twice() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);

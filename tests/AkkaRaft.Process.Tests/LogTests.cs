@@ -11,7 +11,8 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         await Add(cluster, 1);
         var before = await Statuses.WhenAllAgree(client, cluster);
         var traces = await Task.WhenAll(cluster.Nodes.Where(node => node.Id != before.Leader!.Value.Value)
-            .Select(node => Strace.Attach(node, ["-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=5000000"])));
+            .Select(node => Strace.Attach(node,
+            ["-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=5000000"])));
 
         await Add(cluster, 2);
 
@@ -26,7 +27,8 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
     {
         await cluster.Start(Patience);
         await Add(cluster, 1);
-        var trace = await Strace.Attach(cluster.Nodes[0], ["-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EINTR:when=1+2"]);
+        var trace = await Strace.Attach(cluster.Nodes[0],
+            ["-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EINTR:when=1+2"]);
 
         await Add(cluster, 2);
 
@@ -43,7 +45,8 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         await cluster.Start(Patience);
 
         await Add(cluster, 2);
-        node.Process!.Errors.Lines.ShouldContain(line => line.Contains("its journals stay in") && line.Contains("MB are free"));
+        node.Process!.Errors.Lines.ShouldContain(line =>
+            line.Contains("its journals stay in") && line.Contains("MB are free"));
     });
 
     [FactWith(Needs.Strace)]
@@ -62,7 +65,8 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         ];
         foreach (var (call, file, turn) in steps)
         {
-            node.StartedBy = ["strace", "-f", "-qq", "-P", file, "-e", $"trace={call}", "-e", $"inject={call}:signal=KILL:when={turn}"];
+            node.StartedBy = ["strace", "-f", "-qq", "-P", file, "-e", $"trace={call}", "-e",
+                $"inject={call}:signal=KILL:when={turn}"];
             node.Start();
             (await node.Process!.Exited.WaitAsync(Patience)).ShouldBe(128 + 9, $"{call} of {file}");
         }
@@ -113,7 +117,8 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
 
     static async Task Add(HashmapCluster cluster, int sum)
     {
-        var added = await Hashmap.Run("add", "visits", "1", "--peers", string.Join(',', cluster.Nodes), "--timeout", "60s");
+        var added = await Hashmap.Run("add", "visits", "1", "--peers", string.Join(',', cluster.Nodes), "--timeout",
+            "60s");
         added.Output.Trim().ShouldBe($"{sum}", $"{added}");
     }
 }

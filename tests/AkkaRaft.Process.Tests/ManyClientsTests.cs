@@ -25,7 +25,8 @@ public sealed class ManyClientsTests(ITestOutputHelper output) : ClusterTest(out
                 answer[6..8].ShouldBe([0x08, 0x01], "The node associates, too.");
             }
 
-            (await Hashmap.Run("add", "visits", "1", "--peers", $"{node}", "--timeout", "60s")).Output.Trim().ShouldBe("1");
+            (await Hashmap.Run("add", "visits", "1", "--peers", $"{node}", "--timeout", "60s")).Output.Trim()
+                .ShouldBe("1");
             Directory.GetDirectories($"/proc/{node.Process!.Id}/task").Length.ShouldBeLessThan(60);
         }
         finally
@@ -39,9 +40,11 @@ public sealed class ManyClientsTests(ITestOutputHelper output) : ClusterTest(out
     {
         byte[] origin = [.. Field(1, "client"u8), .. Field(2, "127.0.0.1"u8),
             0x18, (byte)(port | 0x80), (byte)((port >> 7) | 0x80), (byte)(port >> 14), .. Field(4, "tcp"u8)];
-        var message = Field(2, [0x08, 0x01, .. Field(2, [.. Field(1, origin), 0x11, .. BitConverter.GetBytes((long)port)])]);
+        var message = Field(2, [0x08, 0x01,
+            .. Field(2, [.. Field(1, origin), 0x11, .. BitConverter.GetBytes((long)port)])]);
         return [.. BitConverter.GetBytes(message.Length), .. message];
     }
 
-    static byte[] Field(int number, ReadOnlySpan<byte> bytes) => [(byte)((number << 3) | 2), (byte)bytes.Length, .. bytes];
+    static byte[] Field(int number, ReadOnlySpan<byte> bytes) =>
+        [(byte)((number << 3) | 2), (byte)bytes.Length, .. bytes];
 }

@@ -10,7 +10,8 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
         var said = await Run("long-run", "--entries", "12000", "--away", "6000");
 
         said.Count(line => line.Contains("node 3 has caught up", StringComparison.Ordinal)).ShouldBe(2);
-        said.Count(line => line.Contains("it continued from the leader's snapshot", StringComparison.Ordinal)).ShouldBe(2);
+        said.Count(line => line.Contains("it continued from the leader's snapshot", StringComparison.Ordinal))
+            .ShouldBe(2);
         said[^1].ShouldContain("each write was applied exactly once");
     }
 
@@ -32,7 +33,8 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
     {
         var folder = Directory.CreateTempSubdirectory("akkaraft-test-");
         await using var launcher = ChildProcess.Start(
-            LauncherProgram.WithArguments([.. arguments, "--data", folder.FullName, "--base-port", $"{FreePorts.InARow(3) - 1}"]));
+            LauncherProgram.WithArguments(
+            [.. arguments, "--data", folder.FullName, "--base-port", $"{FreePorts.InARow(3) - 1}"]));
         var exitCode = await launcher.Exited.WaitAsync(TimeSpan.FromMinutes(6));
 
         foreach (var line in launcher.Output.Lines) Report.WriteLine(line);

@@ -19,7 +19,8 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
         await using var service = ChildProcess.Start(start);
         try
         {
-            await service.Output.WaitFor("the script to have built it", line => line.Contains("/raft shows", StringComparison.Ordinal), TimeSpan.FromMinutes(5));
+            await service.Output.WaitFor("the script to have built it",
+                line => line.Contains("/raft shows", StringComparison.Ordinal), TimeSpan.FromMinutes(5));
             await IsUsed();
         }
         finally
@@ -35,17 +36,22 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
         {
             using var http = new HttpClient();
             for (var node = 1; node <= 3; node++)
-                (await Eventually.Holds($"node {node} to be ready", () => Status($"{url}{node}/ready"), status => status == HttpStatusCode.OK)).ShouldBe(HttpStatusCode.OK);
+                (await Eventually.Holds($"node {node} to be ready", () => Status($"{url}{node}/ready"),
+                    status => status == HttpStatusCode.OK)).ShouldBe(HttpStatusCode.OK);
 
             var (order, tooMuch) = (Guid.NewGuid(), Guid.NewGuid());
             (await http.PostAsync($"{url}1/stock/apples?quantity=3", null)).StatusCode.ShouldBe(HttpStatusCode.OK);
             foreach (var _ in new[] { "first", "again" })
-                (await http.PutAsJsonAsync($"{url}2/orders/{order}", new { item = "apples", quantity = 2 })).StatusCode.ShouldBe(HttpStatusCode.OK);
-            (await http.PutAsJsonAsync($"{url}2/orders/{tooMuch}", new { item = "apples", quantity = 2 })).StatusCode.ShouldBe(HttpStatusCode.Conflict);
+                (await http.PutAsJsonAsync($"{url}2/orders/{order}", new { item = "apples", quantity = 2 }))
+                    .StatusCode.ShouldBe(HttpStatusCode.OK);
+            (await http.PutAsJsonAsync($"{url}2/orders/{tooMuch}", new { item = "apples", quantity = 2 }))
+                .StatusCode.ShouldBe(HttpStatusCode.Conflict);
 
-            (await http.PutAsJsonAsync($"{url}2/orders/{tooMuch}", new { quantity = 2 })).StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+            (await http.PutAsJsonAsync($"{url}2/orders/{tooMuch}", new { quantity = 2 }))
+                .StatusCode.ShouldBe(HttpStatusCode.BadRequest);
 
-            (await http.GetStringAsync($"{url}3/orders")).ShouldBe($$"""[{"id":"{{order}}","item":"apples","quantity":2,"isShipped":false}]""");
+            (await http.GetStringAsync($"{url}3/orders"))
+                .ShouldBe($$"""[{"id":"{{order}}","item":"apples","quantity":2,"isShipped":false}]""");
             (await http.GetStringAsync($"{url}3/metrics")).ShouldContain("akkaraft_node_role");
             (await http.GetStringAsync($"{url}3/raft")).ShouldContain("<title>");
         }

@@ -36,7 +36,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await Task.WhenAll(End(first), End(second), End(third));
         }
 
-        foreach (var node in (int[])[1, 2, 3]) File.ReadAllText(Path.Combine(folder, $"node{node}", "default", "log.group")).ShouldContain("state=There");
+        foreach (var node in (int[])[1, 2, 3])
+            File.ReadAllText(Path.Combine(folder, $"node{node}", "default", "log.group")).ShouldContain("state=There");
     });
 
     [Theory, MemberData(nameof(Formats))]

@@ -93,14 +93,17 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await using var page = await LocalPage.Start(client.Raft, 0);
         using var browser = new HttpClient();
 
-        var group = await Eventually.Holds("all nodes on the page", async () => JsonNode.Parse(await browser.GetStringAsync($"{page.Address}/data"))!["groups"]![0]!,
-            group => group["nodes"]!.AsArray().All(node => (bool)node!["answers"]!) && group["events"]!.AsArray().Count > 0);
+        var group = await Eventually.Holds("all nodes on the page",
+            async () => JsonNode.Parse(await browser.GetStringAsync($"{page.Address}/data"))!["groups"]![0]!,
+            group => group["nodes"]!.AsArray().All(node => (bool)node!["answers"]!)
+            && group["events"]!.AsArray().Count > 0);
 
         var old = release.Number == "0.1" ? null : $"{release.Number}.0";
         group["nodes"]!.AsArray().Select(node => (string?)node!["release"])
             .ShouldBe([typeof(Raft).Assembly.GetName().Version!.ToString(3), old, old]);
         if (old is not null) return;
-        group["events"]!.AsArray().Select(happened => (string?)happened!["node"]).Distinct().ShouldBe([cluster.Nodes[0].Id]);
+        group["events"]!.AsArray().Select(happened => (string?)happened!["node"]).Distinct()
+            .ShouldBe([cluster.Nodes[0].Id]);
     }
 
     static string DatabaseIn(string folder) => $$"""

@@ -20,18 +20,22 @@ public sealed class RollingRestartTests(ITestOutputHelper output) : ClusterTest(
             var acknowledged = 0;
             var stoppedLeaders = 0;
             using var end = new CancellationTokenSource();
-            var writing = Task.WhenAll(Enumerable.Range(0, 8).Select(writer => Write(client, writer, () => Interlocked.Increment(ref acknowledged), failed, end.Token)));
+            var writing = Task.WhenAll(
+                Enumerable.Range(0, 8).Select(writer =>
+                Write(client, writer, () => Interlocked.Increment(ref acknowledged), failed, end.Token)));
 
             while (stoppedLeaders < 2)
             {
                 foreach (var node in cluster.Nodes)
                 {
-                    if ((await client.FindLeader(Patience, CancellationToken.None)).Node.Value == node.Id) stoppedLeaders++;
+                    if ((await client.FindLeader(Patience, CancellationToken.None)).Node.Value == node.Id)
+                        stoppedLeaders++;
                     (await node.Stop().WaitAsync(Patience)).ShouldBe(0);
                     node.Start();
                     await node.WhenReady(Patience);
                     var before = acknowledged;
-                    await Eventually.Holds("writes to go on", () => Task.FromResult(Volatile.Read(ref acknowledged)), now => now > before);
+                    await Eventually.Holds("writes to go on", () => Task.FromResult(Volatile.Read(ref acknowledged)),
+                        now => now > before);
                 }
             }
 
@@ -44,7 +48,8 @@ public sealed class RollingRestartTests(ITestOutputHelper output) : ClusterTest(
         File.Delete(patient);
     }
 
-    static async Task Write(ClusterClient client, int writer, Action done, ConcurrentQueue<string> failed, CancellationToken cancellationToken)
+    static async Task Write(ClusterClient client, int writer, Action done, ConcurrentQueue<string> failed,
+        CancellationToken cancellationToken)
     {
         for (var number = 0; !cancellationToken.IsCancellationRequested; number++)
         {

@@ -29,7 +29,8 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
             (await Run(cluster, "get", text)).Output.ShouldBe(Json(text));
         await using var session = DriveSession.Start(cluster, 4);
         var reads = await Task.WhenAll(s_texts.Select(text => session.Send(new DriveRequest(OperationKind.Get, text))));
-        foreach (var read in reads) ((string?)JsonNode.Parse(read.Answer.Value ?? "null")).ShouldBe(read.Request.Key, $"{read}");
+        foreach (var read in reads)
+            ((string?)JsonNode.Parse(read.Answer.Value ?? "null")).ShouldBe(read.Request.Key, $"{read}");
         var keys = string.Join(',', s_texts.Order(StringComparer.Ordinal).Select(Json));
         (await Run(cluster, "keys")).Output.ShouldBe($"[{keys}]");
 

@@ -43,7 +43,8 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     [InlineData("foreign", "was issued by \"CN=foreign\", which is not a certificate authority (CA) in ")]
     [InlineData("other-host", "names other.invalid, and not 127.0.0.1. That is this system's own address.")]
     [InlineData("none", "there is no such file")]
-    public Task Node_and_client_with_a_wrong_certificate_refuse_to_start_and_say_why(string what, string reason) => WithTls(async (cluster, authority) =>
+    public Task Node_and_client_with_a_wrong_certificate_refuse_to_start_and_say_why(string what, string reason) =>
+        WithTls(async (cluster, authority) =>
     {
         using var foreign = new TestAuthority(cluster.DataFolder, "foreign");
         var wrong = what switch
@@ -51,18 +52,21 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
             "expired" => authority.Issue("wrong", end: DateTimeOffset.UtcNow.AddDays(-1)),
             "foreign" => foreign.Issue("wrong"),
             "other-host" => authority.Issue("wrong", host: "other.invalid"),
-            _ => new TestCertificate(Path.Combine(cluster.DataFolder, "none.crt"), Path.Combine(cluster.DataFolder, "none.key")),
+            _ => new TestCertificate(Path.Combine(cluster.DataFolder, "none.crt"),
+                Path.Combine(cluster.DataFolder, "none.key")),
         };
         Give(cluster["1"], wrong);
 
         cluster["1"].Start();
         (await cluster["1"].Process!.Exited.WaitAsync(Patience)).ShouldNotBe(0);
         var said = OwnLine(cluster["1"].LastLines(10));
-        said.ShouldContain("The remoting of this ActorSystem refuses to start: its TLS is not in order. Nothing was started.");
+        said.ShouldContain(
+            "The remoting of this ActorSystem refuses to start: its TLS is not in order. Nothing was started.");
         said.ShouldContain($"akka.raft.tls.certificate = \"{wrong.Certificate}\": ");
         said.ShouldContain(reason);
 
-        var client = await RunWith(wrong, "get", "k", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName);
+        var client = await RunWith(wrong, "get", "k", "--peers", cluster.Peers, "--config",
+            cluster.ConfigFile!.FullName);
         client.ExitCode.ShouldNotBe(0);
         client.Output.ShouldBeEmpty();
         OwnLine(client.Errors).ShouldContain(reason);
@@ -74,7 +78,8 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>It has a foreign certificate, or speaks no TLS.</summary>
     [Theory, InlineData(true), InlineData(false)]
-    public Task Node_that_the_others_refuse_takes_no_part_and_they_continue_without_it(bool speaksTls) => WithTls(async (cluster, authority) =>
+    public Task Node_that_the_others_refuse_takes_no_part_and_they_continue_without_it(bool speaksTls) =>
+        WithTls(async (cluster, authority) =>
     {
         using var foreign = new TestAuthority(cluster.DataFolder, "foreign");
         var stranger = cluster["3"];
@@ -94,7 +99,9 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
         foreach (var node in cluster.Nodes) node.Start();
         await Task.WhenAll(cluster["1"].WhenReady(Patience), cluster["2"].WhenReady(Patience));
-        var put = await Eventually.Holds("a write", () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName), run => run.ExitCode == 0);
+        var put = await Eventually.Holds("a write",
+            () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName),
+            run => run.ExitCode == 0);
         put.ExitCode.ShouldBe(0, $"{put}");
 
         foreach (var id in new[] { "1", "2" })
@@ -105,18 +112,22 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
             cluster[id].LastLines(1000).ShouldNotContain(line => line.Contains("peer 3 found"));
         }
 
-        if (speaksTls) await stranger.Process!.Errors.WaitFor("to be told so", line => line.Contains("refuses this one: it says that the certificate \"CN=stranger\""), Patience);
+        if (speaksTls)
+            await stranger.Process!.Errors.WaitFor("to be told so",
+                line => line.Contains("refuses this one: it says that the certificate \"CN=stranger\""), Patience);
         await stranger.Process!.Errors.WaitFor(
             "to notice that it is alone",
             line => line.Contains("Node 3 cannot reach node 1") && line.Contains("TLS on only one of the two"),
             Patience);
-        stranger.LastLines(1000).ShouldNotContain(line => line.Contains("peer 1 found") || line.Contains("peer 2 found") || line.Contains("leads term"));
+        stranger.LastLines(1000).ShouldNotContain(line =>
+            line.Contains("peer 1 found") || line.Contains("peer 2 found") || line.Contains("leads term"));
         cluster["1"].IsAlive.ShouldBeTrue();
         cluster["2"].IsAlive.ShouldBeTrue();
     });
 
     [Fact]
-    public Task Client_without_TLS_gets_no_answer_and_is_told_that_nothing_was_applied() => WithTls(async (cluster, _) =>
+    public Task Client_without_TLS_gets_no_answer_and_is_told_that_nothing_was_applied() =>
+        WithTls(async (cluster, _) =>
     {
         await cluster.Start(Patience);
 
@@ -124,7 +135,8 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
         run.ExitCode.ShouldBe(3, $"{run}");
         run.Errors[^1].ShouldContain("definitely not applied");
-        await cluster["1"].Process!.Errors.WaitFor("the refusal", line => line.Contains("A connection from 127.0.0.1 did not complete the TLS handshake"), Patience);
+        await cluster["1"].Process!.Errors.WaitFor("the refusal",
+            line => line.Contains("A connection from 127.0.0.1 did not complete the TLS handshake"), Patience);
     });
 
     /// <summary>The default is 127.0.0.1.</summary>
@@ -138,14 +150,17 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
         node.LastLines(100).Count(line => line.Contains("akka.remote.dot-netty.tcp.hostname = \"0.0.0.0\": other "
             + "machines can reach this node's port")).ShouldBe(wider ? 1 : 0);
-        ListensOnlyAt("127.0.0.1", int.Parse(node.Address.Split(':')[1], System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(!wider);
+        ListensOnlyAt("127.0.0.1",
+            int.Parse(node.Address.Split(':')[1], System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(!wider);
     });
 
     static bool ListensOnlyAt(string address, int port) =>
-        System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Where(at => at.Port == port)
+        System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()
+            .Where(at => at.Port == port)
             .All(at => (at.Address.IsIPv4MappedToIPv6 ? at.Address.MapToIPv4() : at.Address).ToString() == address);
 
-    Task WithTls(Func<HashmapCluster, TestAuthority, Task> test, [System.Runtime.CompilerServices.CallerMemberName] string name = "")
+    Task WithTls(Func<HashmapCluster, TestAuthority, Task> test,
+        [System.Runtime.CompilerServices.CallerMemberName] string name = "")
     {
         TestAuthority? authority = null;
         return WithCluster(3, async cluster =>
@@ -170,7 +185,8 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         node.Environment["AKKARAFT_TLS_PRIVATE_KEY"] = certificate.Key;
     }
 
-    static Task<HashmapRun> RunWith(TestCertificate certificate, params string[] arguments) => Hashmap.Run(new Dictionary<string, string>
+    static Task<HashmapRun> RunWith(TestCertificate certificate, params string[] arguments) =>
+        Hashmap.Run(new Dictionary<string, string>
     {
         ["AKKARAFT_TLS_CERTIFICATE"] = certificate.Certificate,
         ["AKKARAFT_TLS_PRIVATE_KEY"] = certificate.Key,

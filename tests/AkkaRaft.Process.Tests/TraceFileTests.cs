@@ -24,9 +24,13 @@ public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTe
                 (await session.Send(new DriveRequest(OperationKind.Put, "warm", "1"))).Answer.IsOk.ShouldBeTrue();
                 var node = cluster.Nodes[0];
                 var before = Whole(trace).Count;
-                var strace = await Strace.Attach(node, "-y", "-s", "100000", "-e", "trace=write,writev,pwrite64,pwritev,pwritev2");
-                for (var i = 0; i < Writes; i++) (await session.Send(new DriveRequest(OperationKind.Put, $"key-{i}", $"{i}"))).Answer.IsOk.ShouldBeTrue();
-                var calls = (await strace.Detach()).Where(line => line.Contains($"<{trace}>", StringComparison.Ordinal)).ToList();
+                var strace = await Strace.Attach(node, "-y", "-s", "100000", "-e",
+                    "trace=write,writev,pwrite64,pwritev,pwritev2");
+                for (var i = 0; i < Writes; i++)
+                    (await session.Send(new DriveRequest(OperationKind.Put, $"key-{i}", $"{i}")))
+                        .Answer.IsOk.ShouldBeTrue();
+                var calls = (await strace.Detach()).Where(line => line.Contains($"<{trace}>", StringComparison.Ordinal))
+                    .ToList();
                 await node.Kill();
                 var told = Whole(trace);
 
@@ -58,7 +62,8 @@ public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTe
     // .NET respects the node's lock on the file, other programs do not.
     static List<string> Whole(string file)
     {
-        using var cat = System.Diagnostics.Process.Start(new System.Diagnostics.ProcessStartInfo("cat", [file]) { RedirectStandardOutput = true })!;
+        using var cat = System.Diagnostics.Process.Start(
+            new System.Diagnostics.ProcessStartInfo("cat", [file]) { RedirectStandardOutput = true })!;
         var text = cat.StandardOutput.ReadToEnd();
         text.ShouldEndWith("\n");
         return [.. text.TrimEnd('\n').Split('\n')];

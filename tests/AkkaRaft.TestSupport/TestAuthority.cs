@@ -21,7 +21,8 @@ internal sealed class TestAuthority : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(
+            new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         var now = DateTimeOffset.UtcNow;
         _certificate = issuer is null
             ? request.CreateSelfSigned(now.AddDays(-1000), now.AddDays(1000))
@@ -47,12 +48,14 @@ internal sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             onlyFor is null ? [new Oid(ServerAuth), new Oid(ClientAuth)] : [new Oid(onlyFor)], critical: false));
-        using var issued = request.Create(_certificate, DateTimeOffset.UtcNow.AddDays(-100), end ?? DateTimeOffset.UtcNow.AddDays(30), RandomNumberGenerator.GetBytes(SerialBytes));
+        using var issued = request.Create(_certificate, DateTimeOffset.UtcNow.AddDays(-100),
+            end ?? DateTimeOffset.UtcNow.AddDays(30), RandomNumberGenerator.GetBytes(SerialBytes));
 
         var files = new TestCertificate(Path.Combine(_folder, $"{name}.crt"), Path.Combine(_folder, $"{name}.key"));
         System.IO.File.WriteAllText(files.Key, password is null
             ? key.ExportPkcs8PrivateKeyPem()
-            : key.ExportEncryptedPkcs8PrivateKeyPem(password, new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000)));
+            : key.ExportEncryptedPkcs8PrivateKeyPem(password,
+                new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000)));
         System.IO.File.WriteAllText(files.Certificate, issued.ExportCertificatePem());
         return files;
     }

@@ -69,13 +69,15 @@ internal sealed class TraceReplay(int voters)
                 Leads(node, term);
                 break;
             case "app":
-                node.Stores(term, Pair(line.GetProperty("prev")), [.. line.GetProperty("t").EnumerateArray().Select(t => t.GetInt64())]);
+                node.Stores(term, Pair(line.GetProperty("prev")),
+                    [.. line.GetProperty("t").EnumerateArray().Select(t => t.GetInt64())]);
                 break;
             case "commit":
                 Commits(node, term, (int)line.GetProperty("i").GetInt64());
                 break;
             case "snap":
-                node.Installs((line.GetProperty("i").GetInt64(), line.GetProperty("t").GetInt64()), Before(line.GetProperty("i").GetInt64()));
+                node.Installs((line.GetProperty("i").GetInt64(), line.GetProperty("t").GetInt64()),
+                    Before(line.GetProperty("i").GetInt64()));
                 break;
             case "crash":
                 var (index, of) = Pair(line.GetProperty("base"));
@@ -118,7 +120,8 @@ internal sealed class TraceReplay(int voters)
         {
             var holders = Nodes.Values.Where(n => n.Log.Count >= index && n.Log[index - 1] == term).ToList();
             holders.Count.ShouldBeGreaterThan(voters / 2, "a majority has stored it");
-            if (index > _committed.Count) _committed.AddRange(holders[0].Log.Skip(_committed.Count).Take(index - _committed.Count));
+            if (index > _committed.Count)
+                _committed.AddRange(holders[0].Log.Skip(_committed.Count).Take(index - _committed.Count));
         }
         else
         {
@@ -126,7 +129,8 @@ internal sealed class TraceReplay(int voters)
             index.ShouldBeLessThanOrEqualTo(_committed.Count, "a leader has committed it before");
         }
 
-        node.Log.Take(index).ShouldBe(_committed.Take(Math.Min(index, node.Log.Count)), "what is committed never changes");
+        node.Log.Take(index).ShouldBe(_committed.Take(Math.Min(index, node.Log.Count)),
+            "what is committed never changes");
     }
 }
 
@@ -183,11 +187,13 @@ internal sealed class ReplayedNode(string name)
     {
         last.Index.ShouldBeGreaterThan(Commit, "an older snapshot changes nothing");
         before[^1].ShouldBe(last.Term);
-        Log = Log.Count >= last.Index && Log[(int)last.Index - 1] == last.Term ? [.. before, .. Log.Skip((int)last.Index)] : before;
+        Log = Log.Count >= last.Index && Log[(int)last.Index - 1] == last.Term
+            ? [.. before, .. Log.Skip((int)last.Index)] : before;
         Commit = (int)last.Index;
     }
 
-    public void Starts(long term, string vote, List<long> before, (long Index, long Term) last, (long Index, long Term)[] runs)
+    public void Starts(long term, string vote, List<long> before, (long Index, long Term) last,
+        (long Index, long Term)[] runs)
     {
         term.ShouldBeGreaterThanOrEqualTo(Term, "what was durable is still there");
         if (term == Term && Vote != "") vote.ShouldBe(Vote);
@@ -201,7 +207,8 @@ internal sealed class ReplayedNode(string name)
             found.AddRange(Enumerable.Repeat(runs[i].Term, (int)(end - runs[i].Index)));
         }
 
-        found.Take(Commit).ShouldBe(Log.Take(Commit).Concat(found.Skip(Log.Count).Take(Math.Max(0, Commit - Log.Count))), "what was committed is still there");
+        found.Take(Commit).ShouldBe(Log.Take(Commit)
+            .Concat(found.Skip(Log.Count).Take(Math.Max(0, Commit - Log.Count))), "what was committed is still there");
         (Term, Vote, Log, Commit, LeadsTerm) = (term, vote, found, before.Count, -1);
         Last.ShouldBe(last);
     }

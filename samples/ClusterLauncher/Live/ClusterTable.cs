@@ -21,7 +21,8 @@ internal static class ClusterTable
     {
         var layout = TableLayout.For(nodes, width, height - OtherLines - LeastMessageLines);
         var space = Math.Max(0, height - OtherLines - layout.Height(nodes));
-        var lines = new List<IRenderable> { Nodes(nodes, layout, width), new Text(Fit.Truncate(Load(rate, tally), width)) };
+        var lines = new List<IRenderable>
+            { Nodes(nodes, layout, width), new Text(Fit.Truncate(Load(rate, tally), width)) };
         lines.AddRange(messages.SelectMany(m => Fit.Wrap(m, width)).TakeLast(space)
             .Select(l => new Text(l, new Style(Color.Grey))));
         lines.Add(
@@ -36,7 +37,8 @@ internal static class ClusterTable
         foreach (var column in layout.Columns)
             table.AddColumn(Column(column.Name, column.Width(nodes), column.IsNumber, layout));
         var space = layout.EventWidth(nodes, width);
-        if (space > 0) table.AddColumn(Column(Fit.Truncate("last event", space), space, isNumber: false, layout, isLast: true));
+        if (space > 0)
+            table.AddColumn(Column(Fit.Truncate("last event", space), space, isNumber: false, layout, isLast: true));
         foreach (var node in nodes)
         {
             var cells = layout.Columns.Select(c => new Text(c.Text(node), c.Style?.Invoke(node) ?? Style.Plain));

@@ -35,7 +35,8 @@ internal sealed class BigState(int megabytes)
             {
                 Started = 2,
                 ConfigOf = _ => "akka.raft.snapshot.trailing-entries = 1000",
-                Environment = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = (state + Beside).ToString("X", CultureInfo.InvariantCulture) },
+                Environment = new Dictionary<string, string>
+                    { ["DOTNET_GCHeapHardLimit"] = (state + Beside).ToString("X", CultureInfo.InvariantCulture) },
             };
         }
     }
@@ -73,7 +74,8 @@ internal sealed class BigState(int megabytes)
         cluster[Late].Start();
         await cluster[Late].WhenReady(s_limit, cancellationToken);
         RaftSnapshotTransfer? received = null;
-        await client.WhenCaughtUp(Late, status => received = status.Snapshot.Receiving ?? received, s_limit, cancellationToken);
+        await client.WhenCaughtUp(Late, status => received = status.Snapshot.Receiving ?? received, s_limit,
+            cancellationToken);
         Show(cluster, $"node {Late} {what} and got {(received is null ? "no snapshot" : $"a snapshot of {received.Total / 1e6:0} MB")}, in {clock.Elapsed.TotalSeconds:0.0} s");
     }
 
@@ -83,7 +85,8 @@ internal sealed class BigState(int megabytes)
         for (var next = from; next < to; next += Step)
         {
             foreach (var node in Running(cluster))
-                await client.WaitFor(node.Id, "to compact its log", status => status.LastEntry.Index - status.BaseIndex < MostInLog, s_limit, cancellationToken);
+                await client.WaitFor(node.Id, "to compact its log",
+                    status => status.LastEntry.Index - status.BaseIndex < MostInLog, s_limit, cancellationToken);
             await _values.Write(client, next, Math.Min(next + Step, to), cancellationToken);
         }
     }
@@ -93,20 +96,24 @@ internal sealed class BigState(int megabytes)
     {
         foreach (var node in Running(cluster)) NodeFootprint.ForgetPeak(node);
         var leader = await client.FindLeader(s_limit, cancellationToken);
-        var full = (await client.WaitFor(leader.Node.Value, "to answer", _ => true, s_limit, cancellationToken)).CommitIndex;
-        await Rewrite(cluster, client, status => status.Snapshot.Last is { } last && last.Index >= full, cancellationToken);
+        var full = (await client.WaitFor(leader.Node.Value, "to answer", _ => true, s_limit, cancellationToken))
+            .CommitIndex;
+        await Rewrite(cluster, client, status => status.Snapshot.Last is { } last && last.Index >= full,
+            cancellationToken);
     }
 
     // Writes until all logs are compacted past the last entry of the stopped node.
     Task Outrun(HashmapCluster cluster, ClusterClient client, LogIndex had, CancellationToken cancellationToken) =>
         Rewrite(cluster, client, status => status.BaseIndex > had, cancellationToken);
 
-    async Task Rewrite(HashmapCluster cluster, ClusterClient client, Func<RaftStatus, bool> enough, CancellationToken cancellationToken)
+    async Task Rewrite(HashmapCluster cluster, ClusterClient client, Func<RaftStatus, bool> enough,
+        CancellationToken cancellationToken)
     {
         for (var next = 0; ; next = next + Step < _values.Count ? next + Step : 0)
         {
             var all = true;
-            foreach (var node in Running(cluster)) all &= enough(await client.WaitFor(node.Id, "to answer", _ => true, s_limit, cancellationToken));
+            foreach (var node in Running(cluster))
+                all &= enough(await client.WaitFor(node.Id, "to answer", _ => true, s_limit, cancellationToken));
             if (all) return;
             await Fill(cluster, client, next, Math.Min(next + Step, _values.Count), cancellationToken);
         }
@@ -115,10 +122,12 @@ internal sealed class BigState(int megabytes)
     async Task Compare(HashmapCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {
         var leader = await client.FindLeader(s_limit, cancellationToken);
-        var goal = (await client.WaitFor(leader.Node.Value, "to answer", _ => true, s_limit, cancellationToken)).CommitIndex;
+        var goal = (await client.WaitFor(leader.Node.Value, "to answer", _ => true, s_limit, cancellationToken))
+            .CommitIndex;
         foreach (var node in cluster.Nodes)
         {
-            foreach (var some in Enumerable.Range(0, _values.Count).Chunk(ReadAtOnce)) await Task.WhenAll(some.Select(number => Compare(client, node, number, goal)));
+            foreach (var some in Enumerable.Range(0, _values.Count).Chunk(ReadAtOnce))
+                await Task.WhenAll(some.Select(number => Compare(client, node, number, goal)));
         }
 
         Say($"all {cluster.Nodes.Count} nodes have all {_values.Count} values");
@@ -127,14 +136,16 @@ internal sealed class BigState(int megabytes)
     async Task Compare(ClusterClient client, HashmapNode node, int number, LogIndex goal)
     {
         if (await client.GetLocal(node.Id, BigValues.KeyOf(number), goal) != _values.ValueOf(number))
-            throw new InvalidOperationException($"Node {node.Id} has another value under {BigValues.KeyOf(number)} than the one that was written.");
+            throw new InvalidOperationException(
+                $"Node {node.Id} has another value under {BigValues.KeyOf(number)} than the one that was written.");
     }
 
     double HeapOfAValue()
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
         var state = new MapState();
-        for (var number = 0; number < SampleValues; number++) state.Put(new Put(BigValues.KeyOf(number), _values.ValueOf(number)));
+        for (var number = 0; number < SampleValues; number++)
+            state.Put(new Put(BigValues.KeyOf(number), _values.ValueOf(number)));
         var taken = GC.GetTotalMemory(forceFullCollection: true) - before;
         GC.KeepAlive(state);
         return taken / (double)SampleValues;
@@ -145,12 +156,14 @@ internal sealed class BigState(int megabytes)
         Say(what);
         foreach (var node in Running(cluster))
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  node {node.Id}: {NodeFootprint.Describe(node)}, at most {NodeFootprint.Peak(node):0} MB"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"  node {node.Id}: {NodeFootprint.Describe(node)}, at most {NodeFootprint.Peak(node):0} MB"));
             NodeFootprint.ForgetPeak(node);
         }
     }
 
     static IEnumerable<HashmapNode> Running(HashmapCluster cluster) => cluster.Nodes.Where(node => node.IsAlive);
 
-    void Say(FormattableString text) => Console.WriteLine($"[{_clock.Elapsed.TotalSeconds,6:0.0} s] {text.ToString(CultureInfo.InvariantCulture)}");
+    void Say(FormattableString text) =>
+        Console.WriteLine($"[{_clock.Elapsed.TotalSeconds,6:0.0} s] {text.ToString(CultureInfo.InvariantCulture)}");
 }

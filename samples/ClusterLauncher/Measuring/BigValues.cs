@@ -13,7 +13,8 @@ internal sealed class BigValues(int count, int valueBytes)
 
     public static string KeyOf(int number) => $"big-{number}";
 
-    public string ValueOf(int number) => $"\"{number.ToString("D10", CultureInfo.InvariantCulture).PadRight(valueBytes - 2, 'x')}\"";
+    public string ValueOf(int number) =>
+        $"\"{number.ToString("D10", CultureInfo.InvariantCulture).PadRight(valueBytes - 2, 'x')}\"";
 
     /// <summary>Writes the values in a range that excludes <paramref name="to"/>.</summary>
     public async Task Write(ClusterClient client, int from, int to, CancellationToken cancellationToken)
@@ -21,7 +22,8 @@ internal sealed class BigValues(int count, int valueBytes)
         var next = from - 1;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
         {
-            while (Interlocked.Increment(ref next) is var number && number < to) await WriteOne(client, number, cancellationToken);
+            while (Interlocked.Increment(ref next) is var number && number < to)
+                await WriteOne(client, number, cancellationToken);
         }));
     }
 

@@ -18,7 +18,8 @@ internal sealed class DiskProbe : IAsyncDisposable
     public DiskProbe(string folder)
     {
         _file = new FileStream(
-            Path.Combine(folder, "disk-probe"), FileMode.Create, FileAccess.Write, FileShare.None, 0, FileOptions.DeleteOnClose);
+            Path.Combine(folder, "disk-probe"), FileMode.Create, FileAccess.Write, FileShare.None, 0,
+            FileOptions.DeleteOnClose);
         _probing = Probe();
     }
 

@@ -36,7 +36,8 @@ internal sealed partial class LongRun(long entries, long away)
         var account = Account(cluster, client, writers.Tally, end.Token);
 
         var leader = (await client.FindLeader(s_limit, cancellationToken)).Node.Value;
-        var compacted = await client.WaitFor(leader, "to compact its log", status => status.BaseIndex > LogIndex.Zero, s_limit, cancellationToken);
+        var compacted = await client.WaitFor(leader, "to compact its log", status => status.BaseIndex > LogIndex.Zero,
+            s_limit, cancellationToken);
         Say($"the leader, node {leader}, has compacted its log up to {compacted.BaseIndex}; node {Late} starts for the first time");
         cluster[Late].Start();
         await CatchUp(cluster, client, writers.Tally, LogIndex.Zero, cancellationToken);
@@ -49,7 +50,8 @@ internal sealed partial class LongRun(long entries, long away)
         await writers.WhenAcknowledged(killedAt + away, cancellationToken);
         // The node may have stored every entry that the leader had at the kill. A short absence does not always get
         // these compacted.
-        await client.WaitFor(leader, "to compact what the node had", status => status.BaseIndex > had, s_limit, cancellationToken);
+        await client.WaitFor(leader, "to compact what the node had", status => status.BaseIndex > had, s_limit,
+            cancellationToken);
         Say($"node {Late} is started again");
         cluster[Late].Start();
         await CatchUp(cluster, client, writers.Tally, had, cancellationToken);
@@ -63,7 +65,8 @@ internal sealed partial class LongRun(long entries, long away)
         await Compare(cluster, client, writers.Tally, cancellationToken);
     }
 
-    async Task CatchUp(HashmapCluster cluster, ClusterClient client, WriteTally tally, LogIndex had, CancellationToken cancellationToken)
+    async Task CatchUp(HashmapCluster cluster, ClusterClient client, WriteTally tally, LogIndex had,
+        CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
         var before = tally.Acknowledged;
@@ -85,7 +88,8 @@ internal sealed partial class LongRun(long entries, long away)
     [GeneratedRegex(@"snapshot at (\d+)/\d+ installed")]
     private static partial Regex Installed();
 
-    async Task Account(HashmapCluster cluster, ClusterClient client, WriteTally tally, CancellationToken cancellationToken)
+    async Task Account(HashmapCluster cluster, ClusterClient client, WriteTally tally,
+        CancellationToken cancellationToken)
     {
         var step = Math.Clamp(entries / 10, 1, 1_000_000);
         var next = step;
@@ -121,21 +125,28 @@ internal sealed partial class LongRun(long entries, long away)
     }
 
     // Each node answers from its own state.
-    static async Task Compare(HashmapCluster cluster, ClusterClient client, WriteTally tally, CancellationToken cancellationToken)
+    static async Task Compare(HashmapCluster cluster, ClusterClient client, WriteTally tally,
+        CancellationToken cancellationToken)
     {
         var leader = (await client.FindLeader(s_limit, cancellationToken)).Node.Value;
-        var goal = await client.WaitFor(leader, "to commit", status => status.CommitIndex == status.LastEntry.Index, s_limit, cancellationToken);
+        var goal = await client.WaitFor(leader, "to commit", status => status.CommitIndex == status.LastEntry.Index,
+            s_limit, cancellationToken);
         var maps = new Dictionary<string, List<string?>>();
         foreach (var node in cluster.Nodes)
-            maps[node.Id] = [.. await Task.WhenAll(Enumerable.Range(0, CountingWriters.Keys).Select(n => client.GetLocal(node.Id, CountingWriters.KeyOf(n), goal.CommitIndex)))];
+            maps[node.Id] = [.. await Task.WhenAll(Enumerable.Range(0, CountingWriters.Keys)
+                .Select(n => client.GetLocal(node.Id, CountingWriters.KeyOf(n), goal.CommitIndex)))];
 
         var first = maps.First().Value;
         var sum = first.Sum(value => long.Parse(value ?? "0", CultureInfo.InvariantCulture));
         var most = tally.Acknowledged + tally.Unknown;
-        if (maps.Values.Any(map => !map.SequenceEqual(first))) throw new InvalidOperationException($"The nodes' maps differ at {goal.CommitIndex}.");
-        if (sum < tally.Acknowledged || sum > most) throw new InvalidOperationException($"{tally.Acknowledged} to {most} writes were applied, and the keys' sum is {sum}.");
+        if (maps.Values.Any(map => !map.SequenceEqual(first)))
+            throw new InvalidOperationException($"The nodes' maps differ at {goal.CommitIndex}.");
+        if (sum < tally.Acknowledged || sum > most)
+            throw new InvalidOperationException(
+                $"{tally.Acknowledged} to {most} writes were applied, and the keys' sum is {sum}.");
         Console.WriteLine($"all nodes have the same {CountingWriters.Keys} keys at {goal.CommitIndex}, their sum is {sum}: each write was applied exactly once");
     }
 
-    void Say(FormattableString text) => Console.WriteLine($"[{_clock.Elapsed.TotalSeconds,6:0.0} s] {text.ToString(CultureInfo.InvariantCulture)}");
+    void Say(FormattableString text) =>
+        Console.WriteLine($"[{_clock.Elapsed.TotalSeconds,6:0.0} s] {text.ToString(CultureInfo.InvariantCulture)}");
 }

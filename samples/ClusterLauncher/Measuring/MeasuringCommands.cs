@@ -23,7 +23,8 @@ internal static class MeasuringCommands
             { megabytes, seconds, rate };
         command.SetAction((parsed, cancellationToken) =>
         {
-            var measure = new SnapshotLatency(parsed.GetValue(megabytes), parsed.GetValue(seconds), parsed.GetValue(rate));
+            var measure = new SnapshotLatency(parsed.GetValue(megabytes), parsed.GetValue(seconds),
+                parsed.GetValue(rate));
             return Launcher.Measure(Nodes, measure.Cluster, measure.Run, cancellationToken);
         });
         return command;
@@ -58,7 +59,8 @@ internal static class MeasuringCommands
 
     static Option<int> AtLeast(string name, string description, string helpName, int byDefault, int least)
     {
-        var option = new Option<int>(name) { Description = description, HelpName = helpName, DefaultValueFactory = _ => byDefault };
+        var option = new Option<int>(name)
+            { Description = description, HelpName = helpName, DefaultValueFactory = _ => byDefault };
         option.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() < least) result.AddError($"{name} must be at least {least}.");

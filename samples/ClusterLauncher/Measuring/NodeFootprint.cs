@@ -20,7 +20,8 @@ internal static class NodeFootprint
     }
 
     public static double Disk(HashmapNode node, string files) => !Directory.Exists(node.DataFolder) ? 0 :
-        new DirectoryInfo(node.DataFolder).EnumerateFiles(files, SearchOption.AllDirectories).Sum(file => file.Length) / 1e6;
+        new DirectoryInfo(node.DataFolder).EnumerateFiles(files, SearchOption.AllDirectories)
+            .Sum(file => file.Length) / 1e6;
 
     public static string Describe(HashmapNode node) => string.Create(CultureInfo.InvariantCulture,
         $"log {Disk(node, "*.log"):0} MB, all files {Disk(node, "*"):0} MB, memory {Resident(node):0} MB");

@@ -68,7 +68,8 @@ internal sealed class Overload(int seconds, double factor)
     }
 
     // Open loop: a fixed pace, whatever the outcomes.
-    async Task<IReadOnlyList<Task>> Offer(HashmapCluster cluster, ClusterClient client, double rate, CancellationToken cancellationToken)
+    async Task<IReadOnlyList<Task>> Offer(HashmapCluster cluster, ClusterClient client, double rate,
+        CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(s_step);
         var clock = Stopwatch.StartNew();

@@ -27,7 +27,8 @@ internal sealed class PacedWriter(ClusterClient client, int perSecond)
         while (!isOver())
         {
             await timer.WaitForNextTickAsync();
-            for (var due = (long)(clock.Elapsed.TotalSeconds * perSecond); writes.Count < due;) writes.Add(Write(seen, writes.Count % Keys));
+            for (var due = (long)(clock.Elapsed.TotalSeconds * perSecond); writes.Count < due;)
+                writes.Add(Write(seen, writes.Count % Keys));
         }
 
         await Task.WhenAll(writes);

@@ -56,7 +56,8 @@ internal sealed class RollingRestart(int runs)
     }
 
     static double Median(List<double> sorted) =>
-        sorted.Count % 2 == 1 ? sorted[sorted.Count / 2] : (sorted[(sorted.Count / 2) - 1] + sorted[sorted.Count / 2]) / 2;
+        sorted.Count % 2 == 1 ? sorted[sorted.Count / 2]
+            : (sorted[(sorted.Count / 2) - 1] + sorted[sorted.Count / 2]) / 2;
 
     static async Task Restart(HashmapNode node, ClusterClient client, CancellationToken cancellationToken)
     {
@@ -67,7 +68,8 @@ internal sealed class RollingRestart(int runs)
         var leader = await client.FindLeader(s_limit, cancellationToken);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         var goal = (await client.TryStatus(leader.Node.Value, s_limit, cancellationToken))?.CommitIndex ?? default;
-        while (await client.TryStatus(node.Id, TimeSpan.FromSeconds(1), cancellationToken) is not { } status || status.AppliedIndex < goal)
+        while (await client.TryStatus(node.Id, TimeSpan.FromSeconds(1), cancellationToken) is not { } status
+            || status.AppliedIndex < goal)
             await timer.WaitForNextTickAsync(cancellationToken);
     }
 

@@ -53,7 +53,8 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
         await During(client, writer, disk, "the leader", Leader, LeaderEntries / 2, before, cancellationToken);
 
         var last = await client.FindLeader(s_limit, cancellationToken);
-        if (last.Term != leader.Term) Say($"The leader changed meanwhile, from {leader} to {last}: the figures are of no use.");
+        if (last.Term != leader.Term)
+            Say($"The leader changed meanwhile, from {leader} to {last}: the figures are of no use.");
         foreach (var node in cluster.Nodes) Say($"node {node.Id}: {NodeFootprint.Describe(node)}");
     }
 
@@ -74,14 +75,16 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
     }
 
     async Task During(
-        ClusterClient client, PacedWriter writer, DiskProbe disk, string who, string node, int startsAfter, Latencies before, CancellationToken cancellationToken)
+        ClusterClient client, PacedWriter writer, DiskProbe disk, string who, string node, int startsAfter,
+        Latencies before, CancellationToken cancellationToken)
     {
         await WriteUntilSnapshot(client, node, startsAfter, cancellationToken);
         // Drains the queue.
         await Task.Delay(s_drain, cancellationToken);
         disk.Take();
         var clock = Stopwatch.StartNew();
-        var done = client.WaitFor(node, "to end its snapshot", status => status.Snapshot.Taking is null, s_limit, cancellationToken);
+        var done = client.WaitFor(node, "to end its snapshot", status => status.Snapshot.Taking is null, s_limit,
+            cancellationToken);
         var during = await writer.While(done);
         Say($"{who}, node {node}, takes a snapshot of {(await done).Snapshot.Bytes / 1e6:0} MB ({clock.Elapsed.TotalSeconds:0} s of it): {during}; p99 {Ratio(during, before):0.00} times of before; {disk.Take()}");
         var behind = await writer.For(s_afterSnapshot);
@@ -89,7 +92,8 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
     }
 
     // Writes at full speed until the node begins its snapshot.
-    static async Task WriteUntilSnapshot(ClusterClient client, string node, int startsAfter, CancellationToken cancellationToken)
+    static async Task WriteUntilSnapshot(ClusterClient client, string node, int startsAfter,
+        CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var writing = Task.WhenAll(Enumerable.Range(0, FastWriters).Select(async writer =>
@@ -107,8 +111,10 @@ internal sealed class SnapshotLatency(int megabytes, int seconds, int perSecond)
         }));
         try
         {
-            var begun = await client.WaitFor(node, "to begin a snapshot", status => status.Snapshot.Taking is not null, s_limit, cancellationToken);
-            if (begun.AppliedIndex.Value < startsAfter) throw new InvalidOperationException($"Node {node} took a snapshot before its time: {begun}.");
+            var begun = await client.WaitFor(node, "to begin a snapshot", status => status.Snapshot.Taking is not null,
+                s_limit, cancellationToken);
+            if (begun.AppliedIndex.Value < startsAfter)
+                throw new InvalidOperationException($"Node {node} took a snapshot before its time: {begun}.");
         }
         finally
         {

@@ -10,7 +10,8 @@ internal static class StatusWatch
 
     /// <exception cref="TimeoutException">The status was not as wanted in time.</exception>
     public static Task<RaftStatus> WaitFor(
-        this ClusterClient client, string node, string what, Func<RaftStatus, bool> wanted, TimeSpan limit, CancellationToken cancellationToken) =>
+        this ClusterClient client, string node, string what, Func<RaftStatus, bool> wanted, TimeSpan limit,
+        CancellationToken cancellationToken) =>
         client.WaitFor(node, what, status => Task.FromResult(wanted(status)), limit, cancellationToken);
 
     /// <summary>
@@ -19,7 +20,8 @@ internal static class StatusWatch
     /// </summary>
     /// <exception cref="TimeoutException">It did not in time.</exception>
     public static Task<RaftStatus> WhenCaughtUp(
-        this ClusterClient client, string node, Action<RaftStatus> seen, TimeSpan limit, CancellationToken cancellationToken)
+        this ClusterClient client, string node, Action<RaftStatus> seen, TimeSpan limit,
+        CancellationToken cancellationToken)
     {
         var goal = LogIndex.Zero;
         return client.WaitFor(node, "to catch up", async status =>
@@ -33,7 +35,8 @@ internal static class StatusWatch
     }
 
     static async Task<RaftStatus> WaitFor(
-        this ClusterClient client, string node, string what, Func<RaftStatus, Task<bool>> wanted, TimeSpan limit, CancellationToken cancellationToken)
+        this ClusterClient client, string node, string what, Func<RaftStatus, Task<bool>> wanted, TimeSpan limit,
+        CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
         using var timer = new PeriodicTimer(s_interval);

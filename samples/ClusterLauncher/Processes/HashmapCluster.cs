@@ -110,7 +110,8 @@ internal sealed class HashmapCluster : IAsyncDisposable
     IEnumerable<string> Arguments(HashmapNode node) =>
     [
         "server", node.Id, .. node.Joins ? [$"{node}", "--join"]
-        : InitialMembers.Split(','), .. node.IsMoved && !node.Joins ? ["--address", node.Address] : Array.Empty<string>(),
+        : InitialMembers.Split(','),
+            .. node.IsMoved && !node.Joins ? ["--address", node.Address] : Array.Empty<string>(),
         "--data", node.DataFolder, .. (node.ConfigFile ?? ConfigFile) is { } file
         ? (string[])["--config", file.FullName]
         : [], .. _extraArguments, .. node.MoreArguments,

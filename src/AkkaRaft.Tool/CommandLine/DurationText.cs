@@ -21,7 +21,8 @@ public static class DurationText
         var length = Units.FirstOrDefault(u => u.Unit == unit).Length;
         if (length == TimeSpan.Zero
             || !decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
-            throw new FormatException($"\"{text}\" is not a duration. A duration is a number with a unit, such as 500ms, "
+            throw new FormatException(
+                $"\"{text}\" is not a duration. A duration is a number with a unit, such as 500ms, "
                 + "20s, 2m or 1h.");
 
         // Compared before the multiplication, which could overflow.

@@ -46,7 +46,8 @@ internal static class CoordinationGroup
             }
             catch (QueryFailedException refused) when (!refused.AwaitsUpgrade)
             {
-                StderrLogger.Say($"The group {target.Group} of cluster {target.Cluster} is not a coordination group: it "
+                StderrLogger.Say(
+                    $"The group {target.Group} of cluster {target.Cluster} is not a coordination group: it "
                     + "does not answer the queries of CoordinationMachine. Nothing was changed. Use --cluster, --group "
                     + $"and --peers to name a group of {app.Name} serve or of WithRaftCoordination.");
                 if (target.Log == Akka.Event.LogLevel.DebugLevel) StderrLogger.Say(refused.Message);

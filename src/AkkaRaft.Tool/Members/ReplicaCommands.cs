@@ -92,7 +92,8 @@ internal static class ReplicaCommands
         }
 
         await using var session =
-            ClientSession.Open(app, target with { Timeout = target.Timeout < RequestTimeout ? target.Timeout : RequestTimeout });
+            ClientSession.Open(app, target with
+                { Timeout = target.Timeout < RequestTimeout ? target.Timeout : RequestTimeout });
         try
         {
             await session.Client.FindLeader();

@@ -23,7 +23,8 @@ internal static class AllocationsBar
     {
         var contender = new RaftContender();
         await using var cluster = await RaftCluster.Start(contender, run.Folder, 3, "");
-        await using var client = await WorkerProcess.Start(Path.Combine(run.Folder, "client.log"), ["client", contender.Name, cluster.Endpoints]);
+        await using var client = await WorkerProcess.Start(Path.Combine(run.Folder, "client.log"),
+            ["client", contender.Name, cluster.Endpoints]);
         await client.Run(new LoadRequest(LoadKind.Write, inFlight[0], 0, s_warmUp, TimeSpan.Zero));
 
         var results = new List<BarResult>();
@@ -34,7 +35,8 @@ internal static class AllocationsBar
             {
                 var ours = await Ours(run, cluster, client, count);
                 var values = (int)Math.Clamp(Math.Round(ours.PerEvent), 1, MostValues);
-                var floor = await AllocationFloor.ForEach(values, run.Folder, new FloorTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)));
+                var floor = await AllocationFloor.ForEach(values, run.Folder,
+                    new FloorTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)));
                 ratios.Add(new Compared(ours.Bytes, ours.PerEvent, floor));
                 run.Say($"{count} in flight, round {round} of {run.Rounds}: {ours.Bytes:0} bytes for each write at the leader, {ours.PerEvent:0.0} entries in an event; stock with {values}: {floor:0} bytes");
             }
@@ -57,21 +59,25 @@ internal static class AllocationsBar
             ratio <= Wanted);
     }
 
-    static async Task<(double Bytes, double PerEvent)> Ours(BarRun run, RaftCluster cluster, WorkerProcess client, int inFlight)
+    static async Task<(double Bytes, double PerEvent)> Ours(BarRun run, RaftCluster cluster, WorkerProcess client,
+        int inFlight)
     {
         var leader = await cluster.Leader();
         await client.Run(new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.FromSeconds(1), TimeSpan.Zero));
-        var (entries, events, cost) = (await Entries(cluster, leader), Events(cluster, leader), await cluster.Nodes[leader].Cost());
+        var (entries, events, cost) = (await Entries(cluster, leader), Events(cluster, leader),
+            await cluster.Nodes[leader].Cost());
         await client.Run(new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.Zero, run.Measured));
         var used = (await cluster.Nodes[leader].Cost()).Since(cost);
         var (entriesAfter, eventsAfter) = (await Entries(cluster, leader), Events(cluster, leader));
-        if (await cluster.Leader() != leader) throw new InvalidOperationException("The leader has changed meanwhile: what its writes cost is not known.");
+        if (await cluster.Leader() != leader)
+            throw new InvalidOperationException("The leader has changed meanwhile: what its writes cost is not known.");
         var writes = (double)(entriesAfter - entries);
         return (used.AllocatedBytes / writes, writes / (eventsAfter - events));
     }
 
     static async Task<long> Entries(RaftCluster cluster, int leader) =>
-        (await cluster.Client.GetStatus(NodeId.Parse(BarRun.Text($"{leader + 1}")), TimeSpan.FromSeconds(20))).LastEntry.Index.Value;
+        (await cluster.Client.GetStatus(NodeId.Parse(BarRun.Text($"{leader + 1}")), TimeSpan.FromSeconds(20)))
+            .LastEntry.Index.Value;
 
     static long Events(RaftCluster cluster, int leader) => JournalUse.Of(cluster.DataFolder(leader)).Events;
 

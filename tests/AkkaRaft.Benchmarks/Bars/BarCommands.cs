@@ -12,26 +12,35 @@ internal static class BarCommands
 
     static Command Recovery()
     {
-        var entries = new Option<int>("--entries") { DefaultValueFactory = _ => OwnBar.RecoveryEntries, Description = "Entries of 256 bytes in the log." };
-        var perEvent = new Option<int>("--per-event") { DefaultValueFactory = _ => OwnBar.RecoveryPerEvent, Description = "The most entries in an event of the journal." };
+        var entries = new Option<int>("--entries")
+            { DefaultValueFactory = _ => OwnBar.RecoveryEntries, Description = "Entries of 256 bytes in the log." };
+        var perEvent = new Option<int>("--per-event") { DefaultValueFactory = _ => OwnBar.RecoveryPerEvent,
+            Description = "The most entries in an event of the journal." };
         return New(OwnBar.Recovery, "Starts a node on a long log: how long until it serves.", [entries, perEvent],
             (run, parsed) => RecoveryBar.Measure(run, parsed.GetValue(entries), parsed.GetValue(perEvent)));
     }
 
     static Command Snapshot()
     {
-        var megabytes = new Option<int>("--megabytes") { DefaultValueFactory = _ => OwnBar.SnapshotMegabytes, Description = "The state, in million bytes." };
-        var rate = new Option<double>("--rate") { DefaultValueFactory = _ => OwnBar.SnapshotRate, Description = "Writes that begin in a second meanwhile." };
+        var megabytes = new Option<int>("--megabytes")
+            { DefaultValueFactory = _ => OwnBar.SnapshotMegabytes, Description = "The state, in million bytes." };
+        var rate = new Option<double>("--rate") { DefaultValueFactory = _ => OwnBar.SnapshotRate,
+            Description = "Writes that begin in a second meanwhile." };
         var settings = Settings();
         return New(OwnBar.Snapshot, "Adds an empty learner to three nodes with a big state: how long the installation takes, and how it affects writes.", [megabytes, rate, settings],
-            (run, parsed) => SnapshotBar.Measure(run, parsed.GetValue(megabytes), parsed.GetValue(rate), parsed.GetValue(settings)!));
+            (run, parsed) => SnapshotBar.Measure(run, parsed.GetValue(megabytes), parsed.GetValue(rate),
+            parsed.GetValue(settings)!));
     }
 
-    static Option<string> Settings() => new("--settings") { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
+    static Option<string> Settings() =>
+        new("--settings") { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
 
-    static Command Sizes() => New(OwnBar.Sizes, "Clusters of three, five and seven nodes: the cost of each additional node.", [], (run, _) => SizesBar.Measure(run));
+    static Command Sizes() =>
+        New(OwnBar.Sizes, "Clusters of three, five and seven nodes: the cost of each additional node.", [],
+        (run, _) => SizesBar.Measure(run));
 
-    static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [], (run, _) => TlsBar.Measure(run));
+    static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [],
+        (run, _) => TlsBar.Measure(run));
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));
@@ -87,15 +96,20 @@ internal static class BarCommands
 
     static Command Groups()
     {
-        var groups = new Option<int>("--groups") { DefaultValueFactory = _ => OwnBar.GroupsCount, Description = "How many groups each process has." };
+        var groups = new Option<int>("--groups")
+            { DefaultValueFactory = _ => OwnBar.GroupsCount, Description = "How many groups each process has." };
         var settings = Settings();
-        return New(OwnBar.Groups, "Three processes with many groups beside three with one: startup, threads, idle CPU, writes.", [groups, settings],
+        return New(OwnBar.Groups,
+            "Three processes with many groups beside three with one: startup, threads, idle CPU, writes.",
+            [groups, settings],
             (run, parsed) => GroupsBar.Measure(run, parsed.GetValue(groups), parsed.GetValue(settings)!));
     }
 
     static Command Allocations()
     {
-        var inFlight = new Option<int[]>("--in-flight") { DefaultValueFactory = _ => OwnBar.AllocationsInFlight, AllowMultipleArgumentsPerToken = true, Description = "Writes in flight at any time; the bar is for the first." };
+        var inFlight = new Option<int[]>("--in-flight")
+            { DefaultValueFactory = _ => OwnBar.AllocationsInFlight, AllowMultipleArgumentsPerToken = true,
+            Description = "Writes in flight at any time; the bar is for the first." };
         return New(OwnBar.Allocations, "What a write allocates at the leader, beside what stock Akka.Remote and Akka.Persistence.Sql allocate for the same bytes.", [inFlight],
             (run, parsed) => AllocationsBar.Measure(run, parsed.GetValue(inFlight)!));
     }
@@ -104,38 +118,48 @@ internal static class BarCommands
     {
         var kind = new Argument<string>("kind");
         var arguments = new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore };
-        var command = new Command(BarProgram.Command, "A process that a bar is measured with; started by the others.") { kind, arguments };
+        var command = new Command(BarProgram.Command, "A process that a bar is measured with; started by the others.")
+            { kind, arguments };
         command.Hidden = true;
         command.SetAction((parsed, _) => BarProgram.Run(parsed.GetValue(kind)!, parsed.GetValue(arguments)!));
         return command;
     }
 
-    static Command New(OwnBar bar, string description, IEnumerable<Option> more, Func<BarRun, ParseResult, Task<IReadOnlyList<BarResult>>> measure)
+    static Command New(OwnBar bar, string description, IEnumerable<Option> more,
+        Func<BarRun, ParseResult, Task<IReadOnlyList<BarResult>>> measure)
     {
-        var round = new Option<int>("--rounds") { DefaultValueFactory = _ => bar.Rounds, Description = "How many rounds; the result has their medians." };
-        var measured = new Option<double>("--seconds") { DefaultValueFactory = _ => bar.Seconds, Description = "Seconds that each thing is measured in each round." };
-        var output = new Option<string?>("--output") { Description = $"A folder that gets the data: bar-{bar.Name}.json." };
-        var folder = new Option<string>("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
+        var round = new Option<int>("--rounds")
+            { DefaultValueFactory = _ => bar.Rounds, Description = "How many rounds; the result has their medians." };
+        var measured = new Option<double>("--seconds") { DefaultValueFactory = _ => bar.Seconds,
+            Description = "Seconds that each thing is measured in each round." };
+        var output = new Option<string?>("--output")
+            { Description = $"A folder that gets the data: bar-{bar.Name}.json." };
+        var folder = new Option<string>("--folder")
+            { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
         var command = new Command(bar.Name, description) { round, measured, output, folder };
         foreach (var option in more) command.Add(option);
         command.SetAction(async (parsed, _) =>
         {
             var own = Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bar-{Guid.NewGuid():n}");
-            var run = new BarRun(own, parsed.GetValue(round), TimeSpan.FromSeconds(parsed.GetValue(measured)), Console.Error.WriteLine);
+            var run = new BarRun(own, parsed.GetValue(round), TimeSpan.FromSeconds(parsed.GetValue(measured)),
+                Console.Error.WriteLine);
             await Report(run, bar.Name, parsed, parsed.GetValue(output), () => measure(run, parsed));
             return ExitCodes.Done;
         });
         return command;
     }
 
-    static async Task Report(BarRun run, string name, ParseResult parsed, string? output, Func<Task<IReadOnlyList<BarResult>>> measure)
+    static async Task Report(BarRun run, string name, ParseResult parsed, string? output,
+        Func<Task<IReadOnlyList<BarResult>>> measure)
     {
         var begun = DateTimeOffset.UtcNow;
         Directory.CreateDirectory(run.Folder);
         try
         {
             var results = await measure();
-            var report = new BarReport($"./build.sh bench {string.Join(' ', parsed.Tokens.Select(token => token.Value))}", begun, results, run.Notes);
+            var report = new BarReport(
+                $"./build.sh bench {string.Join(' ', parsed.Tokens.Select(token => token.Value))}", begun, results,
+                run.Notes);
             Console.WriteLine(report.ToMarkdown());
             if (output is null) return;
             Directory.CreateDirectory(output);

@@ -5,7 +5,8 @@ using AkkaRaft.Benchmarks.Comparing;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-internal sealed record BarReport(string Command, DateTimeOffset Begun, IReadOnlyList<BarResult> Results, IReadOnlyList<string> Notes)
+internal sealed record BarReport(string Command, DateTimeOffset Begun, IReadOnlyList<BarResult> Results,
+    IReadOnlyList<string> Notes)
 {
     static readonly JsonSerializerOptions s_json = new() { WriteIndented = true };
 
@@ -18,5 +19,6 @@ internal sealed record BarReport(string Command, DateTimeOffset Begun, IReadOnly
         return text.ToString();
     }
 
-    public string ToJson() => JsonSerializer.Serialize(new { Command, Begun, Machine = ComparisonResult.Machine(), Results, Notes }, s_json);
+    public string ToJson() =>
+        JsonSerializer.Serialize(new { Command, Begun, Machine = ComparisonResult.Machine(), Results, Notes }, s_json);
 }

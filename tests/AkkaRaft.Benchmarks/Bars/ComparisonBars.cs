@@ -34,36 +34,46 @@ internal static class ComparisonBars
     static BarResult Faster(ComparisonResult result, Work work, double times, string peer)
     {
         var ratio = result.RatioTo(peer, work, measured => measured.PerSecond);
-        return new BarResult($"{work.Name}, per second", BarRun.Text($"at least {times} x {peer}"), Text(result, ratio, peer), ratio?.Median >= times);
+        return new BarResult($"{work.Name}, per second", BarRun.Text($"at least {times} x {peer}"),
+            Text(result, ratio, peer), ratio?.Median >= times);
     }
 
-    static BarResult Sooner(ComparisonResult result, Work work, string what, Func<Measured, double> figure, double times, string peer)
+    static BarResult Sooner(ComparisonResult result, Work work, string what, Func<Measured, double> figure,
+        double times, string peer)
     {
         var ratio = result.RatioTo(peer, work, figure);
-        return new BarResult($"{work.Name}, {what}", BarRun.Text($"at most {times} x {peer}"), Text(result, ratio, peer), ratio?.Median <= times);
+        return new BarResult($"{work.Name}, {what}", BarRun.Text($"at most {times} x {peer}"),
+            Text(result, ratio, peer), ratio?.Median <= times);
     }
 
     static IEnumerable<BarResult> FailOver(ComparisonResult result)
     {
-        if (result.FailOvers.FirstOrDefault(one => one.Contender == result.Ours.Name) is not { Milliseconds.Count: > 0 } ours) return [];
+        if (result.FailOvers.FirstOrDefault(one =>
+            one.Contender == result.Ours.Name) is not { Milliseconds.Count: > 0 } ours) return [];
         var etcds = result.FailOvers.FirstOrDefault(one => one.Contender == Etcd);
-        var work = string.Create(CultureInfo.InvariantCulture, $"kill -9 of the leader to the next acknowledged write, {ours.Milliseconds.Count} runs");
+        var work = string.Create(CultureInfo.InvariantCulture,
+            $"kill -9 of the leader to the next acknowledged write, {ours.Milliseconds.Count} runs");
         var median = ours.Median / ours.LowerTimeout;
         return
         [
-            new BarResult(work, string.Create(CultureInfo.InvariantCulture, $"median at most {MedianFailOver:0.0} x the lower election timeout"),
+            new BarResult(work, string.Create(CultureInfo.InvariantCulture,
+                $"median at most {MedianFailOver:0.0} x the lower election timeout"),
                 Beside(median, etcds?.Median / etcds?.LowerTimeout, "0.00", " x"), median <= MedianFailOver),
-            new BarResult(work, string.Create(CultureInfo.InvariantCulture, $"at most 1 of 50 above {LateFailOver:0.0} x"),
-                Beside(ours.Above(LateFailOver), etcds?.Above(LateFailOver), "0", ""), ours.Above(LateFailOver) <= LateShare * ours.Milliseconds.Count),
+            new BarResult(work, string.Create(CultureInfo.InvariantCulture,
+                $"at most 1 of 50 above {LateFailOver:0.0} x"),
+                Beside(ours.Above(LateFailOver), etcds?.Above(LateFailOver), "0", ""),
+                ours.Above(LateFailOver) <= LateShare * ours.Milliseconds.Count),
         ];
     }
 
     static string Beside(double ours, double? etcds, string format, string unit) =>
-        ours.ToString(format, CultureInfo.InvariantCulture) + unit + (etcds is { } theirs ? $"; etcd: {theirs.ToString(format, CultureInfo.InvariantCulture)}{unit}" : "");
+        ours.ToString(format, CultureInfo.InvariantCulture) + unit
+            + (etcds is { } theirs ? $"; etcd: {theirs.ToString(format, CultureInfo.InvariantCulture)}{unit}" : "");
 
     static string Text(ComparisonResult result, Spread? ratio, string other)
     {
         if (ratio is not null) return ratio.Times;
-        return result.Missing.ContainsKey(other) ? $"{other} is missing" : result.Missing.ContainsKey(result.Ours.Name) ? $"{result.Ours.Name} is missing" : $"{other}: not asked for";
+        return result.Missing.ContainsKey(other) ? $"{other} is missing" : result.Missing.ContainsKey(result.Ours.Name)
+            ? $"{result.Ours.Name} is missing" : $"{other}: not asked for";
     }
 }

@@ -44,7 +44,8 @@ internal static class GroupsBar
             run.Say($"round {round} of {run.Rounds}: {one.Rates[^1]:0} writes/s to one group, {many.Rates[^1]:0} to {groups}");
         }
 
-        var (start, threads, ratio) = (many.StartSeconds.Max() - one.StartSeconds.Average(), many.Threads.Max(), Spread.MedianOf(ratios));
+        var (start, threads, ratio) = (many.StartSeconds.Max() - one.StartSeconds.Average(), many.Threads.Max(),
+            Spread.MedianOf(ratios));
         var (rate, rateOfOne) = (Spread.MedianOf(many.Rates), Spread.MedianOf(one.Rates));
         return
         [
@@ -68,7 +69,8 @@ internal static class GroupsBar
     {
         var address = RemotePeer.FreeAddress();
         await using var first = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, address);
-        await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(), address);
+        await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(),
+            address);
         WorkerProcess[] all = [.. many.Nodes, first, second];
         await IdleBar.Points(all, s_warmUp);
         var points = await IdleBar.Points(all, run.Measured * 4);
@@ -94,15 +96,20 @@ internal static class GroupsBar
             var folder = Path.Combine(run.Folder, BarRun.Text($"groups-{groups}"));
             Directory.CreateDirectory(folder);
             var port = FreePorts.InARow(3);
-            var endpoints = string.Join(',', Enumerable.Range(1, 3).Select(id => BarRun.Text($"{id}=127.0.0.1:{port + id - 1}")));
-            var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(id => Process(folder, BarRun.Text($"node-{id}"),
-                GroupsProgram.Node, BarRun.Text($"{id}"), endpoints, Path.Combine(folder, BarRun.Text($"node-{id}")), BarRun.Text($"{groups}"), settings)));
+            var endpoints = string.Join(',',
+                Enumerable.Range(1, 3).Select(id => BarRun.Text($"{id}=127.0.0.1:{port + id - 1}")));
+            var nodes = await Task.WhenAll(
+                Enumerable.Range(1, 3).Select(id => Process(folder, BarRun.Text($"node-{id}"),
+                GroupsProgram.Node, BarRun.Text($"{id}"), endpoints, Path.Combine(folder, BarRun.Text($"node-{id}")),
+                BarRun.Text($"{groups}"), settings)));
             var started = await Task.WhenAll(nodes.Select(node => node.Cost()));
             var client = await Process(folder, "client", GroupsProgram.Client, endpoints, BarRun.Text($"{groups}"));
-            return new GroupsCluster(nodes, client) { StartSeconds = [.. started.Select(cost => cost.CpuSeconds)], Threads = [.. nodes.Select(ThreadsOf)] };
+            return new GroupsCluster(nodes, client)
+                { StartSeconds = [.. started.Select(cost => cost.CpuSeconds)], Threads = [.. nodes.Select(ThreadsOf)] };
         }
 
-        static Task<WorkerProcess> Process(string folder, string name, string kind, params IEnumerable<string> arguments) =>
+        static Task<WorkerProcess> Process(string folder, string name, string kind,
+            params IEnumerable<string> arguments) =>
             WorkerProcess.Start(Path.Combine(folder, name + ".log"), ["bar", BarProgram.Command, kind, .. arguments]);
 
         static int ThreadsOf(WorkerProcess node)
@@ -111,7 +118,8 @@ internal static class GroupsBar
             return process.Threads.Count;
         }
 
-        public Task WarmUp(TimeSpan time) => client.Run(new LoadRequest(LoadKind.Write, InFlight, Rate: 0, time, TimeSpan.FromMilliseconds(100)));
+        public Task WarmUp(TimeSpan time) =>
+            client.Run(new LoadRequest(LoadKind.Write, InFlight, Rate: 0, time, TimeSpan.FromMilliseconds(100)));
 
         public async Task<double> Writes(TimeSpan warmUp, TimeSpan measured)
         {

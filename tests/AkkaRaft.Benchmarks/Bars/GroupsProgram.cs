@@ -16,9 +16,12 @@ internal static class GroupsProgram
     public static async Task<int> RunNode(string id, string endpoints, string folder, string groups, string hocon)
     {
         RaftMember[] members = [.. endpoints.Split(',').Select(RaftMember.Parse)];
-        using var system = ActorSystem.Create(RaftHocon.SystemName, ConfigurationFactory.ParseString(hocon).WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address)));
-        var settings = RaftSettings.Create(system).WithClusterId(RaftHocon.Cluster).WithNodeId(NodeId.Parse(id)).WithMembers(members).WithDataDir(folder);
-        var started = Names(groups).Select(group => Raft.Get(system).Start(Props.Create(() => new ValueMachine()), settings.WithGroupId(group))).ToList();
+        using var system = ActorSystem.Create(RaftHocon.SystemName, ConfigurationFactory.ParseString(hocon)
+            .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address)));
+        var settings = RaftSettings.Create(system).WithClusterId(RaftHocon.Cluster).WithNodeId(NodeId.Parse(id))
+            .WithMembers(members).WithDataDir(folder);
+        var started = Names(groups).Select(group =>
+            Raft.Get(system).Start(Props.Create(() => new ValueMachine()), settings.WithGroupId(group))).ToList();
         await Task.WhenAll(started.Select(group => group.WhenReady));
         await WorkerProgram.Serve(store: null);
         return 0;
@@ -27,15 +30,19 @@ internal static class GroupsProgram
     public static async Task<int> RunClient(string endpoints, string groups)
     {
         using var system = ActorSystem.Create("bench-client", RaftHocon.OurClient);
-        var settings = RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithSystemName(RaftHocon.SystemName).WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse));
-        await using var all = new AllGroups([.. Names(groups).Select(group => new RaftStoreClient(RaftClient.Create(system, settings.WithGroupId(group))))]);
+        var settings = RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithSystemName(RaftHocon.SystemName)
+            .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse));
+        await using var all = new AllGroups(
+            [.. Names(groups).Select(group =>
+            new RaftStoreClient(RaftClient.Create(system, settings.WithGroupId(group))))]);
         await all.FindLeaders();
         await WorkerProgram.Serve(all);
         return 0;
     }
 
     static IEnumerable<GroupId> Names(string count) =>
-        Enumerable.Range(1, int.Parse(count, CultureInfo.InvariantCulture)).Select(number => GroupId.Parse(string.Create(CultureInfo.InvariantCulture, $"group-{number}")));
+        Enumerable.Range(1, int.Parse(count, CultureInfo.InvariantCulture))
+            .Select(number => GroupId.Parse(string.Create(CultureInfo.InvariantCulture, $"group-{number}")));
 
     sealed class AllGroups(IReadOnlyList<RaftStoreClient> groups) : IStoreClient
     {

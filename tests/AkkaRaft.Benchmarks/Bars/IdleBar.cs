@@ -21,7 +21,8 @@ internal static class IdleBar
         await using var cluster = await RaftCluster.Start(new RaftContender(), run.Folder, 3, "");
         var address = RemotePeer.FreeAddress();
         await using var first = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, address);
-        await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(), address);
+        await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(),
+            address);
         WorkerProcess[] all = [.. cluster.Nodes, first, second];
         await Points(all, s_warmUp);
 
@@ -35,8 +36,11 @@ internal static class IdleBar
             run.Say($"round {round} of {run.Rounds}: leader {rounds[^1].Leader:0.00} % of a core, followers {string.Join(" and ", followers.Select(follower => BarRun.Text($"{follower:0.00}")))} %, Akka.Remote alone {points[3]:0.00} and {points[4]:0.00} %");
         }
 
-        if (await cluster.Leader() != leader) throw new InvalidOperationException("The leader has changed while nothing was to do: what it used is not known.");
-        return [Compared("leader", rounds, round => round.Leader), Compared("follower", rounds, round => round.Follower)];
+        if (await cluster.Leader() != leader)
+            throw new InvalidOperationException(
+                "The leader has changed while nothing was to do: what it used is not known.");
+        return [Compared("leader", rounds, round => round.Leader),
+            Compared("follower", rounds, round => round.Follower)];
     }
 
     static BarResult Compared(string who, List<IdleRound> rounds, Func<IdleRound, double> points)

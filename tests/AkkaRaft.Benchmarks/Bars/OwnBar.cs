@@ -14,7 +14,8 @@ internal sealed record OwnBar(
         new("recovery", "Restart", 5, 0, run => RecoveryBar.Measure(run, RecoveryEntries, RecoveryPerEvent));
 
     public static OwnBar Snapshot { get; } =
-        new("snapshot", "Snapshot transfer", 5, 10, run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
+        new("snapshot", "Snapshot transfer", 5, 10,
+            run => SnapshotBar.Measure(run, SnapshotMegabytes, SnapshotRate, ""));
 
     public static OwnBar Sizes { get; } = new("sizes", "Five and seven nodes", 5, 3, SizesBar.Measure);
 

@@ -8,7 +8,8 @@ using AkkaRaft.Benchmarks.Workers;
 namespace AkkaRaft.Benchmarks.Bars;
 
 /// <summary>Seconds since just before the process was started. CPU and allocations are of all its threads.</summary>
-internal sealed record StartedNode(double SystemSeconds, double ReadSeconds, double ServesSeconds, double CpuSeconds, long AllocatedBytes, double PauseSeconds);
+internal sealed record StartedNode(double SystemSeconds, double ReadSeconds, double ServesSeconds, double CpuSeconds,
+    long AllocatedBytes, double PauseSeconds);
 
 internal static class RecoveringNode
 {
@@ -22,14 +23,16 @@ internal static class RecoveringNode
         var start = long.Parse(begun, CultureInfo.InvariantCulture);
         using var system = ActorSystem.Create(RaftHocon.SystemName, RaftHocon.OurNode(LongLog.Address));
         var there = Stopwatch.GetElapsedTime(start);
-        var group = AkkaRaft.Raft.Get(system).Start(Props.Create(() => new ValueMachine()), LongLog.Settings(system, data));
+        var group = AkkaRaft.Raft.Get(system)
+            .Start(Props.Create(() => new ValueMachine()), LongLog.Settings(system, data));
         await group.WhenReady;
         var read = Stopwatch.GetElapsedTime(start);
         await group.Query<StoredBytes>(new GetValue(0), ReadConsistency.Linearizable, s_patience);
         var serves = Stopwatch.GetElapsedTime(start);
         var cost = ProcessCost.Now();
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(
-            new StartedNode(there.TotalSeconds, read.TotalSeconds, serves.TotalSeconds, cost.CpuSeconds, cost.AllocatedBytes, cost.GcPauseSeconds)));
+            new StartedNode(there.TotalSeconds, read.TotalSeconds, serves.TotalSeconds, cost.CpuSeconds,
+            cost.AllocatedBytes, cost.GcPauseSeconds)));
         await group.Stop();
         return 0;
     }

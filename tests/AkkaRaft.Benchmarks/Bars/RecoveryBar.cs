@@ -17,7 +17,8 @@ internal static class RecoveryBar
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run, int entries, int perEvent)
     {
         var data = Path.Combine(run.Folder, "node");
-        var written = await BarProgram.Answer<WrittenLog>(run.Folder, s_patience, LongLog.Kind, data, Number(entries), Number(perEvent));
+        var written = await BarProgram.Answer<WrittenLog>(run.Folder, s_patience, LongLog.Kind, data, Number(entries),
+            Number(perEvent));
         run.Say($"{entries} entries of {LoadRequest.ValueBytes} bytes in events of up to {perEvent}: {written.FileBytes / 1e6:0} MB, written in {written.Seconds:0.0} s");
 
         var starts = new List<StartedNode>();

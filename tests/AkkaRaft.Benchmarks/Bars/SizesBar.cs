@@ -28,7 +28,9 @@ internal static class SizesBar
                 {
                     var (size, cluster) = running[(turn + round) % running.Count];
                     await cluster.Resume();
-                    rates[size].Add((await cluster.Client.Run(new LoadRequest(LoadKind.Write, InFlight, Rate: 0, s_warmUp, run.Measured))).PerSecond);
+                    rates[size]
+                        .Add((await cluster.Client.Run(
+                        new LoadRequest(LoadKind.Write, InFlight, Rate: 0, s_warmUp, run.Measured))).PerSecond);
                     cluster.Pause();
                 }
 
@@ -46,7 +48,8 @@ internal static class SizesBar
     static async Task<RunningContender> Start(BarRun run, int size)
     {
         run.Say($"starts and warms up {size} nodes");
-        var cluster = await RunningContender.Start(new RaftContender(), Path.Combine(run.Folder, BarRun.Text($"of-{size}")), size);
+        var cluster = await RunningContender.Start(new RaftContender(),
+            Path.Combine(run.Folder, BarRun.Text($"of-{size}")), size);
         try
         {
             await cluster.WarmUp(s_firstWarmUp);

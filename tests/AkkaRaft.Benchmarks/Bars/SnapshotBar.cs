@@ -31,7 +31,8 @@ internal static class SnapshotBar
         var settings = Settings + more;
         var contender = new RaftContender(settings: settings);
         await using var cluster = await RaftCluster.Start(contender, run.Folder, 3, settings);
-        await using var client = await WorkerProcess.Start(Path.Combine(run.Folder, "client.log"), ["client", contender.Name, cluster.Endpoints]);
+        await using var client = await WorkerProcess.Start(Path.Combine(run.Folder, "client.log"),
+            ["client", contender.Name, cluster.Endpoints]);
         run.Say($"fills the state with {megabytes} MB, and waits for the snapshots of it");
         await Prepare(cluster, client, megabytes);
 
@@ -40,8 +41,10 @@ internal static class SnapshotBar
         {
             await using var learner = await Learner.Start(run, cluster, round, settings);
             var before = await Writes(client, rate, Task.Delay(run.Measured));
-            var stream = (await RemoteFloor.Measure(run.Folder, new FloorTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)))).MegabytesPerSecond;
-            installs.Add(await Installed(cluster, client, learner, rate) with { WritesBefore = before, StreamMegabytesPerSecond = stream });
+            var stream = (await RemoteFloor.Measure(run.Folder,
+                new FloorTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)))).MegabytesPerSecond;
+            installs.Add(await Installed(cluster, client, learner, rate) with
+                { WritesBefore = before, StreamMegabytesPerSecond = stream });
             var one = installs[^1];
             run.Say($"round {round} of {run.Rounds}: {one.Bytes / 1e6:0} MB begin to come after {one.FirstSeconds:0.00} s, are durable after {one.DurableSeconds:0.00} s, {one.MegabytesPerSecond:0.0} MB/s, and serve after {one.ServingSeconds:0.00} s, {one.Leader!.CpuSeconds:0.00} s of CPU at the leader and {one.Learner!.CpuSeconds:0.00} s at the learner, {one.Learner!.JitSeconds:0.00} s of it its JIT's; Akka.Remote's stream {stream:0} MB/s; writes {one.WritesBefore}, meanwhile {one.WritesMeanwhile}{(one.TookSnapshot ? "; the leader took a snapshot meanwhile" : "")}");
         }
@@ -71,30 +74,36 @@ internal static class SnapshotBar
 
     static async Task Prepare(RaftCluster cluster, WorkerProcess client, int megabytes)
     {
-        for (var block = 0; block < megabytes; block++) await cluster.Client.Propose(new AddBulk(block, BlockBytes), s_patience);
+        for (var block = 0; block < megabytes; block++)
+            await cluster.Client.Propose(new AddBulk(block, BlockBytes), s_patience);
         // Few writes: the next snapshots must not fall into the measurement.
         var begun = Stopwatch.GetTimestamp();
         while (!await OfAll(cluster, snapshot => snapshot.Last is not null || snapshot.Taking is not null))
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_patience) throw new TimeoutException($"The nodes have not begun to take snapshots within {s_patience}.");
+            if (Stopwatch.GetElapsedTime(begun) > s_patience)
+                throw new TimeoutException($"The nodes have not begun to take snapshots within {s_patience}.");
             await client.Run(new LoadRequest(LoadKind.Write, InFlight, 0, TimeSpan.Zero, s_window));
         }
 
-        await Until(() => OfAll(cluster, snapshot => snapshot is { Taking: null, Last: not null } && snapshot.Bytes >= (long)megabytes * BlockBytes), TimeSpan.FromMilliseconds(500));
+        await Until(() => OfAll(cluster, snapshot => snapshot is { Taking: null, Last: not null }
+            && snapshot.Bytes >= (long)megabytes * BlockBytes), TimeSpan.FromMilliseconds(500));
     }
 
     static async Task<bool> OfAll(RaftCluster cluster, Predicate<RaftSnapshotStatus> isSo) =>
-        (await Task.WhenAll(Enumerable.Range(1, 3).Select(node => Status(cluster, NodeId.Parse(BarRun.Text($"{node}")))))).All(status => isSo(status.Snapshot));
+        (await Task.WhenAll(Enumerable.Range(1, 3).Select(node =>
+            Status(cluster, NodeId.Parse(BarRun.Text($"{node}")))))).All(status => isSo(status.Snapshot));
 
     static async Task<Install> Installed(RaftCluster cluster, WorkerProcess client, Learner learner, double rate)
     {
         var place = await cluster.Leader();
         var leader = NodeId.Parse(BarRun.Text($"{place + 1}"));
-        var before = (Status: await Status(cluster, leader), Leader: await cluster.Nodes[place].Cost(), Learner: await learner.Process.Cost());
+        var before = (Status: await Status(cluster, leader), Leader: await cluster.Nodes[place].Cost(),
+            Learner: await learner.Process.Cost());
         var install = Follow(cluster, learner.Member);
         var writes = await Writes(client, rate, install);
         var after = (await Status(cluster, leader)).Snapshot;
-        var costs = (Leader: (await cluster.Nodes[place].Cost()).Since(before.Leader), Learner: (await learner.Process.Cost()).Since(before.Learner));
+        var costs = (Leader: (await cluster.Nodes[place].Cost()).Since(before.Leader),
+            Learner: (await learner.Process.Cost()).Since(before.Learner));
         await cluster.Client.RemoveMember(learner.Member.Id, force: false, s_patience);
         return await install with
         {
@@ -113,7 +122,8 @@ internal static class SnapshotBar
         await Until(async () =>
         {
             snapshot = (await Status(cluster, member.Id)).Snapshot;
-            if (first == 0 && snapshot is not { Receiving: null, Last: null }) first = Stopwatch.GetElapsedTime(begun).TotalSeconds;
+            if (first == 0 && snapshot is not { Receiving: null, Last: null })
+                first = Stopwatch.GetElapsedTime(begun).TotalSeconds;
             if (snapshot.Last is not null && durable == 0) durable = Stopwatch.GetElapsedTime(begun).TotalSeconds;
             return snapshot is { Last: not null, IsRestoring: false };
         }, TimeSpan.FromMilliseconds(10));
@@ -125,7 +135,8 @@ internal static class SnapshotBar
     static async Task Until(Func<Task<bool>> isSo, TimeSpan interval)
     {
         for (var begun = Stopwatch.GetTimestamp(); !await isSo(); await Task.Delay(interval))
-            if (Stopwatch.GetElapsedTime(begun) > s_patience) throw new TimeoutException($"What was waited for has not come within {s_patience}.");
+            if (Stopwatch.GetElapsedTime(begun) > s_patience)
+                throw new TimeoutException($"What was waited for has not come within {s_patience}.");
     }
 
     static async Task<Latencies> Writes(WorkerProcess client, double rate, Task until)
@@ -149,7 +160,8 @@ internal static class SnapshotBar
             var member = RaftMember.Parse(BarRun.Text($"{round + 10}=127.0.0.1:{FreePorts.InARow(1)}"));
             var folder = Path.Combine(run.Folder, $"learner-{member.Id}");
             return new Learner(member, await WorkerProcess.Start(folder + ".log",
-                ["node", member.Id.Value, $"{cluster.Endpoints},{member}", folder, $"{settings}\nakka.raft.join = on"]));
+                ["node", member.Id.Value, $"{cluster.Endpoints},{member}", folder,
+                $"{settings}\nakka.raft.join = on"]));
         }
 
         public ValueTask DisposeAsync() => Process.DisposeAsync();

@@ -15,7 +15,8 @@ internal static class TlsBar
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
         await using var plain = await RunningContender.Start(new RaftContender(), Path.Combine(run.Folder, "plain"));
-        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(run.Folder)), Path.Combine(run.Folder, "tls"));
+        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(run.Folder)),
+            Path.Combine(run.Folder, "tls"));
         RunningContender[] turns = [plain, tls];
         foreach (var cluster in turns)
         {
@@ -31,7 +32,8 @@ internal static class TlsBar
             {
                 await cluster.Resume();
                 foreach (var work in s_works)
-                    rates[(cluster, work)] = (await cluster.Client.Run(new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, run.Measured))).PerSecond;
+                    rates[(cluster, work)] = (await cluster.Client.Run(
+                        new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, run.Measured))).PerSecond;
                 cluster.Pause();
             }
 

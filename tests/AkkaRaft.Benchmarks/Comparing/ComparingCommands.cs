@@ -9,27 +9,36 @@ internal static class ComparingCommands
 {
     public static Command Compare()
     {
-        var names = new Option<string[]>("--contender") { AllowMultipleArgumentsPerToken = true, Description = "Only these; ours is always the first. Default: all." };
-        var rounds = new Option<int>("--rounds") { DefaultValueFactory = _ => 5, Description = "How many rounds; the table has their medians." };
+        var names = new Option<string[]>("--contender") { AllowMultipleArgumentsPerToken = true,
+            Description = "Only these; ours is always the first. Default: all." };
+        var rounds = new Option<int>("--rounds")
+            { DefaultValueFactory = _ => 5, Description = "How many rounds; the table has their medians." };
         var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 20, Description = "Seconds for which each contender writes before the first round: the JIT of ours needs 25 to 50 on two cores, rounds included." };
-        var seconds = new Option<double>("--seconds") { DefaultValueFactory = _ => 3, Description = "Seconds that each work is measured in each round." };
+        var seconds = new Option<double>("--seconds")
+            { DefaultValueFactory = _ => 3, Description = "Seconds that each work is measured in each round." };
         var full = new Option<bool>("--full")
             { Description = "Latency over offered load, fail-over and the bars, too: two hours and 12 GB of disk." };
-        var kills = new Option<int>("--kills") { DefaultValueFactory = _ => 50, Description = "With --full: how often each leader is killed." };
+        var kills = new Option<int>("--kills")
+            { DefaultValueFactory = _ => 50, Description = "With --full: how often each leader is killed." };
         var ownBars = new Option<string?>("--own-bars")
             { Description = "With --full: an earlier comparison.json, whose bars are taken over to save an hour." };
-        var output = new Option<string>("--output") { DefaultValueFactory = _ => "docs/benchmarks", Description = "The folder that gets the table (Markdown), the data (JSON) and plots (SVG)." };
+        var output = new Option<string>("--output") { DefaultValueFactory = _ => "docs/benchmarks",
+            Description = "The folder that gets the table (Markdown), the data (JSON) and plots (SVG)." };
         var folder = FolderOption();
-        var command = new Command("compare", "Measures AkkaRaft and its peers side by side, in rounds.") { names, rounds, warmUp, seconds, full, kills, ownBars, output, folder };
+        var command = new Command("compare", "Measures AkkaRaft and its peers side by side, in rounds.")
+            { names, rounds, warmUp, seconds, full, kills, ownBars, output, folder };
         command.SetAction(async (parsed, _) =>
         {
-            var plan = new ComparisonPlan(Wanted(parsed.GetValue(names)!), OwnFolder(parsed.GetValue(folder)!), parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(warmUp)), TimeSpan.FromSeconds(parsed.GetValue(seconds)))
+            var plan = new ComparisonPlan(Wanted(parsed.GetValue(names)!), OwnFolder(parsed.GetValue(folder)!),
+                parsed.GetValue(rounds), TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
+                TimeSpan.FromSeconds(parsed.GetValue(seconds)))
             {
                 Full = parsed.GetValue(full),
                 Kills = parsed.GetValue(kills),
                 OwnBarsFrom = parsed.GetValue(ownBars),
             };
-            var words = parsed.Tokens.Skip(1).Select(token => Path.IsPathRooted(token.Value) ? Path.GetFileName(token.Value) : token.Value);
+            var words = parsed.Tokens.Skip(1)
+                .Select(token => Path.IsPathRooted(token.Value) ? Path.GetFileName(token.Value) : token.Value);
             var line = $"./build.sh bench {string.Join(' ', words)}".TrimEnd();
             var compared = await new Comparison(plan, Console.Error.WriteLine, Keep).Run();
             Console.WriteLine(await Write(compared));
@@ -46,31 +55,41 @@ internal static class ComparingCommands
     public static Command FailOvers()
     {
         var name = new Argument<string>("contender");
-        var runs = new Option<int>("--runs") { DefaultValueFactory = _ => 50, Description = "How often the leader is killed." };
-        var electionTimeout = new Option<int>("--election-timeout") { DefaultValueFactory = _ => FailOver.DefaultTimeout, Description = "The lower election timeout in milliseconds; the upper one is twice that." };
-        var warmUp = new Option<double>("--warm-up") { DefaultValueFactory = _ => 15, Description = "Seconds for which it writes before the first time." };
+        var runs = new Option<int>("--runs")
+            { DefaultValueFactory = _ => 50, Description = "How often the leader is killed." };
+        var electionTimeout = new Option<int>("--election-timeout")
+            { DefaultValueFactory = _ => FailOver.DefaultTimeout,
+            Description = "The lower election timeout in milliseconds; the upper one is twice that." };
+        var warmUp = new Option<double>("--warm-up")
+            { DefaultValueFactory = _ => 15, Description = "Seconds for which it writes before the first time." };
         var folder = FolderOption();
-        var command = new Command("fail-over", "Kills the leader again and again, and says how long it took until the next acknowledged write.") { name, runs, electionTimeout, warmUp, folder };
+        var command = new Command("fail-over",
+            "Kills the leader again and again, and says how long it took until the next acknowledged write.")
+            { name, runs, electionTimeout, warmUp, folder };
         command.SetAction(async (parsed, _) =>
         {
             var timeout = parsed.GetValue(electionTimeout);
             var contender = FailOver.WithTimeout(AllContenders.Named(parsed.GetValue(name)!), timeout);
-            if (await contender.WhyMissing() is { } missing) throw new ArgumentException($"{contender.Title} cannot be measured here: {missing}");
-            var results = await new FailOver([contender], OwnFolder(parsed.GetValue(folder)!), timeout, Console.Error.WriteLine).Run(parsed.GetValue(runs), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
+            if (await contender.WhyMissing() is { } missing)
+                throw new ArgumentException($"{contender.Title} cannot be measured here: {missing}");
+            var results = await new FailOver([contender], OwnFolder(parsed.GetValue(folder)!), timeout,
+                Console.Error.WriteLine).Run(parsed.GetValue(runs), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
             Console.WriteLine($"{contender.Title}, {results[0].Describe()}");
             return results[0].Failure is null ? ExitCodes.Done : 1;
         });
         return command;
     }
 
-    static Option<string> FolderOption() => new("--folder") { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
+    static Option<string> FolderOption() => new("--folder")
+        { DefaultValueFactory = _ => Path.GetTempPath(), Description = "On the disk that is measured." };
 
     static string OwnFolder(string folder) => Path.Combine(folder, $"akkaraft-bench-{Guid.NewGuid():n}");
 
     static IReadOnlyList<IContender> Wanted(string[] names)
     {
         var ours = AllContenders.InOrder[0];
-        return names.Length == 0 ? AllContenders.InOrder : [ours, .. names.Select(AllContenders.Named).Distinct().Where(contender => contender != ours)];
+        return names.Length == 0 ? AllContenders.InOrder
+            : [ours, .. names.Select(AllContenders.Named).Distinct().Where(contender => contender != ours)];
     }
 
     static async Task<string> WriteTo(string folder, ComparisonResult result, string command)

@@ -65,7 +65,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             {
                 say($"round {round} of {plan.Rounds}");
                 if (floors is not null) await Measure(floors, round);
-                for (var turn = 0; turn < running.Count; turn++) await Turn(running[(turn + round) % running.Count], round);
+                for (var turn = 0; turn < running.Count; turn++)
+                    await Turn(running[(turn + round) % running.Count], round);
             }
         }
         finally
@@ -109,7 +110,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             one = await RunningContender.Start(contender, Path.Combine(plan.Folder, contender.Name));
             await one.WarmUp(plan.WarmUp);
             if (contender is EtcdContender)
-                _peakOfEtcd = (await one.Client.Run(new LoadRequest(LoadKind.Write, Work.Writes1000.InFlight, 0, s_warmUp, plan.Measured))).PerSecond;
+                _peakOfEtcd = (await one.Client.Run(
+                    new LoadRequest(LoadKind.Write, Work.Writes1000.InFlight, 0, s_warmUp, plan.Measured))).PerSecond;
             one.Pause();
             return one;
         }
@@ -142,18 +144,22 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     }
 
     Task Measure(RunningContender one, int round) =>
-        Measure(one.Contender.Name, one.Client, plan.Full ? [.. Work.All, .. Work.Sweep] : Work.All, round, one.Cluster as RaftCluster);
+        Measure(one.Contender.Name, one.Client, plan.Full ? [.. Work.All, .. Work.Sweep] : Work.All, round,
+            one.Cluster as RaftCluster);
 
-    async Task Measure(string contender, WorkerProcess worker, IReadOnlyList<Work> works, int round, RaftCluster? costed)
+    async Task Measure(string contender, WorkerProcess worker, IReadOnlyList<Work> works, int round,
+        RaftCluster? costed)
     {
         var reached = new Dictionary<Work, double>();
         foreach (var work in works)
         {
             if (work == Work.HalfOfEtcd && _peakOfEtcd is null) continue;
             // A rate of 0 would be a closed loop.
-            var rate = work.Peak is null ? 0 : Math.Max(1, work.ShareOfPeak * (work == Work.HalfOfEtcd ? _peakOfEtcd!.Value : reached[work.Peak]));
+            var rate = work.Peak is null ? 0
+                : Math.Max(1, work.ShareOfPeak * (work == Work.HalfOfEtcd ? _peakOfEtcd!.Value : reached[work.Peak]));
             var load = new LoadRequest(work.Kind, work.InFlight, rate, s_warmUp, plan.Measured);
-            reached[work] = await Measure(contender, worker, work, load, round, Work.Costed.Contains(work) ? costed : null);
+            reached[work] = await Measure(contender, worker, work, load, round,
+                Work.Costed.Contains(work) ? costed : null);
         }
     }
 
@@ -166,13 +172,16 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     }
 
     // Two loads, so that the nodes' use can be read in between.
-    async Task<double> Measure(string contender, WorkerProcess worker, Work work, LoadRequest load, int round, RaftCluster? costed)
+    async Task<double> Measure(string contender, WorkerProcess worker, Work work, LoadRequest load, int round,
+        RaftCluster? costed)
     {
         await worker.Run(load with { Measured = TimeSpan.Zero });
         var before = costed is null ? null : await ClusterUse.Of(costed);
         var report = await worker.Run(load with { WarmUp = TimeSpan.Zero });
         // The nodes have also processed the closed loop's last writes in flight.
-        if (before is not null) _costs.AddRange(await (await ClusterUse.Of(costed!)).Since(before, work, round, report.Done + load.InFlight));
+        if (before is not null)
+            _costs.AddRange(await (await ClusterUse.Of(costed!))
+                .Since(before, work, round, report.Done + load.InFlight));
 
         var result = Measured.Of(contender, work, round, load, report);
         _results.Add(result);
@@ -205,10 +214,13 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
 
     async Task<IReadOnlyList<FailOverResult>> FailOvers()
     {
-        IContender[] some = [.. plan.Contenders.Where(contender => contender is RaftContender or EtcdContender && !_missing.ContainsKey(contender.Name)).Select(contender => FailOver.WithTimeout(contender, FailOver.DefaultTimeout))];
+        IContender[] some = [.. plan.Contenders.Where(contender =>
+            contender is RaftContender or EtcdContender && !_missing.ContainsKey(contender.Name))
+            .Select(contender => FailOver.WithTimeout(contender, FailOver.DefaultTimeout))];
         try
         {
-            return await new FailOver(some, Path.Combine(plan.Folder, "fail-over"), FailOver.DefaultTimeout, say).Run(plan.Kills, plan.WarmUp);
+            return await new FailOver(some, Path.Combine(plan.Folder, "fail-over"), FailOver.DefaultTimeout, say)
+                .Run(plan.Kills, plan.WarmUp);
         }
         catch (Exception problem)
         {

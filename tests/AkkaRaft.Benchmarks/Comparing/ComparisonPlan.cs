@@ -3,7 +3,8 @@ using AkkaRaft.Benchmarks.Contenders;
 namespace AkkaRaft.Benchmarks.Comparing;
 
 /// <summary>The first contender is ours. <c>Folder</c> is on the measured disk and is deleted.</summary>
-internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, string Folder, int Rounds, TimeSpan WarmUp, TimeSpan Measured)
+internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, string Folder, int Rounds, TimeSpan WarmUp,
+    TimeSpan Measured)
 {
     /// <summary>Also latency over offered load, fail-over, and <see cref="Bars.OwnBar.All"/>.</summary>
     public bool Full { get; init; }

@@ -69,7 +69,8 @@ internal sealed class ComparisonReport
     {
         Title(title);
         NumbersHeader("workload", _result.Columns);
-        foreach (var work in Work.All) Row([work.Name, .. _result.Columns.Select(column => Figure(column, work, figure, format))]);
+        foreach (var work in Work.All)
+            Row([work.Name, .. _result.Columns.Select(column => Figure(column, work, figure, format))]);
         _text.AppendLine();
     }
 
@@ -83,7 +84,8 @@ internal sealed class ComparisonReport
 
     void Ratios()
     {
-        string[] others = [.. _result.Columns.Skip(2).Where(other => _result.RatioTo(other, Work.Writes1000, measured => measured.PerSecond) is not null)];
+        string[] others = [.. _result.Columns.Skip(2)
+            .Where(other => _result.RatioTo(other, Work.Writes1000, measured => measured.PerSecond) is not null)];
         if (others.Length == 0) return;
         Title($"{_result.Ours.Title} relative to each system");
         Paragraph($"The median of the per-round ratios, with their range.");
@@ -99,7 +101,8 @@ internal sealed class ComparisonReport
     }
 
     void Ratios(string[] others, Work work, string what, Func<Measured, double> figure) =>
-        Row([$"{work.Name}: {what}", .. others.Select(other => _result.RatioTo(other, work, figure)?.ToString() ?? Nothing)]);
+        Row([$"{work.Name}: {what}",
+            .. others.Select(other => _result.RatioTo(other, work, figure)?.ToString() ?? Nothing)]);
 
     void Floors()
     {
@@ -108,7 +111,8 @@ internal sealed class ComparisonReport
         NumbersHeader("baseline", ["p50, ms", "p99, ms", "rate"]);
         foreach (var floor in _result.Floors.GroupBy(floor => floor.Floor))
         {
-            Row(floor.Key, Text($"{Spread.MedianOf(floor.Select(one => one.P50)):0.000}"), Text($"{Spread.MedianOf(floor.Select(one => one.P99)):0.000}"),
+            Row(floor.Key, Text($"{Spread.MedianOf(floor.Select(one => one.P50)):0.000}"),
+                Text($"{Spread.MedianOf(floor.Select(one => one.P99)):0.000}"),
                 Text($"{Spread.MedianOf(floor.Select(one => one.UnitsPerSecond)):0} {floor.First().Unit}"));
         }
 
@@ -121,12 +125,17 @@ internal sealed class ComparisonReport
         Title($"Cost of 1,000 writes per {_result.Ours.Title} node (medians)");
         NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed",
             "journal events", "journal payload, kB", "WAL growth, kB"]);
-        foreach (var costs in _result.Costs.GroupBy(cost => (cost.Work, cost.IsLeader)).OrderBy(group => Work.All.ToList().FindIndex(work => work.Name == group.Key.Work)).ThenByDescending(group => group.Key.IsLeader))
+        foreach (var costs in _result.Costs.GroupBy(cost => (cost.Work, cost.IsLeader))
+            .OrderBy(group => Work.All.ToList().FindIndex(work => work.Name == group.Key.Work))
+            .ThenByDescending(group => group.Key.IsLeader))
         {
             var sent = Spread.MedianOf(costs.Select(cost => cost.SentPerByte).Where(figure => !double.IsNaN(figure)));
-            Row($"{(costs.Key.IsLeader ? "leader" : "follower")}, {costs.Key.Work}", Median(costs, cost => cost.CpuMilliseconds, "0.0"), Median(costs, cost => cost.AllocatedKilobytes, "0"),
-                Median(costs, cost => cost.GcPauseMilliseconds, "0.0"), double.IsNaN(sent) ? SentBytes.Missing : Text($"{sent:0.00}"), Median(costs, cost => cost.JournalRows / cost.Writes * 1000, "0.0"),
-                Median(costs, cost => cost.JournalBytes / cost.Writes, "0"), Median(costs, cost => cost.FileGrowth / cost.Writes, "0"));
+            Row($"{(costs.Key.IsLeader ? "leader" : "follower")}, {costs.Key.Work}",
+                Median(costs, cost => cost.CpuMilliseconds, "0.0"), Median(costs, cost => cost.AllocatedKilobytes, "0"),
+                Median(costs, cost => cost.GcPauseMilliseconds, "0.0"), double.IsNaN(sent) ? SentBytes.Missing
+                : Text($"{sent:0.00}"), Median(costs, cost => cost.JournalRows / cost.Writes * 1000, "0.0"),
+                Median(costs, cost => cost.JournalBytes / cost.Writes, "0"),
+                    Median(costs, cost => cost.FileGrowth / cost.Writes, "0"));
         }
 
         _text.AppendLine();
@@ -136,7 +145,8 @@ internal sealed class ComparisonReport
             """);
     }
 
-    static string Median(IEnumerable<NodeCost> costs, Func<NodeCost, double> figure, string format) => Spread.MedianOf(costs.Select(figure)).ToString(format, CultureInfo.InvariantCulture);
+    static string Median(IEnumerable<NodeCost> costs, Func<NodeCost, double> figure, string format) =>
+        Spread.MedianOf(costs.Select(figure)).ToString(format, CultureInfo.InvariantCulture);
 
     void Sweep()
     {
@@ -148,7 +158,10 @@ internal sealed class ComparisonReport
             """);
         Picture("p50 and p99 by offered load", Plots.LatencyFile);
         NumbersHeader("offered", _result.Columns.Where(column => column != ComparisonResult.Inside));
-        foreach (var work in Work.Sweep) Row([Text($"{work.ShareOfPeak * 100:0} %"), .. _result.Columns.Where(column => column != ComparisonResult.Inside).Select(column => Offered(column, work))]);
+        foreach (var work in Work.Sweep)
+            Row([Text($"{work.ShareOfPeak * 100:0} %"),
+                .. _result.Columns.Where(column => column != ComparisonResult.Inside)
+                .Select(column => Offered(column, work))]);
         _text.AppendLine();
     }
 
@@ -175,7 +188,8 @@ internal sealed class ComparisonReport
             Text($"runs above {FailOverResult.Late} lower timeouts")]);
         foreach (var one in _result.FailOvers)
         {
-            Row(one.Contender, Text($"{one.Milliseconds.Count}"), Text($"{one.Percentile(0):0}"), Text($"{one.Median:0}"), Text($"{one.Percentile(90):0}"), Text($"{one.Percentile(100):0}"),
+            Row(one.Contender, Text($"{one.Milliseconds.Count}"), Text($"{one.Percentile(0):0}"),
+                Text($"{one.Median:0}"), Text($"{one.Percentile(90):0}"), Text($"{one.Percentile(100):0}"),
                 Text($"{one.Median / one.LowerTimeout:0.00}"), Text($"{one.Above(FailOverResult.Late)}"));
         }
 
@@ -190,7 +204,9 @@ internal sealed class ComparisonReport
         if (some.Length == 0) return;
         Title("Operations that failed or were shed by the load generator");
         NumbersHeader("", ["round", "failed", "shed"]);
-        foreach (var measured in some) Row($"{measured.Contender}, {measured.Work}", Text($"{measured.Round}"), Text($"{measured.Failed}"), Text($"{measured.Shed}"));
+        foreach (var measured in some)
+            Row($"{measured.Contender}, {measured.Work}", Text($"{measured.Round}"), Text($"{measured.Failed}"),
+                Text($"{measured.Shed}"));
         _text.AppendLine();
     }
 

@@ -10,17 +10,20 @@ namespace AkkaRaft.Benchmarks.Comparing;
 
 /// <summary><c>Missing</c> has reasons. <c>Costs</c> are of our nodes only.</summary>
 internal sealed record ComparisonResult(
-    DateTimeOffset Begun, ComparisonPlan Plan, IReadOnlyDictionary<string, string> Missing, IReadOnlyList<Measured> Results, IReadOnlyList<MeasuredFloor> Floors, IReadOnlyList<NodeCost> Costs,
+    DateTimeOffset Begun, ComparisonPlan Plan, IReadOnlyDictionary<string, string> Missing,
+    IReadOnlyList<Measured> Results, IReadOnlyList<MeasuredFloor> Floors, IReadOnlyList<NodeCost> Costs,
     IReadOnlyList<FailOverResult> FailOvers, IReadOnlyList<BarResult> OwnBars)
 {
     /// <summary>With the client inside the leader's process.</summary>
     public const string Inside = "akkaraft, inside";
 
-    static readonly JsonSerializerOptions s_json = new() { WriteIndented = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
+    static readonly JsonSerializerOptions s_json = new()
+        { WriteIndented = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
 
     public IContender Ours => Plan.Contenders[0];
 
-    public IReadOnlyList<string> Columns => [Ours.Name, Inside, .. Plan.Contenders.Skip(1).Select(contender => contender.Name)];
+    public IReadOnlyList<string> Columns =>
+        [Ours.Name, Inside, .. Plan.Contenders.Skip(1).Select(contender => contender.Name)];
 
     public IReadOnlyList<BarResult> Bars => [.. ComparisonBars.Of(this), .. OwnBars];
 
@@ -51,12 +54,15 @@ internal sealed record ComparisonResult(
     }
 
     public IReadOnlyDictionary<int, double> Of(string contender, Work work, Func<Measured, double> figure) =>
-        Results.Where(result => result.Contender == contender && result.Work == work.Name).ToDictionary(result => result.Round, figure);
+        Results.Where(result => result.Contender == contender && result.Work == work.Name)
+            .ToDictionary(result => result.Round, figure);
 
-    public double MedianOf(string contender, Work work, Func<Measured, double> figure) => Spread.MedianOf(Of(contender, work, figure).Values);
+    public double MedianOf(string contender, Work work, Func<Measured, double> figure) =>
+        Spread.MedianOf(Of(contender, work, figure).Values);
 
     /// <summary>Null if no round has both.</summary>
-    public Spread? RatioTo(string other, Work work, Func<Measured, double> figure) => Ratio(Of(Ours.Name, work, figure), Of(other, work, figure));
+    public Spread? RatioTo(string other, Work work, Func<Measured, double> figure) =>
+        Ratio(Of(Ours.Name, work, figure), Of(other, work, figure));
 
     /// <summary>Within the same round; null if no round has both.</summary>
     public static Spread? Ratio(IReadOnlyDictionary<int, double> ours, IReadOnlyDictionary<int, double> theirs) =>

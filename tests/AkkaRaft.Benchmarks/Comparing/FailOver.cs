@@ -12,7 +12,8 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// Measures the time from a kill -9 of the leader to the next acknowledged write. Contenders take turns, so that other
 /// load on this machine affects all alike. <c>lowerTimeout</c> is their lower election timeout, in milliseconds.
 /// </summary>
-internal sealed class FailOver(IReadOnlyList<IContender> contenders, string folder, int lowerTimeout, Action<string> say)
+internal sealed class FailOver(IReadOnlyList<IContender> contenders, string folder, int lowerTimeout,
+    Action<string> say)
 {
     public const int DefaultTimeout = 600;
 
@@ -44,7 +45,8 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
                 say($"starts and warms up {victim.Contender.Title}, to kill its leader");
                 await Try(victim, async () =>
                 {
-                    victim.Running = await RunningContender.Start(victim.Contender, Path.Combine(folder, victim.Contender.Name));
+                    victim.Running = await RunningContender.Start(victim.Contender,
+                        Path.Combine(folder, victim.Contender.Name));
                     await victim.Running.WarmUp(warmUp, inFlight: 100);
                 });
             }
@@ -54,8 +56,11 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
                 foreach (var victim in victims) await Try(victim, () => Kill(victim, $"{kill} of {kills}"));
             }
 
-            foreach (var victim in victims) await Try(victim, async () => victim.Timeline = await Timeline(victim.Running!));
-            return [.. victims.Select(victim => new FailOverResult(victim.Contender.Name, lowerTimeout, victim.Times, victim.Timeline) { Failure = victim.Failure })];
+            foreach (var victim in victims)
+                await Try(victim, async () => victim.Timeline = await Timeline(victim.Running!));
+            return [.. victims.Select(victim =>
+                new FailOverResult(victim.Contender.Name, lowerTimeout, victim.Times, victim.Timeline)
+                { Failure = victim.Failure })];
         }
         finally
         {
@@ -82,7 +87,8 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
     async Task Kill(Victim victim, string number)
     {
         victim.Times.Add(await Gap(victim.Running!));
-        say(string.Create(CultureInfo.InvariantCulture, $"{victim.Contender.Title}, kill {number}: {victim.Times[^1]:0} ms"));
+        say(string.Create(CultureInfo.InvariantCulture,
+            $"{victim.Contender.Title}, kill {number}: {victim.Times[^1]:0} ms"));
     }
 
     async Task<double> Gap(RunningContender contender)
@@ -95,7 +101,8 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
             if (answers.Count == 0) return double.PositiveInfinity;
             // Late answers of the killed leader do not count. No other node leads before half of the lower timeout.
             var next = answers.FindIndex(acknowledged => acknowledged - killed >= lowerTimeout * 1000L / 2);
-            if (next >= 0 && answers[next] - (next == 0 ? killed : answers[next - 1]) >= lowerTimeout * 1000L / 2) return (answers[next] - killed) / 1000d;
+            if (next >= 0 && answers[next] - (next == 0 ? killed : answers[next - 1]) >= lowerTimeout * 1000L / 2)
+                return (answers[next] - killed) / 1000d;
             say($"{contender.Contender.Title} went on without a pause: the node that was killed did not lead any more. Once more");
         }
     }
@@ -112,14 +119,17 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
             if (place >= 0 && place < counts.Length) counts[place]++;
         }
 
-        return [.. counts.Select((count, place) => new TimelinePoint((first + place) * s_slice.TotalSeconds, count / s_slice.TotalSeconds))];
+        return [.. counts.Select((count, place) =>
+            new TimelinePoint((first + place) * s_slice.TotalSeconds, count / s_slice.TotalSeconds))];
     }
 
     // In microseconds of the machine's clock, which the client reads too.
-    static async Task<(long Killed, LoadReport Report)> KillUnderLoad(RunningContender contender, int inFlight, TimeSpan before, TimeSpan after)
+    static async Task<(long Killed, LoadReport Report)> KillUnderLoad(RunningContender contender, int inFlight,
+        TimeSpan before, TimeSpan after)
     {
         var leader = await contender.Cluster.Leader();
-        var writes = contender.Client.Run(new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.Zero, before + after) { KeepTimes = true });
+        var writes = contender.Client.Run(
+            new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.Zero, before + after) { KeepTimes = true });
         // Kill at a random phase of the heartbeat interval.
         await Task.Delay(before + Random.Shared.NextDouble() * s_latest);
         var killed = Stopwatch.GetTimestamp() * 1_000_000 / Stopwatch.Frequency;

@@ -6,7 +6,8 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// From the kill to the next acknowledged write; infinity where the client gave up. The time-line is of one more kill,
 /// with 100 writes in flight.
 /// </summary>
-internal sealed record FailOverResult(string Contender, double LowerTimeout, IReadOnlyList<double> Milliseconds, IReadOnlyList<TimelinePoint> Timeline)
+internal sealed record FailOverResult(string Contender, double LowerTimeout, IReadOnlyList<double> Milliseconds,
+    IReadOnlyList<TimelinePoint> Timeline)
 {
     /// <summary>In lower election timeouts.</summary>
     public const double Late = 2.5;
@@ -22,7 +23,8 @@ internal sealed record FailOverResult(string Contender, double LowerTimeout, IRe
     public double Percentile(double percent)
     {
         double[] sorted = [.. Milliseconds.Order()];
-        return sorted.Length == 0 ? double.NaN : sorted[Math.Max(0, (int)Math.Ceiling(percent / 100 * sorted.Length) - 1)];
+        return sorted.Length == 0 ? double.NaN
+            : sorted[Math.Max(0, (int)Math.Ceiling(percent / 100 * sorted.Length) - 1)];
     }
 
     public string Describe()

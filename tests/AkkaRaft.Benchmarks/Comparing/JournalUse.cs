@@ -15,7 +15,8 @@ internal sealed record JournalUse(long Events, long FileBytes)
 
     /// <summary>Of the events written since then and still there.</summary>
     public static double BytesPerEvent(string dataFolder, JournalUse before) =>
-        LogOf(Read(dataFolder)).Events.ToArray().Where(place => place.Sequence > before.Events).Select(place => (double)place.Length).DefaultIfEmpty(double.NaN).Average();
+        LogOf(Read(dataFolder)).Events.ToArray().Where(place => place.Sequence > before.Events)
+            .Select(place => (double)place.Length).DefaultIfEmpty(double.NaN).Average();
 
     static EventStream LogOf(LogScan found) => found.Contents.Streams.Single(stream => stream.Name == "log");
 

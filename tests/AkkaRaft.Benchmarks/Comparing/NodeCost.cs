@@ -7,7 +7,8 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// <summary>
 /// <c>BytesSent</c> is over TCP, also to clients; null if unknown. <c>FileGrowth</c> includes the WAL.
 /// </summary>
-internal sealed record NodeCost(string Work, int Round, bool IsLeader, double Writes, ProcessCost Used, long? BytesSent, long JournalRows, double JournalBytes, long FileGrowth)
+internal sealed record NodeCost(string Work, int Round, bool IsLeader, double Writes, ProcessCost Used, long? BytesSent,
+    long JournalRows, double JournalBytes, long FileGrowth)
 {
     /// <summary>Per 1,000 writes.</summary>
     public double CpuMilliseconds => Used.CpuSeconds / Writes * 1e6;
@@ -29,7 +30,9 @@ internal sealed record ClusterUse(RaftCluster Cluster, IReadOnlyList<NodeUse> No
     {
         var nodes = new List<NodeUse>();
         var sent = await SentBytes.OfProcesses();
-        foreach (var (place, node) in cluster.Nodes.Index()) nodes.Add(new NodeUse(await node.Cost(), sent?.GetValueOrDefault(node.Id), JournalUse.Of(cluster.DataFolder(place))));
+        foreach (var (place, node) in cluster.Nodes.Index())
+            nodes.Add(new NodeUse(await node.Cost(), sent?.GetValueOrDefault(node.Id),
+                JournalUse.Of(cluster.DataFolder(place))));
         return new ClusterUse(cluster, nodes);
     }
 
@@ -41,8 +44,10 @@ internal sealed record ClusterUse(RaftCluster Cluster, IReadOnlyList<NodeUse> No
         NodeCost CostOf(NodeUse now, NodeUse then, int place)
         {
             var rows = now.Journal.Events - then.Journal.Events;
-            return new NodeCost(work.Name, round, place == leader, writes, now.Process.Since(then.Process), now.BytesSent - then.BytesSent,
-                rows, rows * JournalUse.BytesPerEvent(Cluster.DataFolder(place), then.Journal), now.Journal.FileBytes - then.Journal.FileBytes);
+            return new NodeCost(work.Name, round, place == leader, writes, now.Process.Since(then.Process),
+                now.BytesSent - then.BytesSent,
+                rows, rows * JournalUse.BytesPerEvent(Cluster.DataFolder(place), then.Journal),
+                now.Journal.FileBytes - then.Journal.FileBytes);
         }
     }
 }

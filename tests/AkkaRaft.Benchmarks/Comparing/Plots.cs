@@ -30,7 +30,9 @@ internal static class Plots
         var plot = new Plot();
         Work[] works = [.. Work.ClosedWrites.OrderBy(work => work.InFlight)];
         foreach (var column in result.Columns)
-            Line(plot, result, column, [.. works.Select(work => ((double)work.InFlight, result.MedianOf(column, work, measured => measured.PerSecond)))])?.LegendText = column;
+            Line(plot, result, column,
+                [.. works.Select(work => ((double)work.InFlight,
+                result.MedianOf(column, work, measured => measured.PerSecond)))])?.LegendText = column;
         plot.Title("Acknowledged writes of 256 bytes, three nodes");
         plot.XLabel("in flight");
         plot.YLabel("per second");
@@ -45,7 +47,8 @@ internal static class Plots
         var plot = new Plot();
         foreach (var column in result.Columns)
         {
-            if (Line(plot, result, column, Over(column, measured => measured.P99)) is not { } high || Line(plot, result, column, Over(column, measured => measured.P50)) is not { } median) continue;
+            if (Line(plot, result, column, Over(column, measured => measured.P99)) is not { } high
+                || Line(plot, result, column, Over(column, measured => measured.P50)) is not { } median) continue;
             high.LegendText = $"{column}, p99";
             high.LineWidth = 2;
             median.LegendText = $"{column}, p50";
@@ -62,7 +65,8 @@ internal static class Plots
         plot.SaveSvg(file, Width, Height);
 
         (double, double)[] Over(string column, Func<Measured, double> figure) =>
-            [.. Work.Sweep.Select(work => (result.MedianOf(column, work, measured => measured.Offered), result.MedianOf(column, work, figure)))];
+            [.. Work.Sweep.Select(work =>
+                (result.MedianOf(column, work, measured => measured.Offered), result.MedianOf(column, work, figure)))];
     }
 
     /// <summary>The share of the runs that took no longer.</summary>
@@ -72,9 +76,12 @@ internal static class Plots
         foreach (var one in result.FailOvers)
         {
             // Where a client gave up, the line ends below 100 %.
-            double[] sorted = [.. one.Milliseconds.Where(double.IsFinite).Order().Select(time => time / one.LowerTimeout)];
+            double[] sorted = [.. one.Milliseconds.Where(double.IsFinite).Order()
+                .Select(time => time / one.LowerTimeout)];
             if (sorted.Length == 0) continue;
-            var line = plot.Add.Scatter(sorted, [.. sorted.Select((_, place) => (place + 1) * 100.0 / one.Milliseconds.Count)], ColorOf(result, one.Contender));
+            var line = plot.Add.Scatter(sorted,
+                [.. sorted.Select((_, place) => (place + 1) * 100.0 / one.Milliseconds.Count)],
+                ColorOf(result, one.Contender));
             line.ConnectStyle = ConnectStyle.StepHorizontal;
             line.LegendText = one.Contender;
         }
@@ -84,7 +91,8 @@ internal static class Plots
         plot.Title("kill -9 of the leader to the next acknowledged write");
         plot.XLabel("lower election timeouts");
         plot.YLabel("% of the runs took no longer");
-        var longest = result.FailOvers.SelectMany(one => one.Milliseconds.Select(time => time / one.LowerTimeout)).Where(double.IsFinite).DefaultIfEmpty().Max();
+        var longest = result.FailOvers.SelectMany(one => one.Milliseconds.Select(time => time / one.LowerTimeout))
+            .Where(double.IsFinite).DefaultIfEmpty().Max();
         plot.Axes.SetLimits(0, Math.Max(3.2, longest * 1.05), 0, 105);
         plot.ShowLegend(Alignment.LowerRight);
         plot.SaveSvg(file, Width, Height);
@@ -96,7 +104,8 @@ internal static class Plots
         var plot = new Plot();
         foreach (var one in result.FailOvers.Where(one => one.Timeline.Count > 0))
         {
-            var line = plot.Add.ScatterLine(one.Timeline.Select(point => point.Seconds).ToArray(), one.Timeline.Select(point => point.PerSecond).ToArray(), ColorOf(result, one.Contender));
+            var line = plot.Add.ScatterLine(one.Timeline.Select(point => point.Seconds).ToArray(),
+                one.Timeline.Select(point => point.PerSecond).ToArray(), ColorOf(result, one.Contender));
             line.LegendText = one.Contender;
             line.ConnectStyle = ConnectStyle.StepHorizontal;
         }
@@ -109,13 +118,16 @@ internal static class Plots
         plot.SaveSvg(file, Width, Height);
     }
 
-    static ScottPlot.Plottables.Scatter? Line(Plot plot, ComparisonResult result, string column, IEnumerable<(double X, double Y)> points)
+    static ScottPlot.Plottables.Scatter? Line(Plot plot, ComparisonResult result, string column,
+        IEnumerable<(double X, double Y)> points)
     {
         (double X, double Y)[] there = [.. points.Where(point => point is { X: > 0, Y: > 0 })];
-        return there.Length == 0 ? null : plot.Add.Scatter(there.Select(point => Math.Log10(point.X)).ToArray(), there.Select(point => Math.Log10(point.Y)).ToArray(), ColorOf(result, column));
+        return there.Length == 0 ? null : plot.Add.Scatter(there.Select(point => Math.Log10(point.X)).ToArray(),
+            there.Select(point => Math.Log10(point.Y)).ToArray(), ColorOf(result, column));
     }
 
-    static Color ColorOf(ComparisonResult result, string column) => new ScottPlot.Palettes.Category10().GetColor(result.Columns.ToList().IndexOf(column));
+    static Color ColorOf(ComparisonResult result, string column) =>
+        new ScottPlot.Palettes.Category10().GetColor(result.Columns.ToList().IndexOf(column));
 
     static IEnumerable<double> Decades(double from, double to)
     {
@@ -128,6 +140,7 @@ internal static class Plots
     static NumericManual Ticks(IEnumerable<double> at)
     {
         double[] values = [.. at];
-        return new NumericManual([.. values.Select(Math.Log10)], [.. values.Select(value => value.ToString("#,0.##", CultureInfo.InvariantCulture))]);
+        return new NumericManual([.. values.Select(Math.Log10)],
+            [.. values.Select(value => value.ToString("#,0.##", CultureInfo.InvariantCulture))]);
     }
 }

@@ -32,7 +32,9 @@ internal sealed class RunningContender : IAsyncDisposable
         var cluster = await contender.Start(folder, nodes);
         try
         {
-            return new RunningContender(contender, cluster, await WorkerProcess.Start(Path.Combine(folder, "client.log"), ["client", contender.Name, cluster.Endpoints, (contender as RaftContender)?.Settings ?? ""]));
+            return new RunningContender(contender, cluster,
+                await WorkerProcess.Start(Path.Combine(folder, "client.log"),
+                ["client", contender.Name, cluster.Endpoints, (contender as RaftContender)?.Settings ?? ""]));
         }
         catch
         {
@@ -61,7 +63,8 @@ internal sealed class RunningContender : IAsyncDisposable
         Client.Resume();
         for (var tries = 0; tries < Tries; tries++)
         {
-            if (await Client.Run(new LoadRequest(LoadKind.Write, 100, 0, s_warmUp, s_settled)) is { Failed: 0, Done: > 0 }) return;
+            if (await Client.Run(new LoadRequest(LoadKind.Write, 100, 0, s_warmUp, s_settled)) is { Failed: 0,
+                Done: > 0 }) return;
         }
 
         throw new InvalidOperationException($"{Contender.Title} did not serve without failures within {Tries * (s_warmUp + s_settled).TotalSeconds:0} s after it had been stopped for others to be measured.");

@@ -16,7 +16,8 @@ internal static partial class SentBytes
         try
         {
             // TCP, details, numeric, processes, one line each, no header.
-            using var ss = Process.Start(new ProcessStartInfo("ss", "-tinpOH") { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            using var ss = Process.Start(
+                new ProcessStartInfo("ss", "-tinpOH") { RedirectStandardOutput = true, RedirectStandardError = true })!;
             _ = ss.StandardError.ReadToEndAsync();
             var text = await ss.StandardOutput.ReadToEndAsync();
             await ss.WaitForExitAsync();
@@ -33,7 +34,8 @@ internal static partial class SentBytes
         var sent = new Dictionary<int, long>();
         foreach (var line in text.Split('\n'))
         {
-            if (ProcessNumber().Match(line) is not { Success: true } process || BytesSent().Match(line) is not { Success: true } bytes) continue;
+            if (ProcessNumber().Match(line) is not { Success: true } process
+                || BytesSent().Match(line) is not { Success: true } bytes) continue;
             var id = int.Parse(process.Groups[1].ValueSpan, CultureInfo.InvariantCulture);
             sent[id] = sent.GetValueOrDefault(id) + long.Parse(bytes.Groups[1].ValueSpan, CultureInfo.InvariantCulture);
         }

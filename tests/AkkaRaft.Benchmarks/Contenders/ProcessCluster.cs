@@ -11,7 +11,8 @@ internal interface INodeProcess : IAsyncDisposable
     void Resume();
 }
 
-internal abstract class ProcessCluster<TProcess>(int nodes, string endpoints, IStoreClient client) : IContenderCluster where TProcess : class, INodeProcess
+internal abstract class ProcessCluster<TProcess>(int nodes, string endpoints, IStoreClient client)
+    : IContenderCluster where TProcess : class, INodeProcess
 {
     readonly TProcess?[] _nodes = new TProcess?[nodes];
 

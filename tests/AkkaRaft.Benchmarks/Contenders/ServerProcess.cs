@@ -12,12 +12,14 @@ internal sealed class ServerProcess : INodeProcess
     public int Id => _child.Id;
 
     /// <summary>In the PATH, or where Debian's packages put it.</summary>
-    public static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+    public static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
+        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
         .Concat(["/usr/bin", "/usr/sbin"]).Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 
     public static string Version(string program)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
+        using var process = Process.Start(
+            new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
         return process.StandardOutput.ReadToEnd().Split('\n')[0].Split(' ')[^1].Trim().TrimStart('v');
     }
 

@@ -22,7 +22,8 @@ internal sealed record AllocationFloor(double One, double OfMany)
 
     public const int ManyValues = 100;
 
-    public static async Task<AllocationFloor> Measure(string folder, FloorTime time) => new(await ForEach(1, folder, time), await ForEach(ManyValues, folder, time));
+    public static async Task<AllocationFloor> Measure(string folder, FloorTime time) =>
+        new(await ForEach(1, folder, time), await ForEach(ManyValues, folder, time));
 
     /// <summary>Per value. <paramref name="time"/> is in whole seconds.</summary>
     public static async Task<double> ForEach(int values, string folder, FloorTime time)
@@ -34,7 +35,8 @@ internal sealed record AllocationFloor(double One, double OfMany)
         try
         {
             var allocated = await FloorProcesses.Answer<Allocated>(folder, Leader, time.WarmUp + time.Measured,
-                [data, first, second, .. new[] { values * LoadRequest.ValueBytes, (int)time.WarmUp.TotalSeconds, (int)time.Measured.TotalSeconds }.Select(number => number.ToString(CultureInfo.InvariantCulture))]);
+                [data, first, second, .. new[] { values * LoadRequest.ValueBytes, (int)time.WarmUp.TotalSeconds,
+                (int)time.Measured.TotalSeconds }.Select(number => number.ToString(CultureInfo.InvariantCulture))]);
             return (double)allocated.Bytes / allocated.Writes / values;
         }
         finally
@@ -48,15 +50,21 @@ internal sealed record Allocated(long Writes, long Bytes);
 
 internal static class StockLeader
 {
-    public static async Task<int> Run(string folder, string first, string second, int bytes, TimeSpan warmUp, TimeSpan measured)
+    public static async Task<int> Run(string folder, string first, string second, int bytes, TimeSpan warmUp,
+        TimeSpan measured)
     {
         using var storage = NodeStorage.Open(folder, RaftHocon.Cluster, GroupId.Parse("stock"), NodeId.Parse("1"));
         // Without our change to linq2db's provider.
-        using var system = ActorSystem.Create(RaftHocon.SystemName, ConfigurationFactory.ParseString($"{storage.JournalPluginId}.provider-name = {LinqToDB.ProviderName.SQLiteMS}").WithFallback(RaftHocon.Client));
+        using var system = ActorSystem.Create(RaftHocon.SystemName,
+            ConfigurationFactory.ParseString(
+            $"{storage.JournalPluginId}.provider-name = {LinqToDB.ProviderName.SQLiteMS}")
+            .WithFallback(RaftHocon.Client));
         storage.AddTo(system);
-        var (echo, silent) = (await RemotePeer.Find(system, first, RemotePeer.Echo), await RemotePeer.Find(system, second, RemotePeer.Silent));
+        var (echo, silent) = (await RemotePeer.Find(system, first, RemotePeer.Echo),
+            await RemotePeer.Find(system, second, RemotePeer.Silent));
         var done = new TaskCompletionSource<Allocated>(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.ActorOf(Props.Create(() => new LeaderActor(storage.JournalPluginId, echo, silent, bytes, warmUp, measured, done)));
+        system.ActorOf(Props.Create(() =>
+            new LeaderActor(storage.JournalPluginId, echo, silent, bytes, warmUp, measured, done)));
         var allocated = await done.Task;
         await system.Terminate();
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(allocated));
@@ -77,7 +85,8 @@ internal static class StockLeader
         long _writes;
         (long Writes, long Bytes)? _before;
 
-        public LeaderActor(string journal, IActorRef echo, IActorRef silent, int bytes, TimeSpan warmUp, TimeSpan measured, TaskCompletionSource<Allocated> done)
+        public LeaderActor(string journal, IActorRef echo, IActorRef silent, int bytes, TimeSpan warmUp,
+            TimeSpan measured, TaskCompletionSource<Allocated> done)
         {
             JournalPluginId = journal;
             SnapshotPluginId = "akka.persistence.no-snapshot-store";
@@ -97,11 +106,14 @@ internal static class StockLeader
 
         protected override void OnCommand(object message) => Part();
 
-        protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => _done.TrySetException(cause);
+        protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+            _done.TrySetException(cause);
 
-        protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => _done.TrySetException(cause);
+        protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+            _done.TrySetException(cause);
 
-        protected override void OnRecoveryFailure(Exception reason, object? message = null) => _done.TrySetException(reason);
+        protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+            _done.TrySetException(reason);
 
         void Begin()
         {
@@ -117,7 +129,9 @@ internal static class StockLeader
             _writes++;
             var time = Stopwatch.GetElapsedTime(_begun);
             if (_before is null && time >= _warmUp) _before = (_writes, GC.GetTotalAllocatedBytes(precise: true));
-            if (_before is { } before && time >= _warmUp + _measured) _done.TrySetResult(new Allocated(_writes - before.Writes, GC.GetTotalAllocatedBytes(precise: true) - before.Bytes));
+            if (_before is { } before && time >= _warmUp + _measured)
+                _done.TrySetResult(new Allocated(_writes - before.Writes,
+                    GC.GetTotalAllocatedBytes(precise: true) - before.Bytes));
             else Begin();
         }
     }

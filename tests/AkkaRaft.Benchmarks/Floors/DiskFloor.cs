@@ -14,12 +14,15 @@ internal sealed record DiskFloor(FloorFigures Alone, FloorFigures OfThree)
 {
     public const string Writer = "disk";
 
-    public static async Task<DiskFloor> Measure(string folder, FloorTime time) => new(await By(1, folder, time), await By(3, folder, time));
+    public static async Task<DiskFloor> Measure(string folder, FloorTime time) =>
+        new(await By(1, folder, time), await By(3, folder, time));
 
     public static Task<WorkerProcess> StartWriter(string folder, int number) =>
-        FloorProcesses.Start(folder, Writer, Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"blocks-{number}")));
+        FloorProcesses.Start(folder, Writer,
+            Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"blocks-{number}")));
 
-    static Task<FloorFigures> By(int count, string folder, FloorTime time) => FloorProcesses.Measure(count, time, number => StartWriter(folder, number));
+    static Task<FloorFigures> By(int count, string folder, FloorTime time) =>
+        FloorProcesses.Measure(count, time, number => StartWriter(folder, number));
 }
 
 /// <summary>Linux only.</summary>
@@ -50,7 +53,8 @@ internal static class BlockWriter
     // .NET's own is fsync, and hides failures.
     static void Sync(SafeFileHandle file)
     {
-        if (Fdatasync(file) != 0) throw new IOException($"fdatasync: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}.");
+        if (Fdatasync(file) != 0)
+            throw new IOException($"fdatasync: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}.");
     }
 
     [DllImport("libc", EntryPoint = "fdatasync", SetLastError = true)]

@@ -22,10 +22,14 @@ internal static class FloorProcesses
         WorkerProcess.Start(Path.Combine(folder, $"floor-{kind}.log"), [FloorProgram.Command, kind, .. arguments]);
 
     /// <summary>All at once.</summary>
-    public static async Task<FloorFigures> Measure(IReadOnlyList<WorkerProcess> workers, FloorTime time, int inFlight = 1)
+    public static async Task<FloorFigures> Measure(IReadOnlyList<WorkerProcess> workers, FloorTime time,
+        int inFlight = 1)
     {
-        var reports = await Task.WhenAll(workers.Select(worker => worker.Run(new LoadRequest(LoadKind.Write, inFlight, Rate: 0, time.WarmUp, time.Measured))));
-        if (reports.FirstOrDefault(report => report.FirstFailure is not null) is { } failed) throw new InvalidOperationException($"A floor could not be measured: {failed.FirstFailure}");
+        var reports = await Task.WhenAll(
+            workers.Select(worker =>
+            worker.Run(new LoadRequest(LoadKind.Write, inFlight, Rate: 0, time.WarmUp, time.Measured))));
+        if (reports.FirstOrDefault(report => report.FirstFailure is not null) is { } failed)
+            throw new InvalidOperationException($"A floor could not be measured: {failed.FirstFailure}");
         var all = Histograms.New();
         foreach (var report in reports) all.Add(Histograms.Decode(report.Histogram));
         return new FloorFigures(all.Percentile(50), all.Percentile(99), reports.Sum(report => report.PerSecond));
@@ -45,9 +49,12 @@ internal static class FloorProcesses
         }
     }
 
-    public static async Task<T> Answer<T>(string folder, string kind, TimeSpan work, params IEnumerable<string> arguments)
+    public static async Task<T> Answer<T>(string folder, string kind, TimeSpan work,
+        params IEnumerable<string> arguments)
     {
-        await using var process = ChildProcess.Start(ThisProgram.WithArguments([FloorProgram.Command, kind, .. arguments]), new OutputLog(Path.Combine(folder, $"floor-{kind}.log")));
+        await using var process =
+            ChildProcess.Start(ThisProgram.WithArguments([FloorProgram.Command, kind, .. arguments]),
+            new OutputLog(Path.Combine(folder, $"floor-{kind}.log")));
         var code = await process.Exited.WaitAsync(work + s_patience);
         return code == 0 && process.Output.Lines is [.., var line]
             ? JsonSerializer.Deserialize<T>(line)!

@@ -13,7 +13,9 @@ internal static class FloorProgram
         JournalFloor.Writer => JournalWriter.Serve(arguments[0], Number(arguments[1])),
         RemoteFloor.Peer => RemotePeer.Serve(arguments[0], arguments.ElementAtOrDefault(1)),
         RemoteFloor.Sender => RemoteSender.Serve(arguments[0], arguments[1], Number(arguments[2])),
-        AllocationFloor.Leader => StockLeader.Run(arguments[0], arguments[1], arguments[2], Number(arguments[3]), TimeSpan.FromSeconds(Number(arguments[4])), TimeSpan.FromSeconds(Number(arguments[5]))),
+        AllocationFloor.Leader =>
+            StockLeader.Run(arguments[0], arguments[1], arguments[2], Number(arguments[3]),
+            TimeSpan.FromSeconds(Number(arguments[4])), TimeSpan.FromSeconds(Number(arguments[5]))),
         _ => throw new ArgumentException($"There is no process \"{kind}\" of a floor."),
     };
 

@@ -12,7 +12,8 @@ internal sealed record IdleFloor(double First, double Second)
     {
         var address = RemotePeer.FreeAddress();
         await using var first = await FloorProcesses.Start(folder, RemoteFloor.Peer, address);
-        await using var second = await FloorProcesses.Start(folder, RemoteFloor.Peer, RemotePeer.FreeAddress(), address);
+        await using var second = await FloorProcesses.Start(folder, RemoteFloor.Peer, RemotePeer.FreeAddress(),
+            address);
 
         // The first answer costs the JIT, too.
         await Cpu(first, second);
@@ -22,8 +23,10 @@ internal sealed record IdleFloor(double First, double Second)
         await Task.Delay(time.Measured);
         var after = await Cpu(first, second);
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
-        return new IdleFloor((after.First - before.First) / seconds * 100, (after.Second - before.Second) / seconds * 100);
+        return new IdleFloor((after.First - before.First) / seconds * 100,
+            (after.Second - before.Second) / seconds * 100);
     }
 
-    static async Task<(double First, double Second)> Cpu(WorkerProcess first, WorkerProcess second) => ((await first.Cost()).CpuSeconds, (await second.Cost()).CpuSeconds);
+    static async Task<(double First, double Second)> Cpu(WorkerProcess first, WorkerProcess second) =>
+        ((await first.Cost()).CpuSeconds, (await second.Cost()).CpuSeconds);
 }

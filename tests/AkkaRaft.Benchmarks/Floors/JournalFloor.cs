@@ -23,14 +23,16 @@ internal sealed record JournalFloor(FloorFigures One, FloorFigures OneOfThree, F
     public static async Task<JournalFloor> Measure(string folder, FloorTime time) =>
         new(await By(1, folder, 1, time), await By(3, folder, 1, time), await By(1, folder, ManyEntries, time));
 
-    public static Task<WorkerProcess> StartWriter(string folder, string data, int entries) => FloorProcesses.Start(folder, Writer, data, entries.ToString(CultureInfo.InvariantCulture));
+    public static Task<WorkerProcess> StartWriter(string folder, string data, int entries) =>
+        FloorProcesses.Start(folder, Writer, data, entries.ToString(CultureInfo.InvariantCulture));
 
     static async Task<FloorFigures> By(int count, string folder, int entries, FloorTime time)
     {
         var data = Path.Combine(folder, Guid.NewGuid().ToString("n"));
         try
         {
-            return await FloorProcesses.Measure(count, time, number => StartWriter(folder, Path.Combine(data, number.ToString(CultureInfo.InvariantCulture)), entries));
+            return await FloorProcesses.Measure(count, time, number =>
+                StartWriter(folder, Path.Combine(data, number.ToString(CultureInfo.InvariantCulture)), entries));
         }
         finally
         {
@@ -43,7 +45,8 @@ internal static class JournalWriter
 {
     public static async Task<int> Serve(string folder, int entries)
     {
-        using var system = ActorSystem.Create(RaftHocon.SystemName, RaftHocon.Client.WithFallback(AkkaRaft.Raft.DefaultConfig()));
+        using var system = ActorSystem.Create(RaftHocon.SystemName,
+            RaftHocon.Client.WithFallback(AkkaRaft.Raft.DefaultConfig()));
         var node = NodeId.Parse("1");
         await using var stores = await OfflineStores.Open(system, RaftSettings.Create(system)
             .WithClusterId(RaftHocon.Cluster)
@@ -60,7 +63,9 @@ internal static class JournalWriter
         {
             var time = DateTimeOffset.UtcNow;
             var batch = new LogEntry[entries];
-            for (var place = 0; place < entries; place++) batch[place] = new CommandEntry(new EntryId(new LogIndex(last.Index.Value + 1 + place), term), time, new Payload(1, "put", value));
+            for (var place = 0; place < entries; place++)
+                batch[place] = new CommandEntry(new EntryId(new LogIndex(last.Index.Value + 1 + place), term), time,
+                    new Payload(1, "put", value));
             var append = new AppendToLog(++write, last, batch);
             last = batch[^1].Id;
             return stores.Append(append);

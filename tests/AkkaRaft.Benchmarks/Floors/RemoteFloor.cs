@@ -24,7 +24,8 @@ internal sealed record RemoteFloor(FloorFigures RoundTrip, FloorFigures Stream)
     public double MegabytesPerSecond => Stream.PerSecond * FrameBytes / 1e6;
 
     public static async Task<RemoteFloor> Measure(string folder, FloorTime time) =>
-        new(await To(RemotePeer.Echo, LoadRequest.ValueBytes, 1, folder, time), await To(RemotePeer.Sink, FrameBytes, FramesInFlight, folder, time));
+        new(await To(RemotePeer.Echo, LoadRequest.ValueBytes, 1, folder, time),
+            await To(RemotePeer.Sink, FrameBytes, FramesInFlight, folder, time));
 
     public static Task<WorkerProcess> StartSender(string folder, string address, string actor, int bytes) =>
         FloorProcesses.Start(folder, Sender, address, actor, bytes.ToString(CultureInfo.InvariantCulture));
@@ -47,7 +48,8 @@ internal static class RemotePeer
 
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
-    public static string FreeAddress() => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FreePorts.InARow(1)}");
+    public static string FreeAddress() =>
+        string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FreePorts.InARow(1)}");
 
     /// <summary>Associates itself with <paramref name="other"/>.</summary>
     public static async Task<int> Serve(string address, string? other)

@@ -12,7 +12,8 @@ internal sealed class RoundFloors : IAsyncDisposable
     public const string JournalOneOfThree = "LogJournal, 1 entry, while two other processes write one";
     public const string RoundTrip = "Akka.Remote, round trip of 256 bytes";
 
-    static readonly string s_journalMany = string.Create(CultureInfo.InvariantCulture, $"LogJournal, {JournalFloor.ManyEntries} entries");
+    static readonly string s_journalMany = string.Create(CultureInfo.InvariantCulture,
+        $"LogJournal, {JournalFloor.ManyEntries} entries");
 
     readonly List<WorkerProcess> _processes = [];
     readonly List<Floor> _floors = [];
@@ -41,7 +42,8 @@ internal sealed class RoundFloors : IAsyncDisposable
 
     public async Task WarmUp(TimeSpan time)
     {
-        foreach (var floor in _floors) await FloorProcesses.Measure(floor.Workers, new FloorTime(time, TimeSpan.Zero), floor.InFlight);
+        foreach (var floor in _floors)
+            await FloorProcesses.Measure(floor.Workers, new FloorTime(time, TimeSpan.Zero), floor.InFlight);
     }
 
     public async Task<IReadOnlyList<MeasuredFloor>> Measure(int round, FloorTime time)
@@ -50,7 +52,8 @@ internal sealed class RoundFloors : IAsyncDisposable
         foreach (var floor in _floors)
         {
             var figures = await FloorProcesses.Measure(floor.Workers, time, floor.InFlight);
-            measured.Add(new MeasuredFloor(floor.Name, round, figures.P50, figures.P99, figures.PerSecond, figures.PerSecond * floor.UnitsEach, floor.Unit));
+            measured.Add(new MeasuredFloor(floor.Name, round, figures.P50, figures.P99, figures.PerSecond,
+                figures.PerSecond * floor.UnitsEach, floor.Unit));
         }
 
         return measured;
@@ -72,13 +75,17 @@ internal sealed class RoundFloors : IAsyncDisposable
         foreach (var process in _processes) await process.DisposeAsync();
     }
 
-    async Task AddDisk(string folder) => _floors.Add(new Floor(Disk, [await Keep(DiskFloor.StartWriter(folder, 0))], "blocks/s"));
+    async Task AddDisk(string folder) =>
+        _floors.Add(new Floor(Disk, [await Keep(DiskFloor.StartWriter(folder, 0))], "blocks/s"));
 
     async Task AddJournals(string folder)
     {
         List<WorkerProcess> three = [];
-        foreach (var number in new[] { "1", "2", "3" }) three.Add(await Keep(JournalFloor.StartWriter(folder, Path.Combine(folder, $"journal-{number}"), entries: 1)));
-        var many = await Keep(JournalFloor.StartWriter(folder, Path.Combine(folder, "journal-many"), JournalFloor.ManyEntries));
+        foreach (var number in new[] { "1", "2", "3" })
+            three.Add(
+                await Keep(JournalFloor.StartWriter(folder, Path.Combine(folder, $"journal-{number}"), entries: 1)));
+        var many = await Keep(JournalFloor.StartWriter(folder, Path.Combine(folder, "journal-many"),
+            JournalFloor.ManyEntries));
         _floors.Add(new Floor(JournalOne, [three[0]], "entries/s"));
         _floors.Add(new Floor(JournalOneOfThree, three, "entries/s, together"));
         _floors.Add(new Floor(s_journalMany, [many], "entries/s") { UnitsEach = JournalFloor.ManyEntries });
@@ -91,7 +98,8 @@ internal sealed class RoundFloors : IAsyncDisposable
         var asking = await Keep(RemoteFloor.StartSender(folder, address, RemotePeer.Echo, LoadRequest.ValueBytes));
         var streaming = await Keep(RemoteFloor.StartSender(folder, address, RemotePeer.Sink, RemoteFloor.FrameBytes));
         _floors.Add(new Floor(RoundTrip, [asking], "round trips/s"));
-        _floors.Add(new Floor("Akka.Remote, stream of frames of 64 KiB", [streaming], "MB/s") { InFlight = RemoteFloor.FramesInFlight, UnitsEach = RemoteFloor.FrameBytes / 1e6 });
+        _floors.Add(new Floor("Akka.Remote, stream of frames of 64 KiB", [streaming], "MB/s")
+            { InFlight = RemoteFloor.FramesInFlight, UnitsEach = RemoteFloor.FrameBytes / 1e6 });
     }
 
     async Task<WorkerProcess> Keep(Task<WorkerProcess> starting)
@@ -110,4 +118,5 @@ internal sealed class RoundFloors : IAsyncDisposable
 }
 
 /// <summary>Latencies in milliseconds.</summary>
-internal sealed record MeasuredFloor(string Floor, int Round, double P50, double P99, double PerSecond, double UnitsPerSecond, string Unit);
+internal sealed record MeasuredFloor(string Floor, int Round, double P50, double P99, double PerSecond,
+    double UnitsPerSecond, string Unit);

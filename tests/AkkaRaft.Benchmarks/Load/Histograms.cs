@@ -20,8 +20,10 @@ internal static class Histograms
         return Convert.ToBase64String(bytes);
     }
 
-    public static HistogramBase Decode(string text) => HistogramEncoding.DecodeFromCompressedByteBuffer(ByteBuffer.Allocate(Convert.FromBase64String(text)), 1);
+    public static HistogramBase Decode(string text) =>
+        HistogramEncoding.DecodeFromCompressedByteBuffer(ByteBuffer.Allocate(Convert.FromBase64String(text)), 1);
 
     /// <summary>Milliseconds.</summary>
-    public static double Percentile(this HistogramBase histogram, double percent) => histogram.TotalCount == 0 ? double.NaN : histogram.GetValueAtPercentile(percent) / 1000d;
+    public static double Percentile(this HistogramBase histogram, double percent) =>
+        histogram.TotalCount == 0 ? double.NaN : histogram.GetValueAtPercentile(percent) / 1000d;
 }

@@ -38,8 +38,10 @@ internal sealed class LoadRunner
         var begun = Stopwatch.GetTimestamp();
         runner._measureFrom = begun + Ticks(request.WarmUp);
         runner._measureUntil = runner._measureFrom + Ticks(request.Measured);
-        await (request.Rate > 0 ? runner.Open(begun) : Task.WhenAll(Enumerable.Range(0, request.InFlight).Select(_ => Task.Run(runner.Closed))));
-        return new LoadReport(runner._done, runner._failed, runner._shed, request.Measured.TotalSeconds, Histograms.Encode(runner._latencies))
+        await (request.Rate > 0 ? runner.Open(begun)
+            : Task.WhenAll(Enumerable.Range(0, request.InFlight).Select(_ => Task.Run(runner.Closed))));
+        return new LoadReport(runner._done, runner._failed, runner._shed, request.Measured.TotalSeconds,
+            Histograms.Encode(runner._latencies))
         {
             AcknowledgedAt = [.. runner._times.Order()],
             FirstFailure = runner._firstFailure,
@@ -50,7 +52,8 @@ internal sealed class LoadRunner
 
     async Task Closed()
     {
-        for (var begin = Stopwatch.GetTimestamp(); begin < _measureUntil; begin = Stopwatch.GetTimestamp()) await One(begin);
+        for (var begin = Stopwatch.GetTimestamp(); begin < _measureUntil; begin = Stopwatch.GetTimestamp())
+            await One(begin);
     }
 
     async Task Open(long begun)
@@ -61,7 +64,8 @@ internal sealed class LoadRunner
         for (var number = 0L; ;)
         {
             var now = Stopwatch.GetTimestamp();
-            for (var due = begun + (long)(number * interval); due <= now && due < _measureUntil; due = begun + (long)(++number * interval))
+            for (var due = begun + (long)(number * interval); due <= now
+                && due < _measureUntil; due = begun + (long)(++number * interval))
             {
                 if (Volatile.Read(ref _inFlight) < _request.InFlight) under.Add(One(due));
                 else if (due >= _measureFrom) _shed++;

@@ -27,9 +27,11 @@ public class ReplicationBenchmarks
     [IterationSetup]
     public void Lead()
     {
-        var initialMembers = new Configuration([new Member(One, "h:1"), new Member(Two, "h:2"), new Member(Three, "h:3")]);
+        var initialMembers = new Configuration(
+            [new Member(One, "h:1"), new Member(Two, "h:2"), new Member(Three, "h:3")]);
         _now = default;
-        _leader = new RaftCore(One, new CoreOptions(), new RecoveredState(Term.Zero, null, initialMembers, []), seed: 1, _now);
+        _leader = new RaftCore(One, new CoreOptions(), new RecoveredState(Term.Zero, null, initialMembers, []), seed: 1,
+            _now);
         Step(Campaign.Instance);
         Step(new VoteReply(Two, Term.Zero, ElectionKind.PreVote, _leader.State.CampaignRound, VoteRefusal.None));
         Step(new TermPersisted(_leader.State.Term, One));

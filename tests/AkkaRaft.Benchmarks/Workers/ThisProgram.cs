@@ -7,9 +7,11 @@ internal static class ThisProgram
 {
     // As docs/performance.md advises. Without the first, .NET collects garbage after each 6 MB; without the second,
     // idle pool threads spin before they sleep.
-    static readonly (string Name, string Value)[] s_runtime = [("DOTNET_GCgen0size", "0x4000000"), ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0")];
+    static readonly (string Name, string Value)[] s_runtime = [("DOTNET_GCgen0size", "0x4000000"),
+        ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0")];
 
-    public static string Runtime => string.Join(" and ", s_runtime.Select(setting => $"{setting.Name}={setting.Value}"));
+    public static string Runtime =>
+        string.Join(" and ", s_runtime.Select(setting => $"{setting.Name}={setting.Value}"));
 
     /// <summary>The benchmark assembly of another build, for the processes that this async flow starts.</summary>
     public static AsyncLocal<string?> OtherBuild { get; } = new();

@@ -16,7 +16,8 @@ internal sealed class WorkerProcess : INodeProcess
 
     WorkerProcess(ProcessStartInfo start, string log)
     {
-        _child = ChildProcess.Start(start, new OutputLog(log), input: true, onOutput: line => Volatile.Read(ref _answer).TrySetResult(line));
+        _child = ChildProcess.Start(start, new OutputLog(log), input: true,
+            onOutput: line => Volatile.Read(ref _answer).TrySetResult(line));
         _ = _child.Exited.ContinueWith(_ => Volatile.Read(ref _answer).TrySetException(new InvalidOperationException(
             $"The process of {string.Join(' ', start.ArgumentList)} has ended. Its last lines:{Environment.NewLine}{string.Join(Environment.NewLine, _child.Errors.Last(20))}")), TaskScheduler.Default);
     }
@@ -24,7 +25,8 @@ internal sealed class WorkerProcess : INodeProcess
     public int Id => _child.Id;
 
     /// <summary>Waits until it serves. Its stderr goes to <paramref name="log"/>.</summary>
-    public static async Task<WorkerProcess> Start(string log, IEnumerable<string> arguments, params IEnumerable<(string Name, string Value)> environment)
+    public static async Task<WorkerProcess> Start(string log, IEnumerable<string> arguments,
+        params IEnumerable<(string Name, string Value)> environment)
     {
         var start = ThisProgram.WithArguments(arguments);
         foreach (var (name, value) in environment) start.Environment[name] = value;
@@ -32,7 +34,8 @@ internal sealed class WorkerProcess : INodeProcess
         try
         {
             var first = await worker._answer.Task.WaitAsync(s_patience);
-            if (first != WorkerProgram.Ready) throw new InvalidOperationException($"A worker said \"{first}\" instead of that it serves.");
+            if (first != WorkerProgram.Ready)
+                throw new InvalidOperationException($"A worker said \"{first}\" instead of that it serves.");
             return worker;
         }
         catch
@@ -42,7 +45,8 @@ internal sealed class WorkerProcess : INodeProcess
         }
     }
 
-    public async Task<LoadReport> Run(LoadRequest load) => (await Ask(new WorkerRequest { Load = load }, load.WarmUp + load.Measured + s_patience)).Load!;
+    public async Task<LoadReport> Run(LoadRequest load) =>
+        (await Ask(new WorkerRequest { Load = load }, load.WarmUp + load.Measured + s_patience)).Load!;
 
     public async Task<long> Run(Persisting.PersistOrder order) =>
         (await Ask(new WorkerRequest { Order = order }, s_patience)).Events;

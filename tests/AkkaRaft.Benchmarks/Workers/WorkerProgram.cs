@@ -20,7 +20,9 @@ internal static class WorkerProgram
             var request = JsonSerializer.Deserialize<WorkerRequest>(line)!;
             var answer = new WorkerAnswer
             {
-                Load = request.Load is { } load ? await LoadRunner.Run(store ?? throw new InvalidOperationException("This process has no client."), load) : null,
+                Load = request.Load is { } load
+                    ? await LoadRunner.Run(store ?? throw new InvalidOperationException("This process has no client."),
+                    load) : null,
                 Events = request.Order is { } order ? await persist!(order) : 0,
                 Cost = request.Cost ? ProcessCost.Now() : null,
             };
@@ -55,12 +57,16 @@ internal sealed record WorkerAnswer
 }
 
 /// <summary><c>JitSeconds</c> are near 0 once a process is warm.</summary>
-internal sealed record ProcessCost(double CpuSeconds, long AllocatedBytes, double GcPauseSeconds, int[] Collections, double JitSeconds)
+internal sealed record ProcessCost(double CpuSeconds, long AllocatedBytes, double GcPauseSeconds, int[] Collections,
+    double JitSeconds)
 {
     public static ProcessCost Now() => new(
-        Environment.CpuUsage.TotalTime.TotalSeconds, GC.GetTotalAllocatedBytes(precise: true), GC.GetTotalPauseDuration().TotalSeconds, [.. Enumerable.Range(0, 3).Select(GC.CollectionCount)], JitInfo.GetCompilationTime().TotalSeconds);
+        Environment.CpuUsage.TotalTime.TotalSeconds, GC.GetTotalAllocatedBytes(precise: true),
+        GC.GetTotalPauseDuration().TotalSeconds, [.. Enumerable.Range(0, 3).Select(GC.CollectionCount)],
+        JitInfo.GetCompilationTime().TotalSeconds);
 
     public ProcessCost Since(ProcessCost before) => new(
-        CpuSeconds - before.CpuSeconds, AllocatedBytes - before.AllocatedBytes, GcPauseSeconds - before.GcPauseSeconds, [.. Collections.Zip(before.Collections, (now, then) => now - then)],
+        CpuSeconds - before.CpuSeconds, AllocatedBytes - before.AllocatedBytes, GcPauseSeconds - before.GcPauseSeconds,
+        [.. Collections.Zip(before.Collections, (now, then) => now - then)],
         JitSeconds - before.JitSeconds);
 }

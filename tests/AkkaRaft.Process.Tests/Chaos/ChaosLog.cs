@@ -9,7 +9,8 @@ internal sealed class ChaosLog(ITestOutputHelper report, HashmapCluster cluster)
     /// <summary>With the time of day, as in the nodes' logs.</summary>
     public void Say(string text)
     {
-        var line = string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow:HH:mm:ss.fff}Z {_clock.Elapsed.TotalSeconds,6:0.0} s: {text}");
+        var line = string.Create(CultureInfo.InvariantCulture,
+            $"{DateTime.UtcNow:HH:mm:ss.fff}Z {_clock.Elapsed.TotalSeconds,6:0.0} s: {text}");
         lock (_gate)
         {
             report.WriteLine(line);
@@ -20,7 +21,8 @@ internal sealed class ChaosLog(ITestOutputHelper report, HashmapCluster cluster)
 
     public static (int Taken, int Installed) Snapshots(HashmapCluster cluster)
     {
-        var lines = cluster.Nodes.SelectMany(n => File.ReadLines(n.LogFile)).Where(l => l.Contains(": snapshot at ", StringComparison.Ordinal)).ToList();
+        var lines = cluster.Nodes.SelectMany(n => File.ReadLines(n.LogFile))
+            .Where(l => l.Contains(": snapshot at ", StringComparison.Ordinal)).ToList();
         var installed = lines.Count(l => l.Contains(" installed, ", StringComparison.Ordinal));
         return (lines.Count - installed, installed);
     }

@@ -21,7 +21,8 @@ internal sealed class ChaosMix(int seed, IReadOnlyList<string> nodes)
             lock (_gate)
             {
                 var sets = Math.Max(1, (_count + OperationsPerSet - 1) / OperationsPerSet);
-                return [.. Enumerable.Range(0, sets).SelectMany(set => Enumerable.Range(0, KeysAtATime).Select(key => Name(set, key)))];
+                return [.. Enumerable.Range(0, sets)
+                    .SelectMany(set => Enumerable.Range(0, KeysAtATime).Select(key => Name(set, key)))];
             }
         }
     }
@@ -43,7 +44,8 @@ internal sealed class ChaosMix(int seed, IReadOnlyList<string> nodes)
                 < 35 => Read(key),
                 < 55 => Writes(new DriveRequest(OperationKind.Put, key, fresh)),
                 < 63 => new DriveRequest(OperationKind.Delete, key),
-                < 80 => Writes(new DriveRequest(OperationKind.Cas, key, fresh, _random.Next(5) == 0 ? null : _lastWritten.GetValueOrDefault(key))),
+                < 80 => Writes(new DriveRequest(OperationKind.Cas, key, fresh,
+                    _random.Next(5) == 0 ? null : _lastWritten.GetValueOrDefault(key))),
                 _ => new DriveRequest(OperationKind.Add, key, $"{_random.Next(1, 9)}"),
             };
         }
@@ -52,7 +54,8 @@ internal sealed class ChaosMix(int seed, IReadOnlyList<string> nodes)
     static string Name(int set, int key) => $"k{set}-{key}";
 
     DriveRequest Read(string key) => new(
-        OperationKind.Get, key, Node: _random.Next(2) == 0 ? null : nodes[_random.Next(nodes.Count)], ByLease: _random.Next(3) == 0);
+        OperationKind.Get, key, Node: _random.Next(2) == 0 ? null : nodes[_random.Next(nodes.Count)],
+        ByLease: _random.Next(3) == 0);
 
     DriveRequest Writes(DriveRequest request)
     {

@@ -28,11 +28,13 @@ internal sealed record Fault(FaultKind Kind, TimeSpan Pause, TimeSpan Lasts, int
 /// </summary>
 internal sealed class FaultPlan(int seed)
 {
-    static readonly FaultKind[] s_essential = [FaultKind.KillLeader, FaultKind.FreezeLeader, FaultKind.Absence, FaultKind.Transfer, FaultKind.StopLeader];
+    static readonly FaultKind[] s_essential = [FaultKind.KillLeader, FaultKind.FreezeLeader, FaultKind.Absence,
+        FaultKind.Transfer, FaultKind.StopLeader];
 
     static readonly FaultKind[] s_deck =
     [
-        .. Enum.GetValues<FaultKind>(), .. s_essential, FaultKind.KillLeader, FaultKind.KillLeader, FaultKind.FreezeLeader, FaultKind.FreezeLeader, FaultKind.KillFollower,
+        .. Enum.GetValues<FaultKind>(), .. s_essential, FaultKind.KillLeader, FaultKind.KillLeader,
+        FaultKind.FreezeLeader, FaultKind.FreezeLeader, FaultKind.KillFollower,
         FaultKind.FreezeFollower, FaultKind.Transfer, FaultKind.Transfer,
     ];
 
@@ -55,6 +57,7 @@ internal sealed class FaultPlan(int seed)
         var isLong = _random.Next(2) == 0;
         return new Fault(
             _cards.Dequeue(), TimeSpan.FromMilliseconds(_random.Next(100, 1_500)),
-            TimeSpan.FromMilliseconds(isLong ? _random.Next(1_000, 3_500) : _random.Next(20, 600)), _random.Next(1_000_000), _random.Next(2) == 0);
+            TimeSpan.FromMilliseconds(isLong ? _random.Next(1_000, 3_500) : _random.Next(20, 600)),
+                _random.Next(1_000_000), _random.Next(2) == 0);
     }
 }

@@ -132,7 +132,8 @@ internal sealed class FaultRun(HashmapCluster cluster, ClusterClient client, Fau
     }
 
     async Task<LogIndex> HighestBase(HashmapNode except) =>
-        (await Task.WhenAll(cluster.Nodes.Where(n => n != except).Select(n => client.TryStatus(n.Id, s_patience, default)))).Max(s => s?.BaseIndex ?? LogIndex.Zero);
+        (await Task.WhenAll(cluster.Nodes.Where(n => n != except)
+            .Select(n => client.TryStatus(n.Id, s_patience, default)))).Max(s => s?.BaseIndex ?? LogIndex.Zero);
 
     static async Task Restart(HashmapNode node)
     {

@@ -58,7 +58,8 @@ public sealed class ClusterTableTests
 
         screen[0].ShouldStartWith("╭");
         screen[1].Split('│', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .ShouldBe(["node", "pid", "process", "role", "term", "last", "commit", "applied", "leader", "writes/s", "last event"]);
+            .ShouldBe(["node", "pid", "process", "role", "term", "last", "commit", "applied", "leader", "writes/s",
+            "last event"]);
         screen[1].Length.ShouldBe(150);
     }
 
@@ -80,7 +81,8 @@ public sealed class ClusterTableTests
     [InlineData("None", null, "no member")]
     [InlineData("Voter", null, "?")]
     public void The_role_column_reflects_membership(string membership, RaftRole? role, string shown) =>
-        (View(1) with { Membership = Enum.Parse<NodeMembership>(membership), Status = role is { } known ? View(1).Status! with { Role = known } : null }).Role.ShouldBe(shown);
+        (View(1) with { Membership = Enum.Parse<NodeMembership>(membership),
+            Status = role is { } known ? View(1).Status! with { Role = known } : null }).Role.ShouldBe(shown);
 
     [Fact]
     public void An_event_does_not_repeat_its_nodes_name()
@@ -117,7 +119,8 @@ public sealed class ClusterTableTests
     [InlineData("nothing", 0, "")]
     [InlineData("a😀😀", 4, "a😀…")]
     [InlineData("a😀😀", 3, "a…")]
-    public void Truncated_text_is_one_line_of_the_width(string text, int width, string cut) => Fit.Truncate(text, width).ShouldBe(cut);
+    public void Truncated_text_is_one_line_of_the_width(string text, int width, string cut) =>
+        Fit.Truncate(text, width).ShouldBe(cut);
 
     [Fact]
     public void Line_that_is_typed_shows_its_end()
@@ -150,7 +153,8 @@ public sealed class ClusterTableTests
         using var output = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
-            Ansi = AnsiSupport.No, ColorSystem = ColorSystemSupport.NoColors, Interactive = InteractionSupport.No, Out = new AnsiConsoleOutput(output),
+            Ansi = AnsiSupport.No, ColorSystem = ColorSystemSupport.NoColors, Interactive = InteractionSupport.No,
+                Out = new AnsiConsoleOutput(output),
         });
         (console.Profile.Width, console.Profile.Height) = (width, height);
         console.Write(ClusterTable.Render(views, 200, new WriteTally(), messages, "put a 1", width, height));
@@ -160,8 +164,10 @@ public sealed class ClusterTableTests
     static NodeView View(int node)
     {
         var isLeader = node == 2;
-        var status = new RaftStatus(new NodeId($"{node}"), isLeader ? RaftRole.Leader : RaftRole.Follower, new Term(7), new NodeId("2"),
-            new EntryId(new LogIndex(12_345), new Term(7)), new LogIndex(12_345), new LogIndex(12_340), new LogIndex(12_339));
+        var status = new RaftStatus(new NodeId($"{node}"), isLeader ? RaftRole.Leader : RaftRole.Follower, new Term(7),
+            new NodeId("2"),
+            new EntryId(new LogIndex(12_345), new Term(7)), new LogIndex(12_345), new LogIndex(12_340),
+            new LogIndex(12_339));
         return new NodeView($"{node}", 27_446 + node, NodeProcessState.Running, status, isLeader ? 187.4 : null,
             isLeader ? LongEvent : $"node {node}: node 2 leads term 7");
     }

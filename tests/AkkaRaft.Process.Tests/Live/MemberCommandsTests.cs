@@ -16,7 +16,8 @@ public sealed class MemberCommandsTests(ITestOutputHelper output) : ClusterTest(
         var commands = new MemberCommands(cluster, client, line => _said.Add(line));
 
         (await Run("add")).ShouldContain("voter");
-        Said().ShouldContain($"starts node 2={cluster["2"].Address}, which joins, and adds it; it votes as soon as it has caught up");
+        Said().ShouldContain(
+            $"starts node 2={cluster["2"].Address}, which joins, and adds it; it votes as soon as it has caught up");
         Said().ShouldContain("node 2 votes");
         (await Run("add 3 learner")).ShouldContain("learner");
         await Shows("1 voter", "2 voter", "3 Learner");
@@ -50,9 +51,12 @@ public sealed class MemberCommandsTests(ITestOutputHelper output) : ClusterTest(
             return told;
         }
 
-        Task Shows(params string[] nodes) => Eventually.Holds($"the table to show {string.Join(", ", nodes)}", () => Task.FromResult(string.Join(", ", watch.Views.Select(Line))), shown => shown == string.Join(", ", nodes));
+        Task Shows(params string[] nodes) =>
+            Eventually.Holds($"the table to show {string.Join(", ", nodes)}", () =>
+            Task.FromResult(string.Join(", ", watch.Views.Select(Line))), shown => shown == string.Join(", ", nodes));
 
-        static string Line(NodeView view) => $"{view.Node} {(view.Membership == NodeMembership.Voter ? "voter" : view.Role)}";
+        static string Line(NodeView view) =>
+            $"{view.Node} {(view.Membership == NodeMembership.Voter ? "voter" : view.Role)}";
     });
 
     string Said() => string.Join('\n', _said);

@@ -13,7 +13,8 @@ public sealed class WriteRateTests
         Learn(RaftRole.Leader, term: 1, last: 150, applied: 150, quarters: 1);
         _rate.PerSecond.ShouldBe(200);
 
-        for (var quarter = 2; quarter <= 8; quarter++) Learn(RaftRole.Leader, term: 1, last: 150, applied: 150, quarter);
+        for (var quarter = 2; quarter <= 8; quarter++)
+            Learn(RaftRole.Leader, term: 1, last: 150, applied: 150, quarter);
         _rate.PerSecond.ShouldBe(0);
     }
 
@@ -59,6 +60,7 @@ public sealed class WriteRateTests
     }
 
     void Learn(RaftRole role, long term, long last, long applied, int quarters) =>
-        _rate.Learn(new RaftStatus(new NodeId("1"), role, new Term(term), null, new EntryId(new LogIndex(last), new Term(term)),
+        _rate.Learn(new RaftStatus(new NodeId("1"), role, new Term(term), null,
+            new EntryId(new LogIndex(last), new Term(term)),
             new LogIndex(last), new LogIndex(applied), new LogIndex(applied)), TimeSpan.FromSeconds(quarters / 4.0));
 }

@@ -9,7 +9,8 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
     /// Kills the new node, and leaders that have a learner, are being removed, or are replacing a node.
     /// </summary>
     [Fact]
-    public Task Grows_from_one_to_five_and_shrinks_to_three_under_load_while_nodes_are_killed_and_loses_nothing() => WithCluster(1, async cluster =>
+    public Task Grows_from_one_to_five_and_shrinks_to_three_under_load_while_nodes_are_killed_and_loses_nothing() =>
+        WithCluster(1, async cluster =>
     {
         foreach (var id in new[] { "2", "3", "4", "5", "6" }) cluster.Add(id);
         cluster["1"].Start();
@@ -34,7 +35,8 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         await Remove(cluster, second);
         Operator.MembersOf(members).Split(' ').Length.ShouldBe(4);
         var leader = await Leader(client);
-        var (third, other) = (cluster.Nodes.First(node => node.Id != leader).Id, cluster.Nodes.Last(node => node.Id != leader));
+        var (third, other) = (cluster.Nodes.First(node => node.Id != leader).Id,
+            cluster.Nodes.Last(node => node.Id != leader));
         members = await change.DoDespite("removes node", _ => KillAndRestart(other), "remove", third);
         await Remove(cluster, third);
 
@@ -43,7 +45,9 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         await load.MakesProgress();
         await load.Judge(Report.WriteLine);
         await Statuses.WhenAllAgree(client, cluster);
-        foreach (var node in wanted) await Statuses.When(client, node, "to go by the same members", status => MembersOf(status) == string.Join(' ', wanted));
+        foreach (var node in wanted)
+            await Statuses.When(client, node, "to go by the same members",
+                status => MembersOf(status) == string.Join(' ', wanted));
     });
 
     static async Task<string> AddWhileItIsKilled(HashmapCluster cluster, Operator change, string id)
@@ -58,7 +62,8 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
     }
 
     // The learner is frozen, so that the leader dies before it has caught up.
-    static async Task AddWhileTheLeaderIsKilled(HashmapCluster cluster, ClusterClient client, JudgedLoad load, Operator change, string id)
+    static async Task AddWhileTheLeaderIsKilled(HashmapCluster cluster, ClusterClient client, JudgedLoad load,
+        Operator change, string id)
     {
         var node = cluster[id];
         node.Start();
@@ -80,7 +85,8 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
         return leader;
     }
 
-    static async Task<(string Old, string Members)> ReplaceWhileTheLeaderIsKilled(HashmapCluster cluster, ClusterClient client, Operator change, string by)
+    static async Task<(string Old, string Members)> ReplaceWhileTheLeaderIsKilled(HashmapCluster cluster,
+        ClusterClient client, Operator change, string by)
     {
         var node = cluster[by];
         node.Start();
@@ -111,5 +117,6 @@ public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(o
 
     static async Task<string> Leader(ClusterClient client) => (await client.FindLeader(Patience, default)).Node.Value;
 
-    static string MembersOf(RaftStatus status) => string.Join(' ', status.Configuration!.Members.Select(member => member.Id.Value));
+    static string MembersOf(RaftStatus status) =>
+        string.Join(' ', status.Configuration!.Members.Select(member => member.Id.Value));
 }

@@ -6,7 +6,8 @@ namespace AkkaRaft.Process.Tests.Members;
 public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact, Trait("RaftBug", "B71")]
-    public Task A_survivor_of_a_lost_majority_is_recovered_and_the_lost_ones_are_refused() => WithCluster(3, async cluster =>
+    public Task A_survivor_of_a_lost_majority_is_recovered_and_the_lost_ones_are_refused() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
@@ -30,13 +31,15 @@ public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(outp
             if (survivors.Length > 0) shown.Output.ShouldContain("permanently removed: 1=");
         }
 
-        var recovered = await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--survivors", "2,3", "--write");
+        var recovered = await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--survivors", "2,3",
+            "--write");
         recovered.ExitCode.ShouldBe(0, recovered.ToString());
         recovered.Output.ShouldContain("recovered or restored (mark ");
 
         var again = await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--survivors", "2,3", "--write");
         again.Errors[^1].ShouldStartWith("This node was already recovered");
-        (await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--write")).ExitCode.ShouldBe(2, "It has to be said who is left.");
+        (await Hashmap.Run("recover", "2", "--data", survivor.DataFolder, "--write"))
+            .ExitCode.ShouldBe(2, "It has to be said who is left.");
 
         survivor.Start();
         await survivor.WhenReady(Patience);
@@ -66,13 +69,15 @@ public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(outp
         await using var client = Statuses.Client(old);
         for (var i = 1; i <= 20; i++) await Patiently.Put(client, $"key {i}", $"{i}");
         var file = Path.Combine(folder, "backup");
-        var made = await Eventually.Holds("a backup", () => Hashmap.Run("backup", file, "--force", "--peers", old.Peers), run => run.ExitCode == 0);
+        var made = await Eventually.Holds("a backup",
+            () => Hashmap.Run("backup", file, "--force", "--peers", old.Peers), run => run.ExitCode == 0);
         made.Output.ShouldStartWith($"{file}: ");
         await Patiently.Put(client, "later", "0");
 
         await using var restored = new HashmapCluster(3, Path.Combine(folder, "new"), null, "--cluster", "restored");
         (await Restore(restored, file, "1", "--cluster", "hashmap")).Errors[^1].ShouldContain("an id of its own");
-        foreach (var node in restored.Nodes) (await Restore(restored, file, node.Id, "--cluster", "restored")).ExitCode.ShouldBe(0);
+        foreach (var node in restored.Nodes)
+            (await Restore(restored, file, node.Id, "--cluster", "restored")).ExitCode.ShouldBe(0);
         (await Restore(restored, file, "1", "--cluster", "restored")).Errors[^1].ShouldContain("is not empty");
 
         await restored.Start(Patience);
@@ -82,9 +87,11 @@ public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(outp
         (await Patiently.Get(client, "new")).ShouldBeNull("The two clusters have nothing to do with each other.");
 
         Task<HashmapRun> Ask(params string[] what) =>
-            Eventually.Holds($"{string.Join(' ', what)} to be answered", () => Hashmap.Run([.. what, "--peers", restored.Peers, "--cluster", "restored"]), run => run.ExitCode < 2);
+            Eventually.Holds($"{string.Join(' ', what)} to be answered", () =>
+                Hashmap.Run([.. what, "--peers", restored.Peers, "--cluster", "restored"]), run => run.ExitCode < 2);
     });
 
     static Task<HashmapRun> Restore(HashmapCluster cluster, string file, string node, params string[] more) =>
-        Hashmap.Run(["restore", file, node, .. cluster.InitialMembers.Split(','), "--data", cluster[node].DataFolder, .. more]);
+        Hashmap.Run(["restore", file, node, .. cluster.InitialMembers.Split(','), "--data", cluster[node].DataFolder,
+            .. more]);
 }

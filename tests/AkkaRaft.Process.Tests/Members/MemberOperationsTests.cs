@@ -6,7 +6,8 @@ namespace AkkaRaft.Process.Tests.Members;
 public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
-    public Task A_moved_node_is_found_by_the_others_and_by_itself_when_all_are_started_again() => WithCluster(3, async cluster =>
+    public Task A_moved_node_is_found_by_the_others_and_by_itself_when_all_are_started_again() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
@@ -31,14 +32,16 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         await Patiently.Put(again, "again", "3");
         await Statuses.WhenAllAgree(again, cluster);
         // Its leadership shows that all nodes have found it.
-        var handedOver = await Eventually.Holds("the moved node to lead", () => Hashmap.Run("transfer", moved.Id, "--peers", cluster.Peers), run => run.ExitCode == 0);
+        var handedOver = await Eventually.Holds("the moved node to lead",
+            () => Hashmap.Run("transfer", moved.Id, "--peers", cluster.Peers), run => run.ExitCode == 0);
         handedOver.Output.ShouldStartWith($$"""{"leader":"{{moved.Id}}","address":"{{moved.Address}}","term":""");
         handedOver.Errors[0].ShouldBe($"asks the leader to hand over to node {moved.Id}");
         (await Patiently.Get(again, "before")).ShouldBe("1");
     });
 
     [Fact]
-    public Task A_replacement_resumes_after_kills_of_the_command_the_new_node_and_the_leader() => WithCluster(3, async cluster =>
+    public Task A_replacement_resumes_after_kills_of_the_command_the_new_node_and_the_leader() =>
+        WithCluster(3, async cluster =>
     {
         var newcomer = cluster.Add("4");
         foreach (var initialMember in cluster.Nodes.SkipLast(1)) initialMember.Start();
@@ -51,12 +54,14 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         // Nobody retries the command: the log already records that the new node is to be promoted.
         await using (var first = change.Begin(replace))
         {
-            await first.Errors.WaitFor("the newcomer to be a learner", line => line.Contains("is a learner", StringComparison.Ordinal), Patience);
+            await first.Errors.WaitFor("the newcomer to be a learner",
+                line => line.Contains("is a learner", StringComparison.Ordinal), Patience);
             first.Kill();
             await first.Exited.WaitAsync(Patience);
         }
 
-        (await client.Raft.GetConfiguration(Patience)).Find(NodeId.Parse("4"))!.Role.ShouldBe(RaftMemberRole.Learner, "It is not there yet.");
+        (await client.Raft.GetConfiguration(Patience))
+            .Find(NodeId.Parse("4"))!.Role.ShouldBe(RaftMemberRole.Learner, "It is not there yet.");
         var members = await change.DoDespite("is a learner", async command =>
         {
             await cluster[await Leader(client)].Kill();
@@ -78,7 +83,8 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
 
     /// <summary>A node that lost its disk lost what it acknowledged.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public Task A_node_with_a_wiped_disk_is_refused_and_says_why_until_it_is_removed_and_added_again() => WithCluster(3, async cluster =>
+    public Task A_node_with_a_wiped_disk_is_refused_and_says_why_until_it_is_removed_and_added_again() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
@@ -145,16 +151,19 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     });
 
     [Fact]
-    public Task Initial_members_with_different_lists_form_no_common_cluster_and_report_it() => WithCluster(3, async cluster =>
+    public Task Initial_members_with_different_lists_form_no_common_cluster_and_report_it() =>
+        WithCluster(3, async cluster =>
     {
         // Its list of initial members has one more node.
         await using var stranger = ChildProcess.Start(HashmapProgram.WithArguments(
-            ["server", "3", .. cluster.InitialMembers.Split(','), $"4={cluster.FreeAddress()}", "--data", cluster["3"].DataFolder]));
+            ["server", "3", .. cluster.InitialMembers.Split(','), $"4={cluster.FreeAddress()}", "--data",
+            cluster["3"].DataFolder]));
         foreach (var node in cluster.Nodes.Take(2)) node.Start();
         foreach (var node in cluster.Nodes.Take(2)) await node.WhenReady(Patience);
 
         await stranger.Errors.WaitFor("the word of the one", IsRefusal, Patience);
-        foreach (var node in cluster.Nodes.Take(2)) await node.Process!.Errors.WaitFor($"the word of node {node.Id}", IsRefusal, Patience);
+        foreach (var node in cluster.Nodes.Take(2))
+            await node.Process!.Errors.WaitFor($"the word of node {node.Id}", IsRefusal, Patience);
 
         // These two are a majority of their three initial members.
         await using var client = Statuses.Client(cluster);

@@ -13,7 +13,8 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     /// Thesis 6.2: a leader that receives nothing from a majority steps down, even if all receive its messages.
     /// </summary>
     [FactWith(Needs.Networks | Needs.IpRoute)]
-    public Task A_leader_that_is_unplugged_deaf_mute_or_alone_is_replaced_and_nothing_that_was_acknowledged_is_lost() => WithNetwork(3, async (cluster, network, client, load) =>
+    public Task A_leader_that_is_unplugged_deaf_mute_or_alone_is_replaced_and_nothing_that_was_acknowledged_is_lost() =>
+        WithNetwork(3, async (cluster, network, client, load) =>
     {
         var old = cluster[await load.MakesProgress()];
         var stepDowns = StepDowns(old);
@@ -40,7 +41,8 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>Thesis 9.6, 4.2.3: its pre-votes are refused, so its term stays.</summary>
     [FactWith(Needs.Networks | Needs.IpRoute)]
-    public Task A_follower_that_is_cut_off_disturbs_nobody_and_catches_up() => WithNetwork(3, async (cluster, network, client, load) =>
+    public Task A_follower_that_is_cut_off_disturbs_nobody_and_catches_up() =>
+        WithNetwork(3, async (cluster, network, client, load) =>
     {
         var leader = await load.MakesProgress();
         var before = await Statuses.When(client, leader, "to lead", status => status.Role == RaftRole.Leader);
@@ -51,11 +53,13 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
             await network.Cut(follower.Id, how);
             if (how == CutOff.Mute)
             {
-                await Statuses.When(client, leader, "to miss it", status => Peer(status, follower.Id).HeardAgo > s_longSilence);
+                await Statuses.When(client, leader, "to miss it",
+                    status => Peer(status, follower.Id).HeardAgo > s_longSilence);
             }
             else
             {
-                await Statuses.When(client, follower.Id, "to ask whether it could win", status => status.Role == RaftRole.PreCandidate);
+                await Statuses.When(client, follower.Id, "to ask whether it could win",
+                    status => status.Role == RaftRole.PreCandidate);
             }
 
             await load.MakesProgress();
@@ -68,7 +72,8 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 
     /// <summary>Raft 6, thesis 4.2.2: a majority can even remove the absent node.</summary>
     [FactWith(Needs.Networks | Needs.IpRoute), Trait("RaftBug", "B23")]
-    public Task Members_change_while_one_of_them_is_cut_off_which_learns_of_it_when_it_is_back() => WithNetwork(3, async (cluster, network, client, load) =>
+    public Task Members_change_while_one_of_them_is_cut_off_which_learns_of_it_when_it_is_back() =>
+        WithNetwork(3, async (cluster, network, client, load) =>
     {
         var change = new Operator(cluster, Report.WriteLine);
         var leader = await load.MakesProgress();
@@ -80,12 +85,14 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 
         Operator.MembersOf(await change.Do("add", $"{newcomer}")).ShouldBe("1 2 3 4");
         await network.Plug(away.Id);
-        await Statuses.When(client, away.Id, "to have heard of the newcomer", status => status.Configuration?.Find(NodeId.Parse("4")) is { Role: RaftMemberRole.Voter });
+        await Statuses.When(client, away.Id, "to have heard of the newcomer",
+            status => status.Configuration?.Find(NodeId.Parse("4")) is { Role: RaftMemberRole.Voter });
 
         await load.MakesProgress();
         await network.Cut(away.Id, CutOff.Alone);
         await change.Do("remove", away.Id);
-        await Statuses.When(client, away.Id, "to ask whether it could win", status => status.Role == RaftRole.PreCandidate);
+        await Statuses.When(client, away.Id, "to ask whether it could win",
+            status => status.Role == RaftRole.PreCandidate);
         leader = await load.MakesProgress();
         var before = await Statuses.When(client, leader, "to lead", status => status.Role == RaftRole.Leader);
         await network.Heal(away.Id);
@@ -97,13 +104,16 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
         await cluster.Remove(away);
     }, Patient);
 
-    Task WithNetwork(int nodes, Func<HashmapCluster, NodeNetwork, ClusterClient, JudgedLoad, Task> test, string settings = "", [CallerMemberName] string name = "") => WithFolder(async folder =>
+    Task WithNetwork(int nodes, Func<HashmapCluster, NodeNetwork, ClusterClient, JudgedLoad, Task> test,
+        string settings = "", [CallerMemberName] string name = "") => WithFolder(async folder =>
     {
         var config = Path.Combine(folder, "nodes.conf");
         await File.WriteAllTextAsync(config, settings);
         await using var network = await NodeNetwork.Create(nodes + 1);
-        await using var cluster = new HashmapCluster([.. Enumerable.Range(1, nodes).Select(network.AddressOf)], folder, "--log", "info", "--config", config);
-        foreach (var node in cluster.Nodes) node.StartedBy = network.Inside(int.Parse(node.Id, CultureInfo.InvariantCulture));
+        await using var cluster = new HashmapCluster([.. Enumerable.Range(1, nodes).Select(network.AddressOf)], folder,
+            "--log", "info", "--config", config);
+        foreach (var node in cluster.Nodes)
+            node.StartedBy = network.Inside(int.Parse(node.Id, CultureInfo.InvariantCulture));
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
         await using var load = JudgedLoad.Start(cluster);
@@ -121,14 +131,17 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
     }
 
     static int StepDowns(HashmapNode node) => node.Process!.Errors.Lines.Count(line =>
-        line.Contains("Leader -> Follower", StringComparison.Ordinal) && line.Contains("no majority has answered", StringComparison.Ordinal));
+        line.Contains("Leader -> Follower", StringComparison.Ordinal)
+            && line.Contains("no majority has answered", StringComparison.Ordinal));
 
-    static Task StepsDown(HashmapNode node, int before) => Eventually.Holds($"node {node.Id} to step down by itself", () => StepDowns(node) > before);
+    static Task StepsDown(HashmapNode node, int before) =>
+        Eventually.Holds($"node {node.Id} to step down by itself", () => StepDowns(node) > before);
 
     // Up to an entry committed after its return.
     static async Task Follows(ClusterClient client, HashmapNode node)
     {
-        var leader = await Eventually.Holds("a leader", async () => await client.FindLeader(Patience, default), _ => true);
+        var leader = await Eventually.Holds("a leader", async () => await client.FindLeader(Patience, default),
+            _ => true);
         var goal = (await client.TryStatus(leader.Node.Value, Patience, default))!.CommitIndex;
         await Statuses.When(client, node.Id, $"to have everything up to {goal}", status => status.CommitIndex >= goal);
     }

@@ -21,14 +21,16 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
-        foreach (var node in cluster.Nodes) node.Address = node.Address.Replace("127.0.0.1", "127.0.0.2", StringComparison.Ordinal);
+        foreach (var node in cluster.Nodes)
+            node.Address = node.Address.Replace("127.0.0.1", "127.0.0.2", StringComparison.Ordinal);
 
         // Without --write nothing changes.
         var shown = await ChangeAddresses(cluster, cluster["1"]);
         shown.ExitCode.ShouldBe(0, shown.ToString());
         shown.Output.ShouldContain($"to {cluster["2"].Address}");
         shown.Errors[^1].ShouldStartWith("Nothing was changed.");
-        (await Hashmap.Run("recover", "1", "--data", cluster["1"].DataFolder)).Output.ShouldNotContain(cluster["2"].Address);
+        (await Hashmap.Run("recover", "1", "--data", cluster["1"].DataFolder))
+            .Output.ShouldNotContain(cluster["2"].Address);
 
         await StartAt(cluster, [.. cluster.Nodes.Where(node => node.Id != late)]);
         await using var moved = Statuses.Client(cluster);
@@ -54,7 +56,8 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
     }
 
     static Task<HashmapRun> ChangeAddresses(HashmapCluster cluster, HashmapNode node, params string[] more) =>
-        Hashmap.Run(["recover", node.Id, "--data", node.DataFolder, "--addresses", .. cluster.Peers.Split(','), .. more]);
+        Hashmap.Run(["recover", node.Id, "--data", node.DataFolder, "--addresses", .. cluster.Peers.Split(','),
+            .. more]);
 
     static async Task HasAll(ClusterClient client)
     {
@@ -66,7 +69,8 @@ public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(ou
         foreach (var node in cluster.Nodes)
         {
             await Statuses.When(client, node.Id, "has the new addresses from the log", status =>
-                status.Configuration is { IsCommitted: true } known && string.Join(",", known.Members.Select(member => $"{member.Id}={member.Address}")) == cluster.Peers);
+                status.Configuration is { IsCommitted: true } known && string.Join(",",
+                    known.Members.Select(member => $"{member.Id}={member.Address}")) == cluster.Peers);
         }
     }
 }

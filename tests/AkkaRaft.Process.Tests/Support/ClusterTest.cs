@@ -13,9 +13,11 @@ public abstract class ClusterTest(ITestOutputHelper output)
 
     /// <summary>The nodes are not started yet. <paramref name="configFile"/> gets the test's folder.</summary>
     internal Task WithCluster(
-        int nodes, Func<HashmapCluster, Task> test, string[]? serverArguments = null, [CallerMemberName] string name = "", Func<string, FileInfo>? configFile = null) => WithFolder(async folder =>
+        int nodes, Func<HashmapCluster, Task> test, string[]? serverArguments = null,
+        [CallerMemberName] string name = "", Func<string, FileInfo>? configFile = null) => WithFolder(async folder =>
     {
-        await using var cluster = new HashmapCluster(nodes, folder, null, ["--log", "info", .. serverArguments ?? []]) { ConfigFile = configFile?.Invoke(folder) };
+        await using var cluster = new HashmapCluster(nodes, folder, null, ["--log", "info", .. serverArguments ?? []])
+            { ConfigFile = configFile?.Invoke(folder) };
         await test(cluster);
     }, name);
 

@@ -13,7 +13,8 @@ internal enum OperationKind
 }
 
 /// <summary>Values are JSON; null is left out, and means "absent" for cas.</summary>
-internal sealed record DriveRequest(OperationKind Kind, string Key, string? Value = null, string? Expected = null, string? Node = null, bool ByLease = false)
+internal sealed record DriveRequest(OperationKind Kind, string Key, string? Value = null, string? Expected = null,
+    string? Node = null, bool ByLease = false)
 {
     public string ToJson(long id)
     {
@@ -45,7 +46,8 @@ internal sealed record DriveAnswer(
             root.GetProperty("start_ns").GetInt64(),
             root.GetProperty("end_ns").GetInt64());
 
-        long? Number(string name) => root.GetProperty(name) is { ValueKind: JsonValueKind.Number } number ? number.GetInt64() : null;
+        long? Number(string name) =>
+            root.GetProperty(name) is { ValueKind: JsonValueKind.Number } number ? number.GetInt64() : null;
     }
 }
 

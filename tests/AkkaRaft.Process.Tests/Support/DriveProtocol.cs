@@ -31,7 +31,9 @@ internal static class DriveProtocol
         DriveOperation? before = null;
         foreach (var operation in client.OrderBy(o => o.Id))
         {
-            if (before is not null) operation.Answer.Start.ShouldBeGreaterThanOrEqualTo(before.Answer.End, $"{before} and then {operation}");
+            if (before is not null)
+                operation.Answer.Start.ShouldBeGreaterThanOrEqualTo(before.Answer.End,
+                    $"{before} and then {operation}");
             before = operation;
         }
     }

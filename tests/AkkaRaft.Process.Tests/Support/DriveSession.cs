@@ -86,7 +86,8 @@ internal sealed class DriveSession : IAsyncDisposable
             for (var sent = 1; !until.IsCancellationRequested; sent++)
             {
                 ended(await Send(next));
-                if (sent % Burst == 0) await Task.Delay(s_rest, until).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (sent % Burst == 0)
+                    await Task.Delay(s_rest, until).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }));
 
@@ -161,6 +162,7 @@ internal sealed class DriveSession : IAsyncDisposable
     {
         public long SentAt { get; } = Now;
 
-        public TaskCompletionSource<DriveOperation> Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<DriveOperation> Ended
+            { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

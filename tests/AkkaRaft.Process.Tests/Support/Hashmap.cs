@@ -2,7 +2,8 @@ namespace AkkaRaft.Process.Tests.Support;
 
 internal sealed record HashmapRun(int ExitCode, string Output, IReadOnlyList<string> Errors)
 {
-    public override string ToString() => $"exit code {ExitCode}, stdout \"{Output}\", stderr \"{string.Join(" | ", Errors)}\"";
+    public override string ToString() =>
+        $"exit code {ExitCode}, stdout \"{Output}\", stderr \"{string.Join(" | ", Errors)}\"";
 }
 
 internal static class Hashmap

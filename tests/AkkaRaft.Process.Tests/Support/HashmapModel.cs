@@ -37,7 +37,8 @@ internal sealed class HashmapModel : SequentialModel<string?>
             case OperationKind.Cas:
                 return value == request.Expected ? (request.Value, "true") : (value, "false");
             case OperationKind.Add when long.TryParse(value ?? "0", CultureInfo.InvariantCulture, out var number):
-                var sum = (number + long.Parse(request.Value!, CultureInfo.InvariantCulture)).ToString(CultureInfo.InvariantCulture);
+                var sum = (number + long.Parse(request.Value!, CultureInfo.InvariantCulture))
+                    .ToString(CultureInfo.InvariantCulture);
                 return (sum, sum);
             default:
                 return (value, null);
@@ -57,10 +58,12 @@ internal sealed class HashmapModel : SequentialModel<string?>
 
     static Operation Seen(DriveOperation operation, int number, int client)
     {
-        var outcome = operation.Answer.Outcome switch { "ok" => OperationOutcome.Done, "unknown" => OperationOutcome.Unknown, _ => OperationOutcome.NotDone };
+        var outcome = operation.Answer.Outcome switch
+            { "ok" => OperationOutcome.Done, "unknown" => OperationOutcome.Unknown, _ => OperationOutcome.NotDone };
         // Rounded to ticks so that an operation only seems longer.
         var start = TimeSpan.FromTicks(operation.Answer.Start / TimeSpan.NanosecondsPerTick);
-        var end = TimeSpan.FromTicks((operation.Answer.End + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick);
+        var end = TimeSpan.FromTicks(
+            (operation.Answer.End + TimeSpan.NanosecondsPerTick - 1) / TimeSpan.NanosecondsPerTick);
         return new Operation(
             number, client, operation.Request, operation.Request.Kind == OperationKind.Get, start, end, outcome,
             outcome == OperationOutcome.Done ? operation.Answer.Value : null, new LogIndex(operation.Answer.Index ?? 0))

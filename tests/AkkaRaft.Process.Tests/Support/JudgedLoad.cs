@@ -18,10 +18,12 @@ internal sealed class JudgedLoad : IAsyncDisposable
         _load = _session.LoadInBursts(_mix.Next, _progress.Note, _end.Token);
     }
 
-    public static JudgedLoad Start(HashmapCluster cluster, int clients = 4, int seed = 20_261_130) => new(cluster, clients, seed);
+    public static JudgedLoad Start(HashmapCluster cluster, int clients = 4, int seed = 20_261_130) =>
+        new(cluster, clients, seed);
 
     /// <summary>Completes when one leader has acknowledged so many more.</summary>
-    public Task<string> MakesProgress(int operations = 30) => _progress.WhenAcknowledged(operations, TimeSpan.FromMinutes(2));
+    public Task<string> MakesProgress(int operations = 30) =>
+        _progress.WhenAcknowledged(operations, TimeSpan.FromMinutes(2));
 
     public Task<string> MakesProgressWithout(string leader, int operations = 30)
     {
@@ -35,7 +37,8 @@ internal sealed class JudgedLoad : IAsyncDisposable
         await _end.CancelAsync();
         await _load;
         var loaded = _session.History.Count;
-        var reads = await Task.WhenAll(_mix.Keys.Select(key => _session.Send(new DriveRequest(OperationKind.Get, key))));
+        var reads = await Task.WhenAll(
+            _mix.Keys.Select(key => _session.Send(new DriveRequest(OperationKind.Get, key))));
         reads.Where(read => !read.Answer.IsOk).ShouldBeEmpty("Reads of a cluster at rest failed.");
         (await _session.End()).ShouldBe(0);
 
@@ -45,9 +48,11 @@ internal sealed class JudgedLoad : IAsyncDisposable
         DriveProtocol.Check(_session, loaded + reads.Length);
         LogOrder.FindError(history).ShouldBeNull();
         var verdict = HashmapModel.Judge(history);
-        if (verdict.Picture is { } picture) await File.WriteAllTextAsync(Path.Combine(_cluster.DataFolder, "counterexample.svg"), picture);
+        if (verdict.Picture is { } picture)
+            await File.WriteAllTextAsync(Path.Combine(_cluster.DataFolder, "counterexample.svg"), picture);
         verdict.Failure.ShouldBeNull();
-        history.Count(o => o.Answer.IsOk).ShouldBeGreaterThan(history.Count / 2, "Otherwise it would have shown little.");
+        history.Count(o => o.Answer.IsOk)
+            .ShouldBeGreaterThan(history.Count / 2, "Otherwise it would have shown little.");
     }
 
     /// <inheritdoc />

@@ -25,7 +25,8 @@ internal static class LogOrder
 
             if (highest is null) continue;
             var least = highest.Answer.Index + (IsCommand(operation) ? 1 : 0);
-            if (operation.Answer.Index < least) return $"The log's order is not that of time: {highest} and later {operation}";
+            if (operation.Answer.Index < least)
+                return $"The log's order is not that of time: {highest} and later {operation}";
         }
 
         return null;

@@ -14,7 +14,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 
     /// <inheritdoc />
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => Array.FindIndex(s_long, name => collection.DisplayName.EndsWith(name, StringComparison.Ordinal)) switch
+        testCollections.OrderBy(collection =>
+            Array.FindIndex(s_long, name => collection.DisplayName.EndsWith(name, StringComparison.Ordinal)) switch
         {
             < 0 => s_long.Length,
             var place => place,

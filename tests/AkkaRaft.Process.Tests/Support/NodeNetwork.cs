@@ -76,14 +76,16 @@ internal sealed class NodeNetwork : IAsyncDisposable
 
     public async Task Heal(string node)
     {
-        foreach (var direction in new[] { "ingress", "egress" }) await Tc("-n", Switch, "filter", "del", "dev", PortOf(node), direction);
+        foreach (var direction in new[] { "ingress", "egress" })
+            await Tc("-n", Switch, "filter", "del", "dev", PortOf(node), direction);
     }
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
         foreach (var name in await Namespaces(_name)) await Ip("netns", "del", name);
-        await Eventually.Holds("the network to be gone", () => Output("ip", "-o", "link", "show"), links => !links.Contains($" {Cable}@", StringComparison.Ordinal));
+        await Eventually.Holds("the network to be gone", () => Output("ip", "-o", "link", "show"),
+            links => !links.Contains($" {Cable}@", StringComparison.Ordinal));
     }
 
     static string PortOf(string node) => $"port{node}";
@@ -122,8 +124,10 @@ internal sealed class NodeNetwork : IAsyncDisposable
     async Task Lose(string node, string direction, string others, bool dataOnly)
     {
         string[] filter = ["-n", Switch, "filter", "add", "dev", PortOf(node), direction, "protocol", "ip"];
-        if (dataOnly) await Tc([.. filter, "prio", "1", "u32", "match", "u16", "0", WithoutData, "at", "2", "flowid", "1:1"]);
-        await Tc([.. filter, "prio", "2", "u32", "match", "ip", others, $"{_subnet}.0/25", "action", "mirred", "egress", "redirect", "dev", "lost"]);
+        if (dataOnly)
+            await Tc([.. filter, "prio", "1", "u32", "match", "u16", "0", WithoutData, "at", "2", "flowid", "1:1"]);
+        await Tc([.. filter, "prio", "2", "u32", "match", "ip", others, $"{_subnet}.0/25", "action", "mirred", "egress",
+            "redirect", "dev", "lost"]);
     }
 
     // A killed process leaves its namespaces behind.
@@ -137,7 +141,8 @@ internal sealed class NodeNetwork : IAsyncDisposable
 
     // A line is the name, then a number if it has one.
     static async Task<IReadOnlyList<string>> Namespaces(string prefix) =>
-        [.. (await Output("ip", "netns", "list")).Split('\n').Select(line => line.Split(' ')[0]).Where(name => name.StartsWith($"{prefix}-", StringComparison.Ordinal))];
+        [.. (await Output("ip", "netns", "list")).Split('\n').Select(line => line.Split(' ')[0])
+            .Where(name => name.StartsWith($"{prefix}-", StringComparison.Ordinal))];
 
     static Task Ip(params string[] arguments) => Output("ip", arguments);
 

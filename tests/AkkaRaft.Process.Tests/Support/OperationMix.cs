@@ -14,7 +14,8 @@ internal sealed class OperationMix(int seed)
     readonly Dictionary<string, string> _lastWritten = [];
     int _count;
 
-    public IReadOnlyCollection<string> Keys => [.. Enumerable.Range(0, (_count + OperationsPerSet - 1) / OperationsPerSet)
+    public IReadOnlyCollection<string> Keys =>
+        [.. Enumerable.Range(0, (_count + OperationsPerSet - 1) / OperationsPerSet)
         .SelectMany(set => Enumerable.Range(0, KeysAtATime).Select(key => $"k{set}-{key}"))];
 
     public DriveRequest Next(int client)
@@ -30,7 +31,8 @@ internal sealed class OperationMix(int seed)
                 case < 30: return new DriveRequest(OperationKind.Get, key);
                 case < 50: return Writes(new DriveRequest(OperationKind.Put, key, fresh));
                 case < 60: return new DriveRequest(OperationKind.Delete, key);
-                case < 80: return Writes(new DriveRequest(OperationKind.Cas, key, fresh, _random.Next(5) == 0 ? null : _lastWritten.GetValueOrDefault(key)));
+                case < 80: return Writes(new DriveRequest(OperationKind.Cas, key, fresh,
+                    _random.Next(5) == 0 ? null : _lastWritten.GetValueOrDefault(key)));
                 default: return new DriveRequest(OperationKind.Add, key, $"{_random.Next(1, 9)}");
             }
         }

@@ -44,7 +44,9 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
     public ChildProcess Begin(params string[] change)
     {
         var waits = s_waits.Contains(change[0]) ? ["--wait", "10s"] : Array.Empty<string>();
-        return ChildProcess.Start(HashmapProgram.WithArguments(["members", .. change, .. waits, .. s_patience, "--json", "--peers", cluster.Peers]));
+        return ChildProcess.Start(
+            HashmapProgram.WithArguments(
+            ["members", .. change, .. waits, .. s_patience, "--json", "--peers", cluster.Peers]));
     }
 
     /// <summary><c>1 2 3</c> for voters, <c>1 2 3+4</c> with a learner, ordered by id.</summary>
@@ -54,7 +56,9 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
         var learners = Ids("learner");
         return Ids("voter") + (learners.Length > 0 ? $"+{learners}" : "");
 
-        string Ids(string role) => string.Join(' ', members.Where(member => (string?)member!["role"] == role).Select(member => (string)member!["id"]!));
+        string Ids(string role) =>
+            string.Join(' ', members.Where(member => (string?)member!["role"] == role)
+            .Select(member => (string)member!["id"]!));
     }
 
     async Task<string> Repeat(string[] change, ChildProcess first)
@@ -62,7 +66,9 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
         var run = await End(change, first);
         for (var repeated = 0; run.ExitCode != 0; repeated++)
         {
-            if (repeated == MaxRetries) throw new TimeoutException($"members {string.Join(' ', change)} failed after {repeated} retries. The last one: {run}");
+            if (repeated == MaxRetries)
+                throw new TimeoutException(
+                    $"members {string.Join(' ', change)} failed after {repeated} retries. The last one: {run}");
             run = await End(change, Begin(change));
         }
 
@@ -77,7 +83,8 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
             var run = new HashmapRun(exitCode, string.Join('\n', process.Output.Lines), process.Errors.Lines);
             say($"members {string.Join(' ', change)}: {run}");
             // Exit codes 3 and 4 are safe to retry; 137 means that it was killed.
-            return exitCode is 0 or 3 or 4 or 137 ? run : throw new InvalidOperationException($"members {string.Join(' ', change)}: {run}");
+            return exitCode is 0 or 3 or 4 or 137 ? run
+                : throw new InvalidOperationException($"members {string.Join(' ', change)}: {run}");
         }
     }
 }

@@ -5,7 +5,8 @@ namespace AkkaRaft.Process.Tests.Support;
 /// <summary>Retries operations, since a busy machine may have an election at any moment.</summary>
 internal static class Patiently
 {
-    public static Task Put(ClusterClient client, string key, string json) => Do($"a write of {key}", () => client.Put(key, json));
+    public static Task Put(ClusterClient client, string key, string json) =>
+        Do($"a write of {key}", () => client.Put(key, json));
 
     /// <summary>Linearizable; null if there is no such key.</summary>
     public static Task<string?> Get(ClusterClient client, string key) => Do($"a read of {key}", () => client.Get(key));

@@ -16,10 +16,12 @@ internal sealed class ReadmeUser
         Folder = Directory.CreateDirectory(Path.Combine(folder, "work")).FullName;
         _home = Directory.CreateDirectory(Path.Combine(folder, "home")).FullName;
         _url = Path.Combine(folder, "origin");
-        var settings = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "NuGet", "NuGet.Config");
+        var settings = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "NuGet",
+            "NuGet.Config");
         if (File.Exists(settings))
         {
-            File.Copy(settings, Path.Combine(Directory.CreateDirectory(Path.Combine(_home, ".nuget", "NuGet")).FullName, "NuGet.Config"));
+            File.Copy(settings, Path.Combine(Directory.CreateDirectory(Path.Combine(_home, ".nuget", "NuGet")).FullName,
+                "NuGet.Config"));
         }
     }
 
@@ -91,7 +93,8 @@ internal sealed class ReadmeUser
             ["HOME"] = _home,
             ["PATH"] = $"{_home}/.dotnet/tools:{Environment.GetEnvironmentVariable("PATH")}",
             // Reuses this machine's packages.
-            ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages"),
+            ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+                ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages"),
             // git takes submodules from a folder only when told to.
             ["GIT_CONFIG_COUNT"] = "1",
             ["GIT_CONFIG_KEY_0"] = "protocol.file.allow",

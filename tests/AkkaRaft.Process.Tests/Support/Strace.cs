@@ -10,7 +10,8 @@ internal sealed class Strace(string node, ChildProcess process, string file)
         var process = ChildProcess.Start(new ProcessStartInfo("strace",
             ["-f", .. options, "-o", file, "-p", $"{node.Process!.Id}"]));
         // First for the process, then once for all its threads.
-        await process.Errors.WaitFor("strace to be attached", line => line.Contains("attached", StringComparison.Ordinal), ClusterTest.Patience);
+        await process.Errors.WaitFor("strace to be attached",
+            line => line.Contains("attached", StringComparison.Ordinal), ClusterTest.Patience);
         return new Strace(node.Id, process, file);
     }
 

@@ -16,7 +16,8 @@ internal sealed record TracedCall(int Thread, string Name, string Arguments, dou
         foreach (var line in lines)
         {
             // 4711 1700000000.123456 fdatasync(42</data/journal.db-wal>) = 0 <0.000123>
-            if (line.Split((char[]?)null, 3, StringSplitOptions.RemoveEmptyEntries) is not [var id, var stamp, var text] || !int.TryParse(id, CultureInfo.InvariantCulture, out var thread)) continue;
+            if (line.Split((char[]?)null, 3, StringSplitOptions.RemoveEmptyEntries) is not [var id, var stamp, var text]
+                || !int.TryParse(id, CultureInfo.InvariantCulture, out var thread)) continue;
             var start = double.Parse(stamp, CultureInfo.InvariantCulture);
             if (text.EndsWith(Unfinished, StringComparison.Ordinal))
             {
@@ -25,7 +26,8 @@ internal sealed record TracedCall(int Thread, string Name, string Arguments, dou
             }
 
             if (text.StartsWith("<... ", StringComparison.Ordinal) && begun.Remove(thread, out var first))
-                (start, text) = (first.Start, first.Text + text[(text.IndexOf(Resumed, StringComparison.Ordinal) + Resumed.Length)..]);
+                (start, text) = (first.Start,
+                    first.Text + text[(text.IndexOf(Resumed, StringComparison.Ordinal) + Resumed.Length)..]);
             if (Of(thread, start, text) is { } call) calls.Add(call);
         }
 

@@ -39,21 +39,26 @@ internal sealed class WriteBook
 
     public async Task Verify(DriveSession session)
     {
-        var puts = await Task.WhenAll(_acknowledged.Keys.Concat(_open.Keys).Select(key => session.Send(new DriveRequest(OperationKind.Get, key))));
+        var puts = await Task.WhenAll(_acknowledged.Keys.Concat(_open.Keys)
+            .Select(key => session.Send(new DriveRequest(OperationKind.Get, key))));
         foreach (var read in puts)
         {
             read.Answer.IsOk.ShouldBeTrue($"A read of a quiet cluster failed: {read}");
-            if (_acknowledged.TryGetValue(read.Request.Key, out var value)) read.Answer.Value.ShouldBe(value, $"An acknowledged write is lost: {read}");
-            else (read.Answer.Value is null || read.Answer.Value == _open[read.Request.Key]).ShouldBeTrue($"Nobody wrote this: {read}");
+            if (_acknowledged.TryGetValue(read.Request.Key, out var value))
+                read.Answer.Value.ShouldBe(value, $"An acknowledged write is lost: {read}");
+            else (read.Answer.Value is null || read.Answer.Value == _open[read.Request.Key])
+                .ShouldBeTrue($"Nobody wrote this: {read}");
         }
 
-        var counts = await Task.WhenAll(_counters.Keys.Select(key => session.Send(new DriveRequest(OperationKind.Get, key))));
+        var counts = await Task.WhenAll(
+            _counters.Keys.Select(key => session.Send(new DriveRequest(OperationKind.Get, key))));
         foreach (var read in counts) _counters[read.Request.Key].Verify(read);
     }
 
     void NoteAdd(DriveOperation operation)
     {
-        if (!_counters.TryGetValue(operation.Request.Key, out var counter)) _counters[operation.Request.Key] = counter = new Counter();
+        if (!_counters.TryGetValue(operation.Request.Key, out var counter))
+            _counters[operation.Request.Key] = counter = new Counter();
         if (operation.Answer.Outcome == "unknown") counter.Unknown++;
         if (operation.Answer.IsOk) counter.Sums.Add(long.Parse(operation.Answer.Value!, CultureInfo.InvariantCulture));
     }
@@ -68,9 +73,11 @@ internal sealed class WriteBook
         {
             read.Answer.IsOk.ShouldBeTrue($"A read of a quiet cluster failed: {read}");
             var final = long.Parse(read.Answer.Value ?? "0", CultureInfo.InvariantCulture);
-            final.ShouldBeInRange(Sums.Count, Sums.Count + Unknown, $"{Sums.Count} adds were acknowledged and {Unknown} are unknown: {read}");
+            final.ShouldBeInRange(Sums.Count, Sums.Count + Unknown,
+                $"{Sums.Count} adds were acknowledged and {Unknown} are unknown: {read}");
             Sums.Distinct().Count().ShouldBe(Sums.Count, $"Two adds of 1 had the same sum: {read}");
-            Sums.DefaultIfEmpty().Max().ShouldBeLessThanOrEqualTo(final, $"A sum that was acknowledged is above the final one: {read}");
+            Sums.DefaultIfEmpty().Max()
+                .ShouldBeLessThanOrEqualTo(final, $"A sum that was acknowledged is above the final one: {read}");
         }
     }
 }

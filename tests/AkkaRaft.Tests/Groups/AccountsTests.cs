@@ -56,7 +56,8 @@ public sealed class AccountsTests
         var system = cluster.NewSystem(1);
         var heard = new ConcurrentQueue<RaftEvent>();
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(heard, stopped))), typeof(RaftEvent));
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(heard, stopped))),
+            typeof(RaftEvent));
         var group = Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system));
         await group.Propose<long>(new Increase(1), Patience);
 
@@ -64,9 +65,11 @@ public sealed class AccountsTests
 
         await stopped.Task.WaitAsync(Patience);
         heard.Select(happened => happened.GetType()).ShouldBe([
-            typeof(RoleChanged), typeof(NodeReady), typeof(RoleChanged), typeof(RoleChanged), typeof(RoleChanged), typeof(LeaderChanged), typeof(ConfigurationChanged), typeof(RoleChanged),
+            typeof(RoleChanged), typeof(NodeReady), typeof(RoleChanged), typeof(RoleChanged), typeof(RoleChanged),
+                typeof(LeaderChanged), typeof(ConfigurationChanged), typeof(RoleChanged),
             typeof(NodeStopped)]);
-        heard.ShouldAllBe(happened => happened.Node == NodeId.Parse("1") && happened.Cluster == ClusterId.Parse("test"));
+        heard.ShouldAllBe(happened =>
+            happened.Node == NodeId.Parse("1") && happened.Cluster == ClusterId.Parse("test"));
         heard.OfType<NodeStopped>().Single().Cause.ShouldBeNull();
     }
 

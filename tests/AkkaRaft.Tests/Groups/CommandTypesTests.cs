@@ -13,7 +13,8 @@ public sealed class CommandTypesTests
         (await cluster.Groups[1].Propose<long>(new Increase(5), Patience)).ShouldBe(5);
         await cluster.Groups[3].TransferLeadership(new NodeId("3"), Patience);
 
-        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() => cluster.Groups[3].Propose<long>(new Decrease(1), Patience));
+        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
+            cluster.Groups[3].Propose<long>(new Decrease(1), Patience));
 
         refused.Message.ShouldContain("node 1 has no handler for it, node 2 has no handler for it");
         refused.IsSurelyNotApplied.ShouldBeTrue();
@@ -49,7 +50,8 @@ public sealed class CommandTypesTests
         await cluster.Groups[3].WhenReady.WaitAsync(Patience);
         await cluster.Groups[1].TransferLeadership(new NodeId("1"), Patience);
 
-        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() => cluster.Groups[3].Propose<long>(new Decrease(1), Patience));
+        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
+            cluster.Groups[3].Propose<long>(new Decrease(1), Patience));
 
         refused.Message.ShouldContain("node 1 has no handler for it, node 2 has no handler for it.");
         refused.IsSurelyNotApplied.ShouldBeTrue();

@@ -10,7 +10,8 @@ public sealed class ComparersTests
         await using var cluster = new LocalCluster(1, more: "akka.raft.snapshot { entries = 2, trailing-entries = 0 }");
         cluster.Start<NamesWithoutCase>(1);
         for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<int>(new CountName("Ann"), Patience);
-        await Eventually.Holds("a snapshot", async () => (await cluster.Groups[1].GetStatus(Patience)).Snapshot.Last is not null, Patience);
+        await Eventually.Holds("a snapshot",
+            async () => (await cluster.Groups[1].GetStatus(Patience)).Snapshot.Last is not null, Patience);
 
         await cluster.Stop(1);
         cluster.Start<NamesWithoutCase>(1);
@@ -27,7 +28,8 @@ public sealed class ComparersTests
         for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<int>(new CountName("Ann"), Patience);
 
         await Eventually.Holds("the reason", async () =>
-            (await cluster.Groups[1].GetStatus(Patience)).Snapshot is { Last: null, Trouble: { } why } && why.Contains("format 1 stores none", StringComparison.Ordinal), Patience);
+            (await cluster.Groups[1].GetStatus(Patience)).Snapshot is { Last: null, Trouble: { } why }
+                && why.Contains("format 1 stores none", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
@@ -37,7 +39,8 @@ public sealed class ComparersTests
         cluster.Start<NamesAsTheyAre>(1);
         for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<int>(new CountName("Ann"), Patience);
 
-        await Eventually.Holds("a snapshot", async () => (await cluster.Groups[1].GetStatus(Patience)).Snapshot.Last is not null, Patience);
+        await Eventually.Holds("a snapshot",
+            async () => (await cluster.Groups[1].GetStatus(Patience)).Snapshot.Last is not null, Patience);
     }
 
     [Fact]

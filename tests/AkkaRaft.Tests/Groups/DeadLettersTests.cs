@@ -38,12 +38,14 @@ public sealed class DeadLettersTests : IAsyncLifetime
         await IsSuppressedFor(2);
 
         system.ActorSelection($"{AddressOf(2)}/user/orders").Tell("of the application");
-        await Eventually.Holds("the application's dead letter is told", () => letters.Any(letter => letter.Message is "of the application"), Patience);
+        await Eventually.Holds("the application's dead letter is told",
+            () => letters.Any(letter => letter.Message is "of the application"), Patience);
         // The transport has its own dead letters: frames that arrived while the connection was closing.
         letters.Where(letter => letter.Message is IRaftWireMessage).ShouldBeEmpty();
 
         Task IsSuppressedFor(int node) => Eventually.Holds(
-            $"node 1 has said something to node {node}, and nobody was there", () => suppressed.Any(letter => To(letter.Message) == new NodeId($"{node}")), Patience);
+            $"node 1 has said something to node {node}, and nobody was there", () =>
+            suppressed.Any(letter => To(letter.Message) == new NodeId($"{node}")), Patience);
     }
 
     Address AddressOf(int node) => Address.Parse($"akka.tcp://{_cluster.SystemOf(1).Name}@{_cluster.AddressOf(node)}");

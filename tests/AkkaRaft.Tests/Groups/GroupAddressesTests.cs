@@ -59,7 +59,8 @@ public sealed class GroupAddressesTests : IAsyncLifetime
         await RunStopAndMove();
         await Offline(1, offline =>
         {
-            offline.ChangeAddresses(new RaftMember(new NodeId("2"), "10.0.0.2:4051"), new RaftMember(new NodeId("3"), "10.0.0.3:4051")).Moved.Count.ShouldBe(2);
+            offline.ChangeAddresses(new RaftMember(new NodeId("2"), "10.0.0.2:4051"),
+                new RaftMember(new NodeId("3"), "10.0.0.3:4051")).Moved.Count.ShouldBe(2);
             offline.ChangeAddresses(Members[1]).Moved.ShouldBe([Members[1]]);
             var wrong = new RaftMember(new NodeId("2"), offline.Report.Configuration.Find(new NodeId("2"))!.Address);
             offline.ChangeAddresses(wrong).Moved.ShouldBeEmpty("there the log has it");
@@ -92,11 +93,13 @@ public sealed class GroupAddressesTests : IAsyncLifetime
             Refusal(new RaftMember(new NodeId("7"), "10.0.0.7:4051")).ShouldContain("Node 7 is no member");
             Refusal(new RaftMember(new NodeId("2"), "10.0.0.2")).ShouldContain("is no address of a member");
             Refusal(Members[1], Members[1]).ShouldContain("named twice");
-            Refusal(new RaftMember(new NodeId("2"), Members[2].Address), Members[2]).ShouldContain("Nodes 2 and 3 would both be at");
+            Refusal(new RaftMember(new NodeId("2"), Members[2].Address), Members[2])
+                .ShouldContain("Nodes 2 and 3 would both be at");
             offline.Report.Moved.ShouldBeEmpty();
             return true;
 
-            string Refusal(params RaftMember[] members) => Should.Throw<ArgumentException>(() => offline.ChangeAddresses(members)).Message;
+            string Refusal(params RaftMember[] members) =>
+                Should.Throw<ArgumentException>(() => offline.ChangeAddresses(members)).Message;
         });
 
         var file = Path.Combine(_cluster.FolderOf(1), "addresses~test~1");
@@ -112,11 +115,14 @@ public sealed class GroupAddressesTests : IAsyncLifetime
         foreach (var node in s_all) _cluster.Move(node);
     }
 
-    Task TheLogHasTheNewAddresses() => Eventually.Holds("all nodes have the new addresses from the log, and all of it", async () =>
+    Task TheLogHasTheNewAddresses() =>
+        Eventually.Holds("all nodes have the new addresses from the log, and all of it", async () =>
     {
         var seen = await Task.WhenAll(_cluster.Groups.Values.Select(Status));
-        return seen.All(status => status is not null && status.AppliedIndex == seen.Max(other => other?.LastEntry.Index) && status.CommitIndex == status.AppliedIndex
-            && status.Configuration!.Members.Select(member => new RaftMember(member.Id, member.Address)).SequenceEqual(Members));
+        return seen.All(status => status is not null && status.AppliedIndex == seen.Max(other => other?.LastEntry.Index)
+            && status.CommitIndex == status.AppliedIndex
+            && status.Configuration!.Members.Select(member => new RaftMember(member.Id, member.Address))
+            .SequenceEqual(Members));
     }, Patience);
 
     // A node may still name a member's old address meanwhile.

@@ -17,7 +17,8 @@ public sealed class GroupBackupTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    static RaftSettings InPieces(RaftSettings settings) => settings.WithSnapshotStoreChunkBytes(7).WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
+    static RaftSettings InPieces(RaftSettings settings) =>
+        settings.WithSnapshotStoreChunkBytes(7).WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
 
     [Fact]
     public async Task Backup_under_writes_has_all_that_was_acknowledged_before_and_is_the_log_up_to_its_last_entry()
@@ -39,14 +40,16 @@ public sealed class GroupBackupTests : IDisposable
 
         var value = Tallied(FilePath, cluster.SystemOf(1));
         value.ShouldBeGreaterThanOrEqualTo(before);
-        value.ShouldBe(acknowledged.Count(index => index <= backup.LastEntry.Index.Value), "each write up to the last entry, and none behind it");
+        value.ShouldBe(acknowledged.Count(index => index <= backup.LastEntry.Index.Value),
+            "each write up to the last entry, and none behind it");
         RaftBackup.Verify(FilePath).ShouldBe(backup);
         backup.Cluster.Value.ShouldBe("test");
         backup.Configuration.Voters.Count().ShouldBe(3);
 
         async Task Write()
         {
-            while (!enough.IsCancellationRequested) acknowledged.Add((await client.ProposeDetailed<long>(new Increase(1), Patience)).Index.Value);
+            while (!enough.IsCancellationRequested)
+                acknowledged.Add((await client.ProposeDetailed<long>(new Increase(1), Patience)).Index.Value);
         }
     }
 
@@ -61,14 +64,16 @@ public sealed class GroupBackupTests : IDisposable
         foreach (var node in new[] { 1, 2, 3 })
         {
             var stream = new MemoryStream();
-            var backup = await client.Backup(stream, new RaftBackupOptions { From = new NodeId($"{node}") }, timeout: Patience);
+            var backup = await client.Backup(stream, new RaftBackupOptions { From = new NodeId($"{node}") },
+                timeout: Patience);
             backup.Node.ShouldBe(new NodeId($"{node}"));
             stream.Length.ShouldBe(backup.FileBytes);
             await File.WriteAllBytesAsync(FilePath, stream.ToArray());
             Tallied(FilePath, cluster.SystemOf(1)).ShouldBe(5);
         }
 
-        (await Should.ThrowAsync<ArgumentException>(client.Backup(new MemoryStream(), new RaftBackupOptions { From = new NodeId("7") }, timeout: Patience))).Message.ShouldContain("no member 7");
+        (await Should.ThrowAsync<ArgumentException>(client.Backup(new MemoryStream(),
+            new RaftBackupOptions { From = new NodeId("7") }, timeout: Patience))).Message.ShouldContain("no member 7");
     }
 
     [Fact]
@@ -103,7 +108,8 @@ public sealed class GroupBackupTests : IDisposable
         Directory.GetFiles(_folder.Path).ShouldBeEmpty();
 
         var first = await client.Backup(FilePath, timeout: Patience);
-        (await Should.ThrowAsync<RaftBackupException>(client.Backup(FilePath, timeout: Patience))).Failure.ShouldBe(RaftBackupFailure.FileExists);
+        (await Should.ThrowAsync<RaftBackupException>(client.Backup(FilePath, timeout: Patience)))
+            .Failure.ShouldBe(RaftBackupFailure.FileExists);
         RaftBackup.Verify(FilePath).ShouldBe(first);
 
         await client.Propose<long>(new Increase(1), Patience);
@@ -132,7 +138,8 @@ public sealed class GroupBackupTests : IDisposable
         byte[] content = [.. file.Content().SelectMany(piece => piece.ToArray())];
         var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotLayout.LengthBytes,
             BinaryPrimitives.ReadInt32LittleEndian(content)));
-        var state = new Payload(header.Serializer, header.Manifest, content.AsMemory((int)(content.Length - header.StateLength)));
+        var state = new Payload(header.Serializer, header.Manifest,
+            content.AsMemory((int)(content.Length - header.StateLength)));
         return PayloadCodec.Get(system).Decode(state).ShouldBeOfType<long>();
     }
 

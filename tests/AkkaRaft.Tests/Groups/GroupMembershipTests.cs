@@ -16,19 +16,23 @@ public sealed class GroupMembershipTests
 
         foreach (var node in new[] { 2, 3 })
         {
-            (await first.Client.AddMember(Member(cluster, node), timeout: Patience)).Find(new NodeId($"{node}")).ShouldNotBeNull();
-            var voter = (await first.Client.WaitUntilVoter(new NodeId($"{node}"), timeout: Patience)).Find(new NodeId($"{node}")).ShouldNotBeNull();
+            (await first.Client.AddMember(Member(cluster, node), timeout: Patience)).Find(new NodeId($"{node}"))
+                .ShouldNotBeNull();
+            var voter = (await first.Client.WaitUntilVoter(new NodeId($"{node}"), timeout: Patience))
+                .Find(new NodeId($"{node}")).ShouldNotBeNull();
             voter.Storage.ShouldNotBeNull("the log names whose disk it is");
             (await first.Propose<long>(new Increase(1), Patience)).ShouldBe(node);
         }
 
         // Two of the three are a majority, so only together are they certain to have it.
-        (await cluster.Groups[3].Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(3);
+        (await cluster.Groups[3].Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience))
+            .ShouldBe(3);
         var leader = int.Parse((await first.Client.FindLeader(Patience)).Node.Value);
         var left = await first.Client.RemoveMember(new NodeId($"{leader}"), timeout: Patience);
         left.Voters.Count().ShouldBe(2);
         // The removed leader leads until all know of it, and then hands over.
-        await Eventually.Holds("another one leads", async () => (await first.Client.FindLeader(Patience)).Node.Value != $"{leader}", Patience);
+        await Eventually.Holds("another one leads",
+            async () => (await first.Client.FindLeader(Patience)).Node.Value != $"{leader}", Patience);
         (await cluster.Groups[leader % 3 + 1].Propose<long>(new Increase(1), Patience)).ShouldBe(4);
     }
 
@@ -44,18 +48,24 @@ public sealed class GroupMembershipTests
         var again = await client.AddMember(Member(cluster, 2), learner: true, timeout: Patience);
         again.Find(new NodeId("2")).ShouldNotBeNull().Role.ShouldBe(RaftMemberRole.Learner);
 
-        (await Should.ThrowAsync<MembershipChangeException>(client.WaitUntilVoter(new NodeId("2"), timeout: Patience))).Failure.ShouldBe(MembershipChangeFailure.Refused);
-        (await Should.ThrowAsync<ArgumentException>(client.AddMember(new RaftMember(new NodeId("2"), "127.0.0.1:9"), timeout: Patience))).Message.ShouldContain("MoveMember");
-        (await Should.ThrowAsync<ArgumentException>(client.PromoteMember(new NodeId("7"), timeout: Patience))).Message.ShouldContain("no member 7");
-        (await Should.ThrowAsync<ArgumentException>(client.RemoveMember(new NodeId("1"), timeout: Patience))).Message.ShouldContain("without voters");
-        (await Should.ThrowAsync<ArgumentException>(client.ReplaceMember(new NodeId("1"), new RaftMember(new NodeId("1"), "127.0.0.1:9")))).Message.ShouldContain("cannot replace itself");
+        (await Should.ThrowAsync<MembershipChangeException>(client.WaitUntilVoter(new NodeId("2"), timeout: Patience)))
+            .Failure.ShouldBe(MembershipChangeFailure.Refused);
+        (await Should.ThrowAsync<ArgumentException>(client.AddMember(new RaftMember(new NodeId("2"), "127.0.0.1:9"),
+            timeout: Patience))).Message.ShouldContain("MoveMember");
+        (await Should.ThrowAsync<ArgumentException>(client.PromoteMember(new NodeId("7"), timeout: Patience)))
+            .Message.ShouldContain("no member 7");
+        (await Should.ThrowAsync<ArgumentException>(client.RemoveMember(new NodeId("1"), timeout: Patience)))
+            .Message.ShouldContain("without voters");
+        (await Should.ThrowAsync<ArgumentException>(client.ReplaceMember(new NodeId("1"),
+            new RaftMember(new NodeId("1"), "127.0.0.1:9")))).Message.ShouldContain("cannot replace itself");
 
         var stale = again.Index;
         await client.DemoteMember(new NodeId("2"), Patience);   // a learner already
         await client.AddMember(Member(cluster, 2), timeout: Patience);   // to be promoted now
         await client.WaitUntilVoter(new NodeId("2"), timeout: Patience);
         var late = new RaftMembershipChange([new RaftWantedMember(Member(cluster, 1), RaftMemberRole.Voter)], stale);
-        (await Should.ThrowAsync<MembershipChangeException>(client.ChangeMembers(late, Patience))).Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged);
+        (await Should.ThrowAsync<MembershipChangeException>(client.ChangeMembers(late, Patience)))
+            .Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged);
     }
 
     [Fact]
@@ -64,7 +74,9 @@ public sealed class GroupMembershipTests
         await using var cluster = new LocalCluster(3);
         var client = cluster.Start(1, Founding(cluster)).Client;
         var now = await client.GetConfiguration(Patience);
-        var wanted = new RaftMembershipChange([.. Enumerable.Range(1, 3).Select(node => new RaftWantedMember(Member(cluster, node), RaftMemberRole.Voter))], now.Index);
+        var wanted = new RaftMembershipChange(
+            [.. Enumerable.Range(1, 3)
+            .Select(node => new RaftWantedMember(Member(cluster, node), RaftMemberRole.Voter))], now.Index);
 
         var refused = await Should.ThrowAsync<MembershipChangeException>(client.ChangeMembers(wanted, Patience));
 
@@ -80,7 +92,9 @@ public sealed class GroupMembershipTests
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
         foreach (var group in cluster.Groups.Values) await group.WhenReady.WaitAsync(Patience);
         var client = cluster.Groups[1].Client;
-        await Eventually.Holds("the log names all storages", async () => (await client.GetConfiguration(Patience)) is { IsCommitted: true } now && now.Members.All(member => member.Storage is not null), Patience);
+        await Eventually.Holds("the log names all storages",
+            async () => (await client.GetConfiguration(Patience)) is { IsCommitted: true } now
+            && now.Members.All(member => member.Storage is not null), Patience);
         await cluster.Groups[1].Propose<long>(new Increase(1), Patience);
 
         await cluster.Stop(3);
@@ -99,7 +113,8 @@ public sealed class GroupMembershipTests
         (await back.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(1);
     }
 
-    static Func<RaftSettings, RaftSettings> Founding(LocalCluster cluster) => settings => settings.WithMembers(Member(cluster, 1));
+    static Func<RaftSettings, RaftSettings> Founding(LocalCluster cluster) => settings =>
+        settings.WithMembers(Member(cluster, 1));
 
     static RaftSettings Joining(RaftSettings settings) => settings.WithMembers().WithJoin(true);
 

@@ -49,7 +49,8 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
         // Even as a member it cannot bring its old data.
         await survivor.Client.AddMember(Member(1), timeout: Patience);
         await _cluster.Stop(1);
-        (await _cluster.Start(1).WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull().Message.ShouldContain("was recovered without it");
+        (await _cluster.Start(1).WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull()
+            .Message.ShouldContain("was recovered without it");
         (await survivor.Propose<long>(new Increase(1), Patience)).ShouldBe(5);
         (await TroubleOf(new NodeId("1"), survivor.Client)).ShouldContain("it has data of another history");
 
@@ -116,7 +117,9 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
     public async Task A_recovery_interrupted_after_its_first_write_has_changed_only_the_term()
     {
         await RunAndStop();
-        await Offline(2, async node => await node.Stores.Persist(new PersistTerm(new Term(node.Report.Term.Value + ManualRecovery.TermsAhead), new NodeId("2"))));
+        await Offline(2, async node =>
+            await node.Stores.Persist(
+            new PersistTerm(new Term(node.Report.Term.Value + ManualRecovery.TermsAhead), new NodeId("2"))));
 
         foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node);
         (await _cluster.Groups[2].Propose<long>(new Increase(1), Patience)).ShouldBe(4);
@@ -131,16 +134,21 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
         await Offline(2, async node =>
         {
             var before = node.Report;
-            (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("1")))).Message.ShouldContain("not among the survivors");
-            (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("2"), new NodeId("7")))).Message.ShouldContain("Node 7 is no member");
+            (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("1"))))
+                .Message.ShouldContain("not among the survivors");
+            (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("2"), new NodeId("7"))))
+                .Message.ShouldContain("Node 7 is no member");
             node.Report.ShouldBe(before);
         });
 
         (await _cluster.Offline(2, async (system, settings) =>
         {
-            (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system, settings.WithDataDir("/nowhere/at/all")))).Message.ShouldContain("is no data folder of group");
-            (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system, settings.WithNodeId(new NodeId("9"))))).Message.ShouldContain("was made for test/default/2");
-            (await Should.ThrowAsync<RaftSettingsException>(RaftOfflineNode.Open(system, settings.WithDataDir("")))).Message.ShouldContain("data-dir");
+            (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system,
+                settings.WithDataDir("/nowhere/at/all")))).Message.ShouldContain("is no data folder of group");
+            (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system,
+                settings.WithNodeId(new NodeId("9"))))).Message.ShouldContain("was made for test/default/2");
+            (await Should.ThrowAsync<RaftSettingsException>(RaftOfflineNode.Open(system, settings.WithDataDir(""))))
+                .Message.ShouldContain("data-dir");
 
             var running = _cluster.Start(2);
             await running.WhenReady.WaitAsync(Patience);
@@ -152,10 +160,12 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
     [Fact]
     public async Task A_survivor_with_a_snapshot_is_recovered_again_and_again()
     {
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, settings => settings.WithSnapshotEntries(5).WithSnapshotTrailingEntries(0));
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, settings => settings.WithSnapshotEntries(5).WithSnapshotTrailingEntries(0));
         for (var i = 1; i <= 20; i++) (await _cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(i);
         await Eventually.Holds("node 2 has all of it and a snapshot", async () =>
-            await _cluster.Groups[2].GetStatus() is { AppliedIndex.Value: > 20, Snapshot.Last: not null } status && status.AppliedIndex == (await _cluster.Groups[1].GetStatus()).LastEntry.Index, Patience);
+            await _cluster.Groups[2].GetStatus() is { AppliedIndex.Value: > 20, Snapshot.Last: not null } status
+                && status.AppliedIndex == (await _cluster.Groups[1].GetStatus()).LastEntry.Index, Patience);
         foreach (var node in new[] { 1, 2, 3 }) await _cluster.Stop(node);
 
         var first = await Offline(2, node => node.Recover(new NodeId("2")));
@@ -174,12 +184,14 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
         await Eventually.Holds("all nodes have all of it, and the log names their storages", async () =>
         {
             var seen = await Task.WhenAll(_cluster.Groups.Values.Select(group => group.GetStatus()));
-            return seen.All(status => status.AppliedIndex == seen.Max(other => other.LastEntry.Index) && status.Configuration!.Members.All(member => member.Storage is not null));
+            return seen.All(status => status.AppliedIndex == seen.Max(other => other.LastEntry.Index)
+                && status.Configuration!.Members.All(member => member.Storage is not null));
         }, Patience);
         foreach (var node in new[] { 1, 2, 3 }) await _cluster.Stop(node);
     }
 
-    Task<T> Offline<T>(int node, Func<RaftOfflineNode, Task<T>> work) => _cluster.Offline(node, async (system, settings) =>
+    Task<T> Offline<T>(int node, Func<RaftOfflineNode, Task<T>> work) =>
+        _cluster.Offline(node, async (system, settings) =>
     {
         await using var offline = await RaftOfflineNode.Open(system, settings);
         return await work(offline);

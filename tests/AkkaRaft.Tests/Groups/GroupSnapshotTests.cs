@@ -7,7 +7,8 @@ public sealed class GroupSnapshotTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     static RaftSettings Often(RaftSettings settings) =>
-        settings.WithSnapshotEntries(50).WithSnapshotTrailingEntries(10).WithSnapshotStoreChunkBytes(7).WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
+        settings.WithSnapshotEntries(50).WithSnapshotTrailingEntries(10).WithSnapshotStoreChunkBytes(7)
+            .WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
 
     [Fact]
     public async Task A_node_starts_from_its_snapshot_and_the_log_after_it()
@@ -16,11 +17,15 @@ public sealed class GroupSnapshotTests
         for (var round = 1; round <= 3; round++)
         {
             var group = cluster.Start(1, Often);
-            for (var i = 1; i <= 200; i++) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(((round - 1) * 200) + i);
+            for (var i = 1; i <= 200; i++)
+                (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(((round - 1) * 200) + i);
 
             // The node deletes in the background.
-            await Eventually.Holds("the log is deleted", () => Rows(cluster.FolderOf(1), "journal.db", "journal", "persistence_id like '%/log'") < 100, Patience);
-            await Eventually.Holds("old snapshots are deleted", () => Rows(cluster.FolderOf(1), "snapshots.db", "snapshot", "persistence_id like '%/snapshots'") < 4, Patience);
+            await Eventually.Holds("the log is deleted", () =>
+                Rows(cluster.FolderOf(1), "journal.db", "journal", "persistence_id like '%/log'") < 100, Patience);
+            await Eventually.Holds("old snapshots are deleted",
+                () => Rows(cluster.FolderOf(1), "snapshots.db", "snapshot", "persistence_id like '%/snapshots'") < 4,
+                Patience);
             await cluster.Stop(1);
         }
     }
@@ -66,10 +71,12 @@ public sealed class GroupSnapshotTests
     {
         await late.WhenReady.WaitAsync(Patience);
         var last = (await other.GetStatus(Patience)).CommitIndex;
-        await Eventually.Holds($"node {late.Settings.NodeId} catches up", async () => (await late.GetStatus(Patience)).AppliedIndex >= last, Patience);
+        await Eventually.Holds($"node {late.Settings.NodeId} catches up",
+            async () => (await late.GetStatus(Patience)).AppliedIndex >= last, Patience);
     }
 
-    static long Rows(string folder, string file, string table, string where) => (long)Execute(folder, file, $"select count(*) from {table} where {where}")!;
+    static long Rows(string folder, string file, string table, string where) =>
+        (long)Execute(folder, file, $"select count(*) from {table} where {where}")!;
 
     static object? Execute(string folder, string file, string sql)
     {

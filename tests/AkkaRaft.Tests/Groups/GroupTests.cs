@@ -11,7 +11,8 @@ public sealed class GroupTests
         await using var cluster = new LocalCluster(3);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
         foreach (var group in cluster.Groups.Values) await group.WhenReady.WaitAsync(Patience);
-        var totals = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => cluster.Groups[1].Propose<long>(new Increase(1), Patience)));
+        var totals = await Task.WhenAll(
+            Enumerable.Range(0, 100).Select(_ => cluster.Groups[1].Propose<long>(new Increase(1), Patience)));
         totals.Max().ShouldBe(100);
         totals.Distinct().Count().ShouldBe(100);   // each result is of its own place in the log
 
@@ -25,7 +26,8 @@ public sealed class GroupTests
         await back.WhenReady.WaitAsync(Patience);
         (await back.Query<long>(new HowMany(), timeout: Patience)).ShouldBe(105);
         var last = (await survivor.GetStatus(Patience)).LastEntry;
-        await Eventually.Holds("it has applied all", async () => (await back.GetStatus(Patience)).AppliedIndex >= last.Index, Patience);
+        await Eventually.Holds("it has applied all",
+            async () => (await back.GetStatus(Patience)).AppliedIndex >= last.Index, Patience);
     }
 
     /// <summary>Thesis 6.4.</summary>
@@ -41,10 +43,12 @@ public sealed class GroupTests
             var written = await cluster.Groups[1].Client.ProposeDetailed<long>(new Increase(1), Patience);
             foreach (var (node, group) in cluster.Groups)
             {
-                var here = await group.QueryDetailed<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience);
+                var here = await group.QueryDetailed<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode },
+                    Patience);
                 (here.Value, here.Answerer).ShouldBe((round, new NodeId($"{node}")));
                 var own = await group.QueryDetailed<long>(
-                    new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = written.Index, MaxStaleness = TimeSpan.FromMinutes(1) }, Patience);
+                    new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = written.Index,
+                    MaxStaleness = TimeSpan.FromMinutes(1) }, Patience);
                 (own.Value, own.Answerer).ShouldBe((round, new NodeId($"{node}")));
                 own.Index.ShouldBeGreaterThanOrEqualTo(written.Index);
                 (await group.Query<long>(new HowMany(), ReadConsistency.Lease, Patience)).ShouldBe(round);
@@ -52,7 +56,8 @@ public sealed class GroupTests
         }
 
         var error = await Should.ThrowAsync<TooStaleException>(cluster.Groups[2].Query<long>(
-            new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(1_000_000), MaxWait = TimeSpan.FromMilliseconds(50) }, Patience));
+            new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(1_000_000),
+            MaxWait = TimeSpan.FromMilliseconds(50) }, Patience));
         error.Node.ShouldBe(new NodeId("2"));
     }
 
@@ -66,14 +71,19 @@ public sealed class GroupTests
         var next = first % 3 + 1;
 
         // On a busy machine the transfer may exceed the election timeout, so it is retried.
-        await Eventually.Holds($"node {next} leads", async () => (await Tried(() => cluster.Groups[1].TransferLeadership(new NodeId($"{next}"), Patience)))?.Node.Value == $"{next}", Patience);
-        (await Should.ThrowAsync<LeadershipTransferException>(cluster.Groups[1].TransferLeadership(new NodeId("9"), Patience)))
+        await Eventually.Holds($"node {next} leads",
+            async () =>
+            (await Tried(() => cluster.Groups[1]
+            .TransferLeadership(new NodeId($"{next}"), Patience)))?.Node.Value == $"{next}", Patience);
+        (await Should.ThrowAsync<LeadershipTransferException>(
+            cluster.Groups[1].TransferLeadership(new NodeId("9"), Patience)))
             .Failure.ShouldBe(LeadershipTransferFailure.NotAVoter);
 
         var other = cluster.Groups[first].Client;
         var leader = await other.FindLeader(Patience);
         var stopping = int.Parse(leader.Node.Value);
-        await Akka.Actor.CoordinatedShutdown.Get(cluster.SystemOf(stopping)).Run(Akka.Actor.CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Patience);
+        await Akka.Actor.CoordinatedShutdown.Get(cluster.SystemOf(stopping))
+            .Run(Akka.Actor.CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Patience);
         var survivor = cluster.Groups.First(group => group.Key != stopping).Value;
         (await survivor.Propose<long>(new Increase(5), Patience)).ShouldBe(5);
     }
@@ -112,13 +122,15 @@ public sealed class GroupTests
         await group.Propose<long>(new Increase(2), Patience);
 
         // The client retries until its timeout; no node answers.
-        await Should.ThrowAsync<OutcomeUnknownException>(group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
+        await Should.ThrowAsync<OutcomeUnknownException>(
+            group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
 
         var cause = (await group.WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull();
         cause.Message.ShouldMatch("entry [1-9][0-9]* of term 1,");
         cause.Message.ShouldContain(nameof(Increase));
         cause.Message.ShouldContain("13 brings bad luck");
-        var refused = await Should.ThrowAsync<NotLeaderException>(group.Propose<long>(new Increase(1), TimeSpan.FromSeconds(1)));
+        var refused = await Should.ThrowAsync<NotLeaderException>(
+            group.Propose<long>(new Increase(1), TimeSpan.FromSeconds(1)));
         refused.IsSurelyNotApplied.ShouldBeTrue();
         refused.Message.ShouldContain("13 brings bad luck");   // why the node is gone
     }
@@ -130,7 +142,8 @@ public sealed class GroupTests
         var system = cluster.NewSystem(1);
         var group = Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system));
 
-        Should.Throw<InvalidOperationException>(() => Raft.Get(system).Start(Props.Create(() => new Tally()), group.Settings))
+        Should.Throw<InvalidOperationException>(() =>
+            Raft.Get(system).Start(Props.Create(() => new Tally()), group.Settings))
             .Message.ShouldContain("was started in actor system");
     }
 
@@ -140,7 +153,8 @@ public sealed class GroupTests
         await using var cluster = new LocalCluster(1);
         var system = cluster.NewSystem(1);
 
-        Should.Throw<ArgumentException>(() => Raft.Get(system).Start(Props.Create(() => new NoMachine()), RaftSettings.Create(system)))
+        Should.Throw<ArgumentException>(() =>
+            Raft.Get(system).Start(Props.Create(() => new NoMachine()), RaftSettings.Create(system)))
             .Message.ShouldContain(nameof(RaftStateMachine));
     }
 
@@ -169,7 +183,8 @@ public sealed class GroupTests
         await group.Stop().WaitAsync(Patience);
 
         (await group.WhenStopped).Cause.ShouldBeNull();
-        using var free = GroupFolder.Open(group.Settings.DataDir, group.Settings.GroupId, group.Settings.NodeId, isRestoring: false);
+        using var free = GroupFolder.Open(group.Settings.DataDir, group.Settings.GroupId, group.Settings.NodeId,
+            isRestoring: false);
         using var log = FolderLock.Take(Path.Combine(group.Settings.DataDir, "+log"));
     }
 
@@ -187,6 +202,7 @@ public sealed class GroupTests
         var address = ((ExtendedActorSystem)other).Provider.DefaultAddress;
         var settings = group.Settings.WithMembers(new RaftMember(new NodeId("1"), $"{address.Host}:{address.Port}"));
 
-        Should.Throw<RaftStorageException>(() => Raft.Get(other).Start(Props.Create(() => new Tally()), settings)).Message.ShouldContain("in use");
+        Should.Throw<RaftStorageException>(() => Raft.Get(other).Start(Props.Create(() => new Tally()), settings))
+            .Message.ShouldContain("in use");
     }
 }

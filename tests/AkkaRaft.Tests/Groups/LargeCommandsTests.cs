@@ -16,7 +16,8 @@ public sealed class LargeCommandsTests
         new Random(1).NextBytes(pages);
         await cluster.UsesNewestFormat(1);
 
-        for (var i = 0; i < 3; i++) (await cluster.Groups[1].Propose<int>(new PutBook(pages), Patience)).ShouldBe(i + 1);
+        for (var i = 0; i < 3; i++)
+            (await cluster.Groups[1].Propose<int>(new PutBook(pages), Patience)).ShouldBe(i + 1);
 
         (await cluster.Groups[2].Query<byte[]>(new LastBook(), timeout: Patience)).ShouldBe(pages);
     }

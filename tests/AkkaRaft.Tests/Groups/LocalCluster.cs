@@ -8,7 +8,8 @@ public sealed class Tally : RaftStateMachine
 
     public Tally()
     {
-        Command<Increase>(increase => increase.By == 13 ? throw new InvalidOperationException("13 brings bad luck") : _value += increase.By);
+        Command<Increase>(increase =>
+            increase.By == 13 ? throw new InvalidOperationException("13 brings bad luck") : _value += increase.By);
         Query<HowMany>(_ => _value);
         Snapshot(() => _value, value => _value = value);
     }
@@ -67,11 +68,13 @@ public sealed class LocalCluster : IAsyncDisposable
     public void Move(int node) => _ports[node - 1] = FreePort.Next();
 
     public ActorSystem NewSystem(int node, ActorSystemSetup? setup = null) =>
-        _systems[node] = ActorSystem.Create(Name, (setup ?? ActorSystemSetup.Empty).And(BootstrapSetup.Create().WithConfig(ConfigOf(node))));
+        _systems[node] = ActorSystem.Create(Name,
+            (setup ?? ActorSystemSetup.Empty).And(BootstrapSetup.Create().WithConfig(ConfigOf(node))));
 
     public RaftGroup Start(int node, Func<RaftSettings, RaftSettings>? change = null) => Start<Tally>(node, change);
 
-    public RaftGroup Start<TMachine>(int node, Func<RaftSettings, RaftSettings>? change = null) where TMachine : RaftStateMachine, new()
+    public RaftGroup Start<TMachine>(int node, Func<RaftSettings, RaftSettings>? change = null) where TMachine
+        : RaftStateMachine, new()
     {
         var system = NewSystem(node);
         var settings = RaftSettings.Create(system);
@@ -88,13 +91,15 @@ public sealed class LocalCluster : IAsyncDisposable
     public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
         async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
 
-    public void DeleteFolderOf(int node) => Directory.Delete(Path.Combine(_folder.FullName, $"{node}"), recursive: true);
+    public void DeleteFolderOf(int node) =>
+        Directory.Delete(Path.Combine(_folder.FullName, $"{node}"), recursive: true);
 
     public ActorSystem SystemOf(int node) => _systems[node];
 
     public async Task<T> Offline<T>(int node, Func<ActorSystem, RaftSettings, Task<T>> work)
     {
-        var system = ActorSystem.Create("offline", ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(ConfigOf(node)));
+        var system = ActorSystem.Create("offline",
+            ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(ConfigOf(node)));
         try
         {
             return await work(system, RaftSettings.Create(system));

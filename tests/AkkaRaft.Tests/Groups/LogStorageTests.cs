@@ -12,18 +12,21 @@ public sealed class LogStorageTests
     {
         await using var cluster = new LocalCluster(1);
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
-        var other = Raft.Get(cluster.SystemOf(1)).Start(Props.Create(() => new Tally()), cluster.Groups[1].Settings.WithGroupId(new GroupId("other")));
+        var other = Raft.Get(cluster.SystemOf(1))
+            .Start(Props.Create(() => new Tally()), cluster.Groups[1].Settings.WithGroupId(new GroupId("other")));
         (await other.Propose<long>(new Increase(5), Patience)).ShouldBe(5);
         await cluster.Stop(1);
         Directory.Delete(cluster.FolderOf(1), recursive: true);
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
-        other = Raft.Get(cluster.SystemOf(1)).Start(Props.Create(() => new Tally()), cluster.Groups[1].Settings.WithGroupId(new GroupId("other")));
+        other = Raft.Get(cluster.SystemOf(1))
+            .Start(Props.Create(() => new Tally()), cluster.Groups[1].Settings.WithGroupId(new GroupId("other")));
         (await other.Propose<long>(new Increase(5), Patience)).ShouldBe(10);
         await cluster.Stop(1);
 
         var log = RaftOfflineLog.Read(Path.GetDirectoryName(cluster.FolderOf(1))!);
-        log.Journals.Select(journal => $"{journal.Group} {journal.Name}").ShouldBe(["default log", "default term", "other log", "other term"]);
+        log.Journals.Select(journal => $"{journal.Group} {journal.Name}")
+            .ShouldBe(["default log", "default term", "other log", "other term"]);
         log.Journals.ShouldAllBe(journal => journal.Damage == null && journal.Bytes > 0);
     }
 
@@ -33,9 +36,12 @@ public sealed class LogStorageTests
         await using var cluster = new LocalCluster(1);
         var group = cluster.Start(1);
         await group.WhenReady.WaitAsync(Patience);
-        using var second = ActorSystem.Create("second", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(cluster.ConfigOf(1)));
+        using var second = ActorSystem.Create("second",
+            ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(cluster.ConfigOf(1)));
 
-        Should.Throw<RaftStorageException>(() => Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other")))).Message.ShouldContain("in use");
+        Should.Throw<RaftStorageException>(() =>
+            Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other"))))
+            .Message.ShouldContain("in use");
         LogMarker.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
     }
 

@@ -13,10 +13,12 @@ public sealed class MachineVersionsTests
         (await cluster.Groups[1].Propose<long>(new Increase(5), Patience)).ShouldBe(5);
         await cluster.Groups[3].TransferLeadership(new NodeId("3"), Patience);
 
-        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() => cluster.Groups[3].Propose<long>(new AddCents(1), Patience));
+        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
+            cluster.Groups[3].Propose<long>(new AddCents(1), Patience));
 
         refused.Message.ShouldContain("node 1 has no handler for it, node 2 has no handler for it");
-        await Eventually.Holds("the leader says what holds the upgrade up", async () => (await cluster.Groups[3].GetStatus(Patience)).Upgrade!.HeldUp
+        await Eventually.Holds("the leader says what holds the upgrade up",
+            async () => (await cluster.Groups[3].GetStatus(Patience)).Upgrade!.HeldUp
             .Contains("version 2 of the state machine waits for nodes 1, 2"), Patience);
         (await cluster.Groups[3].Propose<long>(new Increase(1), Patience)).ShouldBe(6);
 
@@ -35,7 +37,8 @@ public sealed class MachineVersionsTests
             cluster.Start<TallyInCents>(node);
         }
 
-        await Eventually.Holds("the group counts in cents", async () => await cluster.Groups[3].Query<long>(new HowMany(), timeout: Patience) == 600, Patience);
+        await Eventually.Holds("the group counts in cents",
+            async () => await cluster.Groups[3].Query<long>(new HowMany(), timeout: Patience) == 600, Patience);
         (await cluster.Groups[3].Propose<long>(new AddCents(1), Patience)).ShouldBe(601);
         (await cluster.Groups[3].Propose<long>(new Increase(1), Patience)).ShouldBe(701);
         foreach (var group in cluster.Groups.Values)
@@ -63,7 +66,8 @@ public sealed class MachineVersionsTests
         await cluster.Stop(1);
         cluster.Start<TallyThatRetiresDecreases>(1);
         (await cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(-4);
-        (await Should.ThrowAsync<CommandRejectedException>(() => cluster.Groups[1].Propose<long>(new Decrease(5), Patience)))
+        (await Should.ThrowAsync<CommandRejectedException>(() =>
+            cluster.Groups[1].Propose<long>(new Decrease(5), Patience)))
             .Message.ShouldContain("has retired commands of type");
     }
 
@@ -87,11 +91,13 @@ public sealed class MachineVersionsTests
         cluster.DeleteFolderOf(3);
         await cluster.Groups[1].Client.RemoveMember(new NodeId("3"), timeout: Patience);
         var newcomer = cluster.Start(3, settings => settings.WithMembers().WithJoin(true));
-        await cluster.Groups[1].Client.AddMember(new RaftMember(new NodeId("3"), cluster.AddressOf(3)), timeout: Patience);
+        await cluster.Groups[1].Client.AddMember(new RaftMember(new NodeId("3"), cluster.AddressOf(3)),
+            timeout: Patience);
 
         await cluster.Groups[1].Client.WaitUntilVoter(new NodeId("3"), timeout: Patience);
 
-        (await newcomer.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(0);
+        (await newcomer.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience))
+            .ShouldBe(0);
     }
 }
 

@@ -23,16 +23,19 @@ public sealed class NoticesTests : IAsyncLifetime
             var heard = new ConcurrentQueue<string>();
             system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(heard))), typeof(Warning));
             foreach (var group in new[] { "orders", "stock", "prices" })
-                Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system).WithGroupId(new GroupId(group)));
+                Raft.Get(system).Start(Props.Create(() => new Tally()),
+                    RaftSettings.Create(system).WithGroupId(new GroupId(group)));
 
             system.Log.Warning("the last one");
-            await Eventually.Holds("all warnings are there", () => heard.Contains("the last one"), TimeSpan.FromSeconds(30));
+            await Eventually.Holds("all warnings are there", () => heard.Contains("the last one"),
+                TimeSpan.FromSeconds(30));
             heard.Count(text => text.StartsWith(Gate, StringComparison.Ordinal)).ShouldBe(1);
         }
     }
 
     sealed class Listener : ReceiveActor
     {
-        public Listener(ConcurrentQueue<string> heard) => Receive<Warning>(warning => heard.Enqueue($"{warning.Message}"));
+        public Listener(ConcurrentQueue<string> heard) =>
+            Receive<Warning>(warning => heard.Enqueue($"{warning.Message}"));
     }
 }

@@ -15,7 +15,8 @@ public sealed class PostgresRecoveryTests(PostgresServer server) : IClassFixture
         var backup = cluster.FileNamed("backup");
         await cluster.Groups[1].Client.Backup(backup, timeout: Patience);
         await Eventually.Holds("node 2 has it", async () =>
-            (await cluster.Groups[2].Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)) == 5, Patience);
+            (await cluster.Groups[2].Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode },
+                Patience)) == 5, Patience);
         foreach (var node in new[] { 1, 2, 3 }) await cluster.Stop(node);
 
         await cluster.Offline(2, async (system, settings) =>
@@ -26,7 +27,8 @@ public sealed class PostgresRecoveryTests(PostgresServer server) : IClassFixture
         });
         var recovered = cluster.Start(2);
         (await recovered.Query<long>(new HowMany(), timeout: Patience)).ShouldBe(5);
-        (await cluster.Start(1).WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull().Message.ShouldContain("was recovered without it");
+        (await cluster.Start(1).WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull()
+            .Message.ShouldContain("was recovered without it");
 
         await using var restored = new LocalCluster(1, cluster: "restored", more: Shipped());
         await restored.Offline(1, async (system, settings) =>

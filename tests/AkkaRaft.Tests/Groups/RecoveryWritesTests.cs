@@ -32,7 +32,8 @@ public sealed class RecoveryWritesTests : JournalTestKit
 
         var term = new Term(4 + ManualRecovery.TermsAhead);
         var first = _disk.NextWrite();
-        first.Event.ShouldBeOfType<TermChanged>().ShouldBe(new TermChanged(term, ThisNode) { Start = ((TermChanged)first.Event).Start });
+        first.Event.ShouldBeOfType<TermChanged>()
+            .ShouldBe(new TermChanged(term, ThisNode) { Start = ((TermChanged)first.Event).Start });
         _disk.HeldWrites.ShouldBe(0);
         first.Store();
         var second = _disk.NextWrite();

@@ -34,9 +34,11 @@ public sealed class RestoreTests : IAsyncLifetime
         (await _new.Groups[1].Query<long>(new HowMany(), timeout: Patience)).ShouldBe(3);
         (await _new.Groups[2].Propose<long>(new Increase(1), Patience)).ShouldBe(4);
         await Eventually.Holds("the log names the storages of all", async () =>
-            (await _new.Groups[1].Client.GetConfiguration(Patience)).Members.All(member => member.Storage is not null), Patience);
+            (await _new.Groups[1].Client.GetConfiguration(Patience)).Members.All(member => member.Storage is not null),
+                Patience);
 
-        (await _new.Groups[1].GetStatus()).LastEntry.Term.ShouldBeGreaterThan(begin, "no entry has the id of one that the old cluster still writes");
+        (await _new.Groups[1].GetStatus())
+            .LastEntry.Term.ShouldBeGreaterThan(begin, "no entry has the id of one that the old cluster still writes");
 
         (await _old.Groups[1].Query<long>(new HowMany(), timeout: Patience)).ShouldBe(3);
     }
@@ -71,8 +73,10 @@ public sealed class RestoreTests : IAsyncLifetime
 
         (await _new.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(3);
         await Eventually.Holds("node 3 refuses the others", async () =>
-            (await _new.Groups[3].GetStatus()).Dropped.Any(dropped => dropped.Reason.Contains("founders", StringComparison.Ordinal)), Patience);
-        (await _new.Groups[3].Query<long>(new HowMany(), new ReadOptions { Consistency = ReadConsistency.Local, From = ReadFrom.LocalNode }, Patience)).ShouldBe(1);
+            (await _new.Groups[3].GetStatus())
+                .Dropped.Any(dropped => dropped.Reason.Contains("founders", StringComparison.Ordinal)), Patience);
+        (await _new.Groups[3].Query<long>(new HowMany(),
+            new ReadOptions { Consistency = ReadConsistency.Local, From = ReadFrom.LocalNode }, Patience)).ShouldBe(1);
     }
 
     [Fact]
@@ -80,14 +84,17 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         var backup = await Backup(1);
 
-        (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup, settings => settings.WithClusterId(new ClusterId("test"))))).Message.ShouldContain("an id of its own");
+        (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup,
+            settings => settings.WithClusterId(new ClusterId("test"))))).Message.ShouldContain("an id of its own");
         (await Should.ThrowAsync<RaftSettingsException>(Restore(1, backup, settings =>
             settings.WithMembers().WithJoin(true)))).Message.ShouldContain("a restored node bootstraps a cluster");
-        (await Should.ThrowAsync<RaftBackupException>(Restore(1, backup + ".not"))).Failure.ShouldBe(RaftBackupFailure.Unreadable);
+        (await Should.ThrowAsync<RaftBackupException>(Restore(1, backup + ".not")))
+            .Failure.ShouldBe(RaftBackupFailure.Unreadable);
         var bytes = await File.ReadAllBytesAsync(backup);
         bytes[^50] ^= 1;
         await File.WriteAllBytesAsync(_old.FileNamed("damaged"), bytes);
-        (await Should.ThrowAsync<RaftBackupException>(Restore(1, _old.FileNamed("damaged")))).Failure.ShouldBe(RaftBackupFailure.Damaged);
+        (await Should.ThrowAsync<RaftBackupException>(Restore(1, _old.FileNamed("damaged"))))
+            .Failure.ShouldBe(RaftBackupFailure.Damaged);
         Directory.Exists(_new.FolderOf(1)).ShouldBeFalse();
 
         await Restore(1, backup);
@@ -121,13 +128,15 @@ public sealed class RestoreTests : IAsyncLifetime
     async Task<string> Backup(int increases)
     {
         foreach (var node in new[] { 1, 2, 3 }) _old.Start(node);
-        for (var i = 1; i <= increases; i++) (await _old.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(i);
+        for (var i = 1; i <= increases; i++)
+            (await _old.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(i);
         var file = _old.FileNamed("backup");
         await _old.Groups[1].Client.Backup(file, timeout: Patience);
         return file;
     }
 
-    Task<RaftOfflineReport> Restore(int node, string backup, Func<RaftSettings, RaftSettings>? change = null) => _new.Offline(node, async (system, settings) =>
+    Task<RaftOfflineReport> Restore(int node, string backup, Func<RaftSettings, RaftSettings>? change = null) =>
+        _new.Offline(node, async (system, settings) =>
     {
         await using var restored = await RaftOfflineNode.Restore(system, change?.Invoke(settings) ?? settings, backup);
         return restored.Report;

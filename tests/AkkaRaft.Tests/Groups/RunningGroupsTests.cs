@@ -6,10 +6,12 @@ public sealed class RunningGroupsTests
 
     sealed class Clerk : ReceiveActor
     {
-        public Clerk() => ReceiveAsync<Increase>(async increase => Sender.Tell(await Raft.Get(Context.System).Group().Propose<long>(increase, Patience)));
+        public Clerk() => ReceiveAsync<Increase>(async increase =>
+            Sender.Tell(await Raft.Get(Context.System).Group().Propose<long>(increase, Patience)));
     }
 
-    static RaftGroup Start(ActorSystem system, string group) => Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system, group));
+    static RaftGroup Start(ActorSystem system, string group) =>
+        Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system, group));
 
     [Fact]
     public async Task An_actor_uses_the_group_that_was_started_elsewhere()
@@ -17,7 +19,8 @@ public sealed class RunningGroupsTests
         await using var cluster = new LocalCluster(1);
         cluster.Start(1);
 
-        (await cluster.SystemOf(1).ActorOf(Props.Create(() => new Clerk())).Ask<long>(new Increase(3), Patience)).ShouldBe(3);
+        (await cluster.SystemOf(1).ActorOf(Props.Create(() => new Clerk())).Ask<long>(new Increase(3), Patience))
+            .ShouldBe(3);
     }
 
     [Fact]
@@ -34,7 +37,8 @@ public sealed class RunningGroupsTests
         (await Raft.Get(system).WhenStarted()).ShouldBeSameAs(stock);
 
         var missing = Should.Throw<GroupNotRunningException>(() => Raft.Get(system).Group("order"));
-        missing.Message.ShouldContain("\"order\" was not started in actor system \"tally\". Running there: \"orders\", \"stock\".");
+        missing.Message.ShouldContain(
+            "\"order\" was not started in actor system \"tally\". Running there: \"orders\", \"stock\".");
         missing.Running.ShouldBe([new GroupId("orders"), new GroupId("stock")]);
         missing.IsSurelyNotApplied.ShouldBeTrue();
     }
@@ -48,11 +52,13 @@ public sealed class RunningGroupsTests
         var first = Raft.Get(system).WhenStarted("default");
         var second = Raft.Get(system).WhenStarted(new GroupId("default"));
         var third = Raft.Get(system).WhenStarted("default", impatient.Token);
-        Should.Throw<GroupNotRunningException>(() => Raft.Get(system).Group()).Message.ShouldContain("No group runs there.");
+        Should.Throw<GroupNotRunningException>(() => Raft.Get(system).Group())
+            .Message.ShouldContain("No group runs there.");
 
         await impatient.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(third);
-        Should.Throw<RaftSettingsException>(() => Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system).WithDataDir("")));
+        Should.Throw<RaftSettingsException>(() =>
+            Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system).WithDataDir("")));
         first.IsCompleted.ShouldBeFalse();
         var group = Start(system, "default");
 
@@ -68,8 +74,10 @@ public sealed class RunningGroupsTests
         var system = cluster.SystemOf(1);
         await old.Stop().WaitAsync(Patience);
 
-        Should.Throw<GroupNotRunningException>(() => Raft.Get(system).Group()).Message.ShouldContain("has stopped in actor system \"tally\". No group runs there.");
-        (await Should.ThrowAsync<GroupNotRunningException>(Raft.Get(system).WhenStarted())).Group.ShouldBe(old.Settings.GroupId);
+        Should.Throw<GroupNotRunningException>(() => Raft.Get(system).Group())
+            .Message.ShouldContain("has stopped in actor system \"tally\". No group runs there.");
+        (await Should.ThrowAsync<GroupNotRunningException>(Raft.Get(system).WhenStarted()))
+            .Group.ShouldBe(old.Settings.GroupId);
 
         await cluster.Stop(1);
         var again = cluster.Start(1);
@@ -81,7 +89,8 @@ public sealed class RunningGroupsTests
     {
         await using var cluster = new LocalCluster(1);
         var group = cluster.Start(1);
-        await Should.ThrowAsync<OutcomeUnknownException>(group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
+        await Should.ThrowAsync<OutcomeUnknownException>(
+            group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
         await group.WhenStopped.WaitAsync(Patience);
 
         var gone = Should.Throw<GroupNotRunningException>(() => Raft.Get(cluster.SystemOf(1)).Group());
@@ -100,7 +109,8 @@ public sealed class RunningGroupsTests
 
         await cluster.Stop(1);
 
-        (await Should.ThrowAsync<GroupNotRunningException>(waiting.WaitAsync(Patience))).Message.ShouldContain("has terminated");
+        (await Should.ThrowAsync<GroupNotRunningException>(waiting.WaitAsync(Patience)))
+            .Message.ShouldContain("has terminated");
         await Should.ThrowAsync<GroupNotRunningException>(raft.WhenStarted("another").WaitAsync(Patience));
     }
 }

@@ -28,7 +28,8 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
             sum = await cluster.Groups[2].Propose<long>(new Increase(1), Patience);
             try
             {
-                (await older.Group.Query<long>(new HowMany(), timeout: TimeSpan.FromSeconds(1))).ShouldBeGreaterThanOrEqualTo(sum);
+                (await older.Group.Query<long>(new HowMany(), timeout: TimeSpan.FromSeconds(1)))
+                    .ShouldBeGreaterThanOrEqualTo(sum);
             }
             catch (RaftException)
             {
@@ -37,10 +38,12 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         }
 
         var stopped = await older.Group.WhenStopped;
-        stopped.Cause.ShouldNotBeNull().Message.ShouldContain("another process has started as this node on the same database");
+        stopped.Cause.ShouldNotBeNull()
+            .Message.ShouldContain("another process has started as this node on the same database");
         await newer.WhenReady.WaitAsync(Patience);
         await older.System.Terminate();
-        await cluster.Groups[2].Client.MoveMember(new RaftMember(new NodeId("1"), cluster.AddressOf(1)), timeout: Patience);
+        await cluster.Groups[2].Client.MoveMember(new RaftMember(new NodeId("1"), cluster.AddressOf(1)),
+            timeout: Patience);
         foreach (var other in new[] { 2, 3 })
         {
             await cluster.Stop(other);
@@ -161,7 +164,8 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         {
             await using var group = await RaftOfflineGroup.Open(system, settings);
             group.GetReports().Count.ShouldBe(3);
-            group.GetReports().ShouldContain(report => report.Lost != null && report.Lost.Last > group.Most.LastEntry.Index);
+            group.GetReports().ShouldContain(report =>
+                report.Lost != null && report.Lost.Last > group.Most.LastEntry.Index);
             var after = await group.BringBack();
             after.ShouldAllBe(report => report.Lost == null && report.LastEntry == group.Most.LastEntry);
             return after;

@@ -7,7 +7,8 @@ public sealed class SnapshotTroubleTests
     [Fact]
     public async Task Status_says_why_the_last_snapshot_failed_until_one_succeeds()
     {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.snapshot { entries = 10, trailing-entries = 1 }");
+        await using var cluster = new LocalCluster(1,
+            more: "akka.raft.snapshot { entries = 10, trailing-entries = 1 }");
         var group = cluster.Start<Moody>(1);
 
         (await Status(trouble => trouble is not null)).ShouldNotBeNull().ShouldContain("not today");

@@ -32,7 +32,8 @@ public sealed class SqliteMoveTests
 
         // What a released version does with the folder.
         var file = new SqliteJournalFile(Path.Combine(cluster.FolderOf(1), "journal.db"));
-        Should.Throw<RaftStorageException>(() => file.Prepare(new ClusterId("test"), new GroupId("default"), NodeId.Parse("1")));
+        Should.Throw<RaftStorageException>(() =>
+            file.Prepare(new ClusterId("test"), new GroupId("default"), NodeId.Parse("1")));
     }
 
     [Theory]
@@ -61,9 +62,11 @@ public sealed class SqliteMoveTests
     public async Task Corrupt_data_does_not_migrate()
     {
         await using var cluster = new LocalCluster(1);
-        await cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite)).Propose<long>(new Increase(5), Patience);
+        await cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite))
+            .Propose<long>(new Increase(5), Patience);
         await cluster.Stop(1);
-        Change(cluster, "journal.db", "UPDATE journal SET message = x'ffffffff' WHERE manifest = 'EA'").ShouldBeGreaterThan(0);
+        Change(cluster, "journal.db", "UPDATE journal SET message = x'ffffffff' WHERE manifest = 'EA'")
+            .ShouldBeGreaterThan(0);
 
         var refused = await Should.ThrowAsync<RaftNodeException>(() => cluster.Start(1).WhenReady.WaitAsync(Patience));
 
@@ -79,7 +82,8 @@ public sealed class SqliteMoveTests
         await cluster.Start(1).Propose<long>(new Increase(1), Patience);
         await cluster.Stop(1);
 
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(cluster.FolderOf(1), "journal.db")};Pooling=false");
+        using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(cluster.FolderOf(1), "journal.db")};Pooling=false");
         connection.Open();
         using var owner = connection.CreateCommand();
         owner.CommandText = "SELECT owner FROM raft_owner";
@@ -118,8 +122,10 @@ public sealed class SqliteMoveTests
     public async Task A_failed_migration_frees_its_space_and_the_node_continues()
     {
         await using var cluster = await ReadyToMove();
-        var old = cluster.Start(1, settings => settings.WithJournalStore(RaftJournalStore.Sqlite).WithSnapshotEntries(2));
-        await Eventually.Holds("a snapshot", async () => (await old.GetStatus(Patience)).Snapshot.Last is not null, Patience);
+        var old = cluster.Start(1,
+            settings => settings.WithJournalStore(RaftJournalStore.Sqlite).WithSnapshotEntries(2));
+        await Eventually.Holds("a snapshot", async () => (await old.GetStatus(Patience)).Snapshot.Last is not null,
+            Patience);
         await cluster.Stop(1);
         // This blocks the migration only after the journals have been copied.
         Directory.CreateDirectory(Path.Combine(cluster.FolderOf(1), "snapshots", SnapshotNames.OfSlot(1)));
@@ -155,7 +161,8 @@ public sealed class SqliteMoveTests
 
     static int Change(LocalCluster cluster, string file, string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(cluster.FolderOf(1), file)};Pooling=false");
+        using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(cluster.FolderOf(1), file)};Pooling=false");
         connection.Open();
         using var change = connection.CreateCommand();
         change.CommandText = sql;

@@ -92,7 +92,8 @@ public sealed class AnyGroupTests : IDisposable
     {
         File.WriteAllText(_file, $"{Tcp} {{ {hocon} }}");
 
-        ApplicationFile.ForClient(Raft.RemotingConfig(), new FileInfo(_file)).GetString($"{Tcp}.transport-class").ShouldBe(transport);
+        ApplicationFile.ForClient(Raft.RemotingConfig(), new FileInfo(_file)).GetString($"{Tcp}.transport-class")
+            .ShouldBe(transport);
     }
 
     [Fact]

@@ -15,7 +15,8 @@ public sealed class CommandLineTests
     {
         get
         {
-            var root = new RootCommand("hashmap") { ServerCommand.Create(HashmapApp.App, Start), DriveCommand.Create() };
+            var root = new RootCommand("hashmap")
+                { ServerCommand.Create(HashmapApp.App, Start), DriveCommand.Create() };
             foreach (var command in ClientCommands.Create()) root.Add(command);
             root.Add(MembersCommands.Create(HashmapApp.App));
             return root;
@@ -33,7 +34,8 @@ public sealed class CommandLineTests
     [Fact]
     public async Task A_server_has_what_the_command_line_says()
     {
-        (await Run("server", "2", "1", "2=10.0.0.2:7000", "3", "--data", "d", "--listen", "0.0.0.0:7001", "--log", "debug")).ShouldBe(ExitCodes.Done);
+        (await Run("server", "2", "1", "2=10.0.0.2:7000", "3", "--data", "d", "--listen", "0.0.0.0:7001", "--log",
+            "debug")).ShouldBe(ExitCodes.Done);
 
         var options = _server.ShouldNotBeNull();
         options.Node.ShouldBe(NodeId.Parse("2"));
@@ -54,7 +56,8 @@ public sealed class CommandLineTests
 
         (await Run("server", "2", "1", "2", "3", "--address", "10.0.0.9:7000")).ShouldBe(ExitCodes.Done);
         _server.Self.ToString().ShouldBe("2=10.0.0.9:7000");
-        _server.Members.Select(m => m.ToString()).ShouldBe(["1=127.0.0.1:4051", "2=127.0.0.1:4052", "3=127.0.0.1:4053"], "what the cluster was founded with");
+        _server.Members.Select(m => m.ToString()).ShouldBe(["1=127.0.0.1:4051", "2=127.0.0.1:4052", "3=127.0.0.1:4053"],
+            "what the cluster was founded with");
     }
 
     [Fact]
@@ -64,7 +67,8 @@ public sealed class CommandLineTests
 
         var options = _server.ShouldNotBeNull();
         options.ShouldSatisfyAllConditions(
-            () => options.Listen.ShouldBeNull(), () => options.DataDir.ShouldBeNull(), () => options.ConfigFile.ShouldBeNull(),
+            () => options.Listen.ShouldBeNull(), () => options.DataDir.ShouldBeNull(), () =>
+            options.ConfigFile.ShouldBeNull(),
             () => options.Log.ShouldBe(LogLevel.InfoLevel));
     }
 
@@ -116,7 +120,8 @@ public sealed class CommandLineTests
     [Fact]
     public void Negative_numbers_and_keys_with_an_at_sign_are_arguments()
     {
-        Root.Parse(["add", "@k", "-5"], new ParserConfiguration { ResponseFileTokenReplacer = null }).Errors.ShouldBeEmpty();
+        Root.Parse(["add", "@k", "-5"], new ParserConfiguration { ResponseFileTokenReplacer = null })
+            .Errors.ShouldBeEmpty();
         Root.Parse(["put", "--peers", "1,2", "k", "[1, 2]"]).Errors.ShouldBeEmpty();
     }
 
@@ -136,12 +141,14 @@ public sealed class CommandLineTests
     [InlineData(false, "false", false, "false")]
     [InlineData(true, null, false, "null")]
     [InlineData(false, null, false, "null")]
-    public void Stdout_has_the_value_of_a_result_and_nothing_for_what_is_absent(bool yes, string? value, bool isQuery, string? printed) =>
+    public void Stdout_has_the_value_of_a_result_and_nothing_for_what_is_absent(bool yes, string? value, bool isQuery,
+        string? printed) =>
         OperationCommand.ValueToPrint(new Answer(yes, value), isQuery).ShouldBe(printed);
 
     [Fact]
     public void What_is_absent_is_exit_code_1() =>
-        OperationCommand.Print(new Outcome<Answer>(OutcomeKind.Ok, new Answer(false), 7, "1", null), isQuery: true).ShouldBe(ExitCodes.DataSaysNo);
+        OperationCommand.Print(new Outcome<Answer>(OutcomeKind.Ok, new Answer(false), 7, "1", null), isQuery: true)
+            .ShouldBe(ExitCodes.DataSaysNo);
 
     [Theory]
     [InlineData("help")]

@@ -5,7 +5,8 @@ namespace AkkaRaft.Samples.Tests;
 
 public sealed class ConfigFileTests : IDisposable
 {
-    static readonly Config Blocks = ConfigurationFactory.FromResource<Raft>("AkkaRaft.reference.conf").WithFallback(ConfigurationFactory.Default());
+    static readonly Config Blocks = ConfigurationFactory.FromResource<Raft>("AkkaRaft.reference.conf")
+        .WithFallback(ConfigurationFactory.Default());
 
     readonly string _folder = Directory.CreateTempSubdirectory("akkaraft-config-").FullName;
 
@@ -73,7 +74,8 @@ public sealed class ConfigFileTests : IDisposable
     public void A_folder_or_no_file_at_all_is_refused()
     {
         Should.Throw<FormatException>(() => ConfigFile.Read(_folder, Blocks)).Message.ShouldContain("folder");
-        Should.Throw<FormatException>(() => ConfigFile.Read(PathOf("none.conf"), Blocks)).Message.ShouldContain("none.conf");
+        Should.Throw<FormatException>(() => ConfigFile.Read(PathOf("none.conf"), Blocks))
+            .Message.ShouldContain("none.conf");
     }
 
     [Theory]

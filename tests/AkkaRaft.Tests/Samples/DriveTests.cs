@@ -22,7 +22,8 @@ public sealed class DriveTests
     int _asked;
 
     Task Run(int clients) => new Drive(
-        clients, i => new FakeClient(i, _begun.Writer), Timeout, new AnswerWriter(_output), _time, _inputHasEnded is null ? null : HasInputEnded)
+        clients, i => new FakeClient(i, _begun.Writer), Timeout, new AnswerWriter(_output), _time,
+        _inputHasEnded is null ? null : HasInputEnded)
         .Run(_input.Reader.ReadAllAsync());
 
     bool HasInputEnded()
@@ -33,7 +34,8 @@ public sealed class DriveTests
 
     void Send(string line) => _input.Writer.TryWrite(Encoding.UTF8.GetBytes(line)).ShouldBeTrue();
 
-    void SendGets(int count) => Enumerable.Range(0, count).ToList().ForEach(i => Send($$"""{"id":{{i}},"op":"get","key":"k{{i}}"}"""));
+    void SendGets(int count) =>
+        Enumerable.Range(0, count).ToList().ForEach(i => Send($$"""{"id":{{i}},"op":"get","key":"k{{i}}"}"""));
 
     async Task<Begun> NextBegun() => await _begun.Reader.ReadAsync().AsTask().WaitAsync(Soon);
 
@@ -94,7 +96,8 @@ public sealed class DriveTests
         begun.End("1");
 
         var answer = await NextAnswer();
-        answer.GetProperty("start_ns").GetInt64().ShouldBe((long)((Int128)before * 1_000_000_000 / _time.TimestampFrequency));
+        answer.GetProperty("start_ns").GetInt64()
+            .ShouldBe((long)((Int128)before * 1_000_000_000 / _time.TimestampFrequency));
         (answer.GetProperty("end_ns").GetInt64() - answer.GetProperty("start_ns").GetInt64()).ShouldBe(250_000_000);
         _input.Writer.Complete();
         await run.WaitAsync(Soon);
@@ -200,7 +203,8 @@ public sealed class DriveTests
         var run = Run(clients: 1);
         Send("""{"id":1,"op":"add","key":"k","value":1}""");
 
-        (await NextBegun()).End(new Outcome<Answer>(OutcomeKind.Ok, new Answer(false, Error: "no number"), 5, "1", null));
+        (await NextBegun())
+            .End(new Outcome<Answer>(OutcomeKind.Ok, new Answer(false, Error: "no number"), 5, "1", null));
 
         var answer = await NextAnswer();
         answer.GetProperty("outcome").GetString().ShouldBe("ok");
@@ -225,7 +229,8 @@ public sealed class DriveTests
         var only = await NextBegun();
         await Eventually.Holds("lines are taken", () => _input.Reader.Count < lines - Drive.LinesAhead, Soon);
         _time.Advance(Drive.Stall);
-        if (canTell is null) await Eventually.Holds("all lines are taken", () => _input.Reader.Completion.IsCompleted, Soon);
+        if (canTell is null)
+            await Eventually.Holds("all lines are taken", () => _input.Reader.Completion.IsCompleted, Soon);
         else await Eventually.Holds("it is asked", () => _asked > 0, Soon);
         _time.Advance(Drive.StartLimit + TimeSpan.FromMilliseconds(1));
         only.End(Outcome<Answer>.Unknown("no answer"));
@@ -299,7 +304,8 @@ public sealed class DriveTests
 
     sealed class Begun(int client, object operation, ReadOptions? read)
     {
-        readonly TaskCompletionSource<Outcome<Answer>> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        readonly TaskCompletionSource<Outcome<Answer>> _outcome =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public int Client => client;
 
@@ -311,7 +317,8 @@ public sealed class DriveTests
 
         public void End(Outcome<Answer> outcome) => _outcome.SetResult(outcome);
 
-        public void End(string value) => End(new Outcome<Answer>(OutcomeKind.Ok, new Answer(true, value), 123, "2", null));
+        public void End(string value) =>
+            End(new Outcome<Answer>(OutcomeKind.Ok, new Answer(true, value), 123, "2", null));
     }
 
     sealed class LineStream : MemoryStream

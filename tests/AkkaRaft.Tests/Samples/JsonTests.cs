@@ -42,7 +42,8 @@ public sealed class JsonTests
     [InlineData("9007199254740993", "9007199254740993.0")]
     [InlineData("\"\\u0041\"", "\"A\"")]
     [InlineData("""{"a":1,"b":[true,null]}""", """{"b":[true,null],"a":1.0}""")]
-    public void Values_that_mean_the_same_are_the_same(string left, string right) => JsonValue.Same(left, right).ShouldBeTrue();
+    public void Values_that_mean_the_same_are_the_same(string left, string right) =>
+        JsonValue.Same(left, right).ShouldBeTrue();
 
     [Theory]
     [InlineData("9007199254740993", "9007199254740992")]
@@ -52,7 +53,8 @@ public sealed class JsonTests
     [InlineData("false", "null")]
     [InlineData("1e99999999999", "1e99999999998")]
     [InlineData("1e2147483648", "2")]
-    public void Values_that_mean_something_else_are_not(string left, string right) => JsonValue.Same(left, right).ShouldBeFalse();
+    public void Values_that_mean_something_else_are_not(string left, string right) =>
+        JsonValue.Same(left, right).ShouldBeFalse();
 
     [Theory]
     [InlineData("1", "2", "3")]
@@ -136,5 +138,6 @@ public sealed class JsonTests
     [InlineData("5 s")]
     [InlineData("1,5s")]
     [InlineData("5sec")]
-    public void An_invalid_duration_is_refused(string text) => Should.Throw<FormatException>(() => DurationText.Parse(text)).Message.ShouldContain("duration");
+    public void An_invalid_duration_is_refused(string text) =>
+        Should.Throw<FormatException>(() => DurationText.Parse(text)).Message.ShouldContain("duration");
 }

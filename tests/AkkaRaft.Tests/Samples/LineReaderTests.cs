@@ -9,7 +9,8 @@ public sealed class LineReaderTests
     static async Task<List<string?>> Lines(byte[] input)
     {
         var lines = new List<string?>();
-        await foreach (var line in LineReader.Read(new MemoryStream(input))) lines.Add(line is null ? null : Encoding.UTF8.GetString(line));
+        await foreach (var line in LineReader.Read(new MemoryStream(input))) lines.Add(line is null ? null
+            : Encoding.UTF8.GetString(line));
         return lines;
     }
 

@@ -21,7 +21,8 @@ public sealed class MapStateTests
     public async Task The_map_is_the_same_whatever_the_culture_and_the_order_in_which_its_keys_came()
     {
         var odd = (CultureInfo)CultureInfo.InvariantCulture.Clone();
-        (odd.NumberFormat.NumberDecimalSeparator, odd.NumberFormat.NumberGroupSeparator, odd.NumberFormat.NegativeSign) = (",", ".", "~");
+        (odd.NumberFormat.NumberDecimalSeparator, odd.NumberFormat.NumberGroupSeparator,
+            odd.NumberFormat.NegativeSign) = (",", ".", "~");
         string[] keys = ["I", "i", "\u0131", "\u00e4", "z", "Z", "a-b", "ab", "-1.5"];
 
         async Task<string> Written(CultureInfo culture, IEnumerable<string> order)
@@ -101,14 +102,17 @@ public sealed class MapStateTests
 
         var answer = _map.Add(new Add("k", "1"));
 
-        answer.ShouldSatisfyAllConditions(() => answer.Yes.ShouldBeFalse(), () => answer.Value.ShouldBeNull(), () => answer.Error.ShouldNotBeNull());
+        answer.ShouldSatisfyAllConditions(() => answer.Yes.ShouldBeFalse(), () => answer.Value.ShouldBeNull(),
+            () => answer.Error.ShouldNotBeNull());
         answer.Refusal.ShouldBeNull();
         _map.Get(new Get("k")).Value.ShouldBe(value);
     }
 
     public static TheoryData<object> Refusable => new(
-        new Put("k", "null"), new Put("k", "no json"), new Put("k", null!), new Put(null!, "1"), new Put(new string('k', MapState.MaxKeyBytes + 1), "1"),
-        new Put("k", $"\"{new string('v', StoredValue.MaxBytes)}\""), new Cas("k", "1", "null"), new Cas("k", "{", "1"), new Cas(null!, null, "1"),
+        new Put("k", "null"), new Put("k", "no json"), new Put("k", null!), new Put(null!, "1"),
+        new Put(new string('k', MapState.MaxKeyBytes + 1), "1"),
+        new Put("k", $"\"{new string('v', StoredValue.MaxBytes)}\""), new Cas("k", "1", "null"), new Cas("k", "{", "1"),
+            new Cas(null!, null, "1"),
         new Add("k", "\"1\""), new Add("k", "1e999999999"), new Add(null!, "1"), new Delete(null!));
 
     [Theory, MemberData(nameof(Refusable))]

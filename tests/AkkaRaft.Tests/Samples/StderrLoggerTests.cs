@@ -12,7 +12,8 @@ public sealed class StderrLoggerTests
     [Fact]
     public void Causes_are_logged_from_the_outermost_to_the_innermost()
     {
-        var problem = new InvalidOperationException("no journal", new IOException("no database", new SocketException((int)SocketError.ConnectionRefused)));
+        var problem = new InvalidOperationException("no journal",
+            new IOException("no database", new SocketException((int)SocketError.ConnectionRefused)));
 
         StderrLogger.Causes(problem).ShouldMatch(
             "^InvalidOperationException: no journal, because of IOException: no database, because of SocketException: .+$");
@@ -47,7 +48,8 @@ public sealed class StderrLoggerTests
     {
         var filter = new StrangerFilter();
 
-        var told = Enumerable.Range(0, 10 * StrangerFilter.MaxAddresses).Count(i => filter.Filtered(Dropped($"host{i}:1")) is not null);
+        var told = Enumerable.Range(0, 10 * StrangerFilter.MaxAddresses)
+            .Count(i => filter.Filtered(Dropped($"host{i}:1")) is not null);
 
         told.ShouldBe(StrangerFilter.MaxAddresses);
     }

@@ -7,7 +7,8 @@ namespace AkkaRaft.Benchmarks.Contenders.DotNext;
 /// <param name="lowerElectionTimeout">Milliseconds; heartbeats come in half of it. As etcd's: with its default, 150,
 /// leaders changed whenever the disk was slow for a moment, which would count against its throughput.</param>
 /// <param name="upperElectionTimeout">Milliseconds. Its default is 300.</param>
-internal sealed class DotNextContender(bool followersFlush, int lowerElectionTimeout = 1000, int upperElectionTimeout = 2000) : IContender
+internal sealed class DotNextContender(bool followersFlush, int lowerElectionTimeout = 1000,
+    int upperElectionTimeout = 2000) : IContender
 {
     public bool FollowersFlush => followersFlush;
 
@@ -24,7 +25,8 @@ internal sealed class DotNextContender(bool followersFlush, int lowerElectionTim
             + "Followers acknowledge before they flush, regardless of FlushInterval and FlushOnCommit, so a write "
             + "survives kill -9 but not a power failure";
 
-    static string Version => typeof(global::DotNext.Net.Cluster.Consensus.Raft.RaftCluster).Assembly.GetName().Version!.ToString(3);
+    static string Version => typeof(global::DotNext.Net.Cluster.Consensus.Raft.RaftCluster).Assembly.GetName()
+        .Version!.ToString(3);
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 

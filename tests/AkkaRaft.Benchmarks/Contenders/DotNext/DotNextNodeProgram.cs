@@ -27,7 +27,8 @@ internal static class DotNextNodeProgram
             Location = Path.Combine(own.Folder, "log"),
             ChunkSize = ChunkBytes,
             // Private memory flushes faster, but unflushed entries do not outlive a kill -9.
-            MemoryManagement = followersFlush ? WriteAheadLog.MemoryManagementStrategy.PrivateMemory : WriteAheadLog.MemoryManagementStrategy.SharedMemory,
+            MemoryManagement = followersFlush ? WriteAheadLog.MemoryManagementStrategy.PrivateMemory
+                : WriteAheadLog.MemoryManagementStrategy.SharedMemory,
         };
         await using var log = followersFlush ? new FlushedLog(options, machine) : new WriteAheadLog(options, machine);
 
@@ -38,7 +39,8 @@ internal static class DotNextNodeProgram
             LowerElectionTimeout = lowerElectionTimeout,
             UpperElectionTimeout = upperElectionTimeout,
         };
-        var initial = ((InMemoryClusterConfigurationStorage<EndPoint>)configuration.ConfigurationStorage!).CreateInitialConfigurationBuilder();
+        var initial = ((InMemoryClusterConfigurationStorage<EndPoint>)configuration.ConfigurationStorage!)
+            .CreateInitialConfigurationBuilder();
         foreach (var member in members) initial.Add(member);
         initial.Build();
 

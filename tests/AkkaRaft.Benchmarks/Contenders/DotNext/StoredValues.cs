@@ -20,14 +20,17 @@ internal sealed class StoredValues(DirectoryInfo location) : SimpleStateMachine(
         if (entry.TryGetPayload(out var payload) && !payload.IsEmpty)
         {
             var command = new SequenceReader<byte>(payload);
-            if (!command.TryReadLittleEndian(out int key)) throw new InvalidDataException($"Entry {entry.Index} has no key.");
+            if (!command.TryReadLittleEndian(out int key))
+                throw new InvalidDataException($"Entry {entry.Index} has no key.");
             _values[key] = command.UnreadSequence.ToArray();
         }
 
         return ValueTask.FromResult(entry.Index % EntriesPerSnapshot is 0);
     }
 
-    protected override ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token) => writer.Invoke(_values.ToBytes(), token);
+    protected override ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token) =>
+        writer.Invoke(_values.ToBytes(), token);
 
-    protected override async ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token) => _values.Restore(await File.ReadAllBytesAsync(snapshotFile.FullName, token));
+    protected override async ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token) =>
+        _values.Restore(await File.ReadAllBytesAsync(snapshotFile.FullName, token));
 }

@@ -38,7 +38,8 @@ internal sealed class EtcdCluster : ProcessCluster<ServerProcess>
 
     public override Task<int> Leader() => _client.Leader();
 
-    protected override Task<ServerProcess> StartNode(int node) => ServerProcess.Start(Program(node), Path.Combine(_folder, $"{Id(node)}.log"), () => _client.TakesPart(node));
+    protected override Task<ServerProcess> StartNode(int node) =>
+        ServerProcess.Start(Program(node), Path.Combine(_folder, $"{Id(node)}.log"), () => _client.TakesPart(node));
 
     ProcessStartInfo Program(int node)
     {
@@ -61,13 +62,16 @@ internal sealed class EtcdCluster : ProcessCluster<ServerProcess>
         };
         foreach (var argument in _timing) start.ArgumentList.Add(argument);
         // These variables would set options, too.
-        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal)).ToList()) start.Environment.Remove(name);
+        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("ETCD_", StringComparison.Ordinal))
+            .ToList()) start.Environment.Remove(name);
         return start;
     }
 
     static string Id(int node) => $"node-{node + 1}";
 
-    static string ClientAddress(int firstPort, int node) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{firstPort + 2 * node}");
+    static string ClientAddress(int firstPort, int node) =>
+        string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{firstPort + 2 * node}");
 
-    string PeerAddress(int node) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_firstPort + 2 * node + 1}");
+    string PeerAddress(int node) =>
+        string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_firstPort + 2 * node + 1}");
 }

@@ -30,5 +30,6 @@ internal sealed class EtcdContender(int? heartbeat = null, int? electionTimeout 
         return await EtcdCluster.Start(s_program.Value!, folder, nodes, timing, Relay);
     }
 
-    public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new EtcdStoreClient(endpoints));
+    public Task<IStoreClient> Connect(string endpoints) =>
+        Task.FromResult<IStoreClient>(new EtcdStoreClient(endpoints));
 }

@@ -18,7 +18,8 @@ internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     static readonly TimeSpan s_callPatience = TimeSpan.FromSeconds(2);
     static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
-    static readonly ByteString[] s_keys = [.. Enumerable.Range(0, LoadRequest.Keys).Select(key => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"key-{key:000}")))];
+    static readonly ByteString[] s_keys = [.. Enumerable.Range(0, LoadRequest.Keys)
+        .Select(key => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"key-{key:000}")))];
 
     readonly Node[] _nodes;
     readonly Lock _gate = new();
@@ -69,7 +70,9 @@ internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
         {
             var answers = await Task.WhenAll(_nodes.Select(node => node.Status()));
             // A deposed leader may still name itself: another node must name it, too.
-            var place = Array.FindIndex(answers, answer => answer is { Leader: not 0 } && answer.Leader == answer.Header.MemberId && answers.Count(other => other?.Leader == answer.Leader) * 2 > answers.Length);
+            var place = Array.FindIndex(answers,
+                answer => answer is { Leader: not 0 } && answer.Leader == answer.Header.MemberId
+                && answers.Count(other => other?.Leader == answer.Leader) * 2 > answers.Length);
             if (place >= 0) return place;
             await Task.Delay(s_pause);
         }
@@ -139,7 +142,8 @@ internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
 
         public Node(string address)
         {
-            _channels = [.. Enumerable.Range(0, ConnectionsPerNode + 1).Select(_ => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
+            _channels = [.. Enumerable.Range(0, ConnectionsPerNode + 1)
+                .Select(_ => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
             {
                 // Short back-offs, since clients wait for a new leader.
                 HttpHandler = new SocketsHttpHandler { UseProxy = false },
@@ -159,7 +163,8 @@ internal sealed class EtcdStoreClient : IStoreClient, ICoordinator
         {
             try
             {
-                return await _maintenance.StatusAsync(new StatusRequest(), deadline: DateTime.UtcNow + s_callPatience).ResponseAsync.ConfigureAwait(false);
+                return await _maintenance.StatusAsync(new StatusRequest(), deadline: DateTime.UtcNow + s_callPatience)
+                    .ResponseAsync.ConfigureAwait(false);
             }
             catch (RpcException)
             {

@@ -102,7 +102,8 @@ internal sealed class FrameConnection : IDisposable
             var frame = bytes[used..];
             var length = BinaryPrimitives.ReadInt32LittleEndian(frame);
             if (frame.Length < Header + length) break;
-            handler(BinaryPrimitives.ReadInt32LittleEndian(frame[sizeof(int)..]), frame[2 * sizeof(int)], frame.Slice(Header, length));
+            handler(BinaryPrimitives.ReadInt32LittleEndian(frame[sizeof(int)..]), frame[2 * sizeof(int)],
+                frame.Slice(Header, length));
             used += Header + length;
         }
 
@@ -126,7 +127,8 @@ internal sealed class FrameConnection : IDisposable
                     (_gathered, _leaving) = (_leaving, _gathered);
                 }
 
-                for (var rest = _leaving.WrittenMemory; !rest.IsEmpty; rest = rest[await _socket.SendAsync(rest).ConfigureAwait(false)..])
+                for (var rest = _leaving.WrittenMemory; !rest.IsEmpty; rest =
+                    rest[await _socket.SendAsync(rest).ConfigureAwait(false)..])
                 {
                 }
 

@@ -25,9 +25,11 @@ internal sealed class ValueNode : IDisposable
     }
 
     /// <summary>False also without an answer in time.</summary>
-    public async Task<bool> Ask(ValueRequest request, int key, ReadOnlyMemory<byte> value) => await Reply(request, key, value).ConfigureAwait(false) is { Answer: ValueAnswer.Done };
+    public async Task<bool> Ask(ValueRequest request, int key, ReadOnlyMemory<byte> value) =>
+        await Reply(request, key, value).ConfigureAwait(false) is { Answer: ValueAnswer.Done };
 
-    public async Task<NodeStanding> Standing() => (await Reply(ValueRequest.Status, null, default).ConfigureAwait(false))?.Standing ?? NodeStanding.Lost;
+    public async Task<NodeStanding> Standing() =>
+        (await Reply(ValueRequest.Status, null, default).ConfigureAwait(false))?.Standing ?? NodeStanding.Lost;
 
     public void Dispose()
     {
@@ -64,7 +66,9 @@ internal sealed class ValueNode : IDisposable
         if (opened is { IsCompletedSuccessfully: true } && !opened.Result.Ended) return opened;
         lock (_gate)
         {
-            return _opened is { } other && (!other.IsCompleted || (other.IsCompletedSuccessfully && !other.Result.Ended)) ? other : _opened = Open();
+            return _opened is { } other
+                && (!other.IsCompleted || (other.IsCompletedSuccessfully && !other.Result.Ended)) ? other
+                : _opened = Open();
         }
     }
 
@@ -91,7 +95,8 @@ internal sealed class ValueNode : IDisposable
         if (Volatile.Read(ref _opened) is not { IsCompletedSuccessfully: true } opened) return;
         foreach (var (id, question) in opened.Result.Questions)
         {
-            if (Stopwatch.GetElapsedTime(question.Asked) > s_callPatience && opened.Result.Questions.TryRemove(id, out _)) question.TrySetResult(null);
+            if (Stopwatch.GetElapsedTime(question.Asked) > s_callPatience
+                && opened.Result.Questions.TryRemove(id, out _)) question.TrySetResult(null);
         }
     }
 
@@ -114,7 +119,9 @@ internal sealed class ValueNode : IDisposable
         {
             await connection.Receive((id, kind, body) =>
             {
-                if (Questions.TryRemove(id, out var question)) question.TrySetResult(new Reply((ValueAnswer)kind, body.Length == 1 ? (NodeStanding)body[0] : NodeStanding.Lost));
+                if (Questions.TryRemove(id, out var question))
+                    question.TrySetResult(new Reply((ValueAnswer)kind,
+                        body.Length == 1 ? (NodeStanding)body[0] : NodeStanding.Lost));
             });
             _ended = true;
             connection.Dispose();

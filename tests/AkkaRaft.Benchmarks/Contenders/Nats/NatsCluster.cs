@@ -11,7 +11,8 @@ internal sealed class NatsCluster : ProcessCluster<ServerProcess>
     readonly int _firstPort;
     readonly NatsStoreClient _client;
 
-    NatsCluster(string program, string folder, int nodes, int firstPort, string endpoints, NatsStoreClient client) : base(nodes, endpoints, client)
+    NatsCluster(string program, string folder, int nodes, int firstPort, string endpoints, NatsStoreClient client)
+        : base(nodes, endpoints, client)
     {
         _program = program;
         _folder = folder;
@@ -32,7 +33,10 @@ internal sealed class NatsCluster : ProcessCluster<ServerProcess>
     {
         var settings = Path.Combine(_folder, $"{NodeName(node)}.conf");
         await File.WriteAllTextAsync(settings, Settings(node));
-        return await ServerProcess.Start(new ProcessStartInfo(_program) { WorkingDirectory = _folder, ArgumentList = { "-c", settings } }, Path.Combine(_folder, $"{NodeName(node)}.log"), () => NatsStoreClient.TakesPart(Address(_firstPort + node)));
+        return await ServerProcess.Start(
+            new ProcessStartInfo(_program) { WorkingDirectory = _folder, ArgumentList = { "-c", settings } },
+            Path.Combine(_folder, $"{NodeName(node)}.log"), () =>
+            NatsStoreClient.TakesPart(Address(_firstPort + node)));
     }
 
     string Settings(int node) => $$"""

@@ -24,7 +24,9 @@ internal sealed class NatsContender : IContender
         ? "there is no program nats-server in the PATH, /usr/bin or /usr/sbin. Debian's package nats-server has it: apt-get install --no-install-recommends nats-server"
         : null);
 
-    public async Task<IContenderCluster> Start(string folder, int nodes) => await NatsCluster.Start(s_program.Value!, folder, nodes);
+    public async Task<IContenderCluster> Start(string folder, int nodes) =>
+        await NatsCluster.Start(s_program.Value!, folder, nodes);
 
-    public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new NatsStoreClient(endpoints));
+    public Task<IStoreClient> Connect(string endpoints) =>
+        Task.FromResult<IStoreClient>(new NatsStoreClient(endpoints));
 }

@@ -15,7 +15,8 @@ internal sealed class NatsStoreClient : IStoreClient
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     static readonly TimeSpan s_callPatience = TimeSpan.FromSeconds(2);
     static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
-    static readonly string[] s_subjects = [.. Enumerable.Range(0, LoadRequest.Keys).Select(key => string.Create(CultureInfo.InvariantCulture, $"{Stream}.{key:000}"))];
+    static readonly string[] s_subjects = [.. Enumerable.Range(0, LoadRequest.Keys)
+        .Select(key => string.Create(CultureInfo.InvariantCulture, $"{Stream}.{key:000}"))];
 
     readonly NatsConnection[] _connections;
     readonly NatsJSContext[] _streams;
@@ -30,18 +31,23 @@ internal sealed class NatsStoreClient : IStoreClient
     }
 
     public Task Write(int key, ReadOnlyMemory<byte> value) => Insist(async stream =>
-        (await stream.PublishAsync(s_subjects[key], value, opts: new NatsJSPubOpts { RetryAttempts = 1 }).AsTask().WaitAsync(s_callPatience).ConfigureAwait(false)).EnsureSuccess());
+        (await stream.PublishAsync(s_subjects[key], value, opts: new NatsJSPubOpts { RetryAttempts = 1 }).AsTask()
+            .WaitAsync(s_callPatience).ConfigureAwait(false)).EnsureSuccess());
 
     public Task Read(int key)
     {
         var request = new StreamMsgGetRequest { LastBySubj = s_subjects[key] };
-        return Insist(stream => stream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>($"$JS.API.STREAM.MSG.GET.{Stream}", request).AsTask().WaitAsync(s_callPatience));
+        return Insist(stream => stream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>(
+            $"$JS.API.STREAM.MSG.GET.{Stream}", request).AsTask().WaitAsync(s_callPatience));
     }
 
     public async Task<string> Leader()
     {
         var leader = "";
-        await Insist(async stream => leader = (await stream.GetStreamAsync(Stream).AsTask().WaitAsync(s_callPatience)).Info.Cluster?.Leader is { Length: > 0 } name ? name : throw new NatsJSException("no node leads the stream"));
+        await Insist(async stream =>
+            leader = (await stream.GetStreamAsync(Stream).AsTask().WaitAsync(s_callPatience))
+            .Info.Cluster?.Leader is { Length: > 0 } name ? name
+            : throw new NatsJSException("no node leads the stream"));
         return leader;
     }
 
@@ -68,7 +74,8 @@ internal sealed class NatsStoreClient : IStoreClient
     });
 
     // The first client creates the stream.
-    Task Make() => Insist(() => _streams[0], stream => stream.CreateStreamAsync(new StreamConfig(Stream, [$"{Stream}.*"])
+    Task Make() => Insist(() => _streams[0],
+        stream => stream.CreateStreamAsync(new StreamConfig(Stream, [$"{Stream}.*"])
     {
         NumReplicas = _connections.Length,
         Storage = StreamConfigStorage.File,
@@ -78,7 +85,8 @@ internal sealed class NatsStoreClient : IStoreClient
     async Task Insist(Func<NatsJSContext, Task> call)
     {
         await _made.Value.ConfigureAwait(false);
-        await Insist(() => _streams[(uint)Interlocked.Increment(ref _next) % _streams.Length], call).ConfigureAwait(false);
+        await Insist(() => _streams[(uint)Interlocked.Increment(ref _next) % _streams.Length], call)
+            .ConfigureAwait(false);
     }
 
     static async Task Insist(Func<NatsJSContext> node, Func<NatsJSContext, Task> call)
@@ -90,7 +98,8 @@ internal sealed class NatsStoreClient : IStoreClient
                 await call(node()).ConfigureAwait(false);
                 return;
             }
-            catch (Exception problem) when (problem is NatsException or TimeoutException or OperationCanceledException && Stopwatch.GetElapsedTime(begun) < s_patience)
+            catch (Exception problem) when (problem is NatsException or TimeoutException or OperationCanceledException
+                && Stopwatch.GetElapsedTime(begun) < s_patience)
             {
                 await Task.Delay(s_pause).ConfigureAwait(false);
             }

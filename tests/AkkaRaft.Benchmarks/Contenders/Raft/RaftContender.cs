@@ -26,7 +26,8 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public Task<IStoreClient> Connect(string endpoints)
     {
-        var system = ActorSystem.Create("bench-client", ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
+        var system = ActorSystem.Create("bench-client",
+            ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
         var client = RaftClient.Create(system, RaftClientSettings.Default
             .WithClusterId(RaftHocon.Cluster)
             .WithSystemName(RaftHocon.SystemName)
@@ -60,14 +61,16 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
         DelayRelay? relay = null)
     {
         var port = FreePorts.InARow(nodes);
-        var endpoints = string.Join(',', Enumerable.Range(1, nodes).Select(id => string.Create(CultureInfo.InvariantCulture, $"{id}=127.0.0.1:{port + id - 1}")));
+        var endpoints = string.Join(',', Enumerable.Range(1, nodes)
+            .Select(id => string.Create(CultureInfo.InvariantCulture, $"{id}=127.0.0.1:{port + id - 1}")));
         var ofNodes = Enumerable.Range(port, nodes).Select(known => relay is null ? settings
             : $"{settings}\nakka.remote.dot-netty.tcp {{ public-port = {known}, port = {relay.Add(known)} }}");
         var client = (RaftStoreClient)await contender.Connect(endpoints);
         return await StartAll(new RaftCluster(folder, [.. ofNodes], endpoints, client));
     }
 
-    public override async Task<int> Leader() => int.Parse((await Client.FindLeader(TimeSpan.FromSeconds(30))).Node.Value, CultureInfo.InvariantCulture) - 1;
+    public override async Task<int> Leader() =>
+        int.Parse((await Client.FindLeader(TimeSpan.FromSeconds(30))).Node.Value, CultureInfo.InvariantCulture) - 1;
 
     protected override Task<WorkerProcess> StartNode(int node) =>
         WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"),

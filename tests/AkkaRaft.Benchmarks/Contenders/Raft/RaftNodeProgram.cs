@@ -11,7 +11,8 @@ internal static class RaftNodeProgram
     public static async Task<int> Run(string id, string endpoints, string folder, string settings)
     {
         RaftMember[] members = [.. endpoints.Split(',').Select(RaftMember.Parse)];
-        var config = ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
+        var config = ConfigurationFactory.ParseString(settings)
+            .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
         using var system = ActorSystem.Create(RaftHocon.SystemName, config);
         var machine = config.GetString("bench.machine") switch
         {
@@ -29,7 +30,8 @@ internal static class RaftNodeProgram
             .WithMembers(own.Join ? [] : members)
             .WithDataDir(folder));
         await group.WhenReady;
-        await using var client = RaftClient.Create(system, RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithContactPoints(members));
+        await using var client = RaftClient.Create(system,
+            RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithContactPoints(members));
         await WorkerProgram.Serve(new RaftStoreClient(client));
         return 0;
     }

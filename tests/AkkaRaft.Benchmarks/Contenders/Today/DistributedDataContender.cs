@@ -18,9 +18,11 @@ internal sealed class DistributedDataContender : IContender
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
-    public async Task<IContenderCluster> Start(string folder, int nodes) => await TodayCluster.Start(this, folder, nodes);
+    public async Task<IContenderCluster> Start(string folder, int nodes) =>
+        await TodayCluster.Start(this, folder, nodes);
 
     public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new TodayClient(endpoints));
 
-    public static void StartNode(ActorSystem system, int place) => system.ActorOf(Props.Create(() => new DistributedDataStore(place)), TodayClient.ActorName);
+    public static void StartNode(ActorSystem system, int place) =>
+        system.ActorOf(Props.Create(() => new DistributedDataStore(place)), TodayClient.ActorName);
 }

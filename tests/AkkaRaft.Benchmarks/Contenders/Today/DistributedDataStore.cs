@@ -19,7 +19,8 @@ internal sealed class DistributedDataStore : UntypedActor
     readonly int _place;
     readonly UniqueAddress _self;
     readonly IActorRef _replicator;
-    readonly LWWRegisterKey<byte[]>[] _keys = [.. Enumerable.Range(0, LoadRequest.Keys).Select(key => new LWWRegisterKey<byte[]>(key.ToString(CultureInfo.InvariantCulture)))];
+    readonly LWWRegisterKey<byte[]>[] _keys = [.. Enumerable.Range(0, LoadRequest.Keys)
+        .Select(key => new LWWRegisterKey<byte[]>(key.ToString(CultureInfo.InvariantCulture)))];
     readonly LWWRegister<byte[]> _none;
 
     public DistributedDataStore(int place)
@@ -36,7 +37,8 @@ internal sealed class DistributedDataStore : UntypedActor
         {
             case PutValue put:
                 var value = put.Value.ToArray();
-                _replicator.Tell(Dsl.Update(_keys[put.Key], _none, s_write, Sender, old => old.WithValue(_self, value)));
+                _replicator.Tell(Dsl.Update(_keys[put.Key], _none, s_write, Sender,
+                    old => old.WithValue(_self, value)));
                 break;
             case GetValue get:
                 _replicator.Tell(Dsl.Get(_keys[get.Key], s_read, Sender));

@@ -28,19 +28,24 @@ internal sealed class SingletonContender : IContender
 
     public async Task<IContenderCluster> Start(string folder, int nodes)
     {
-        foreach (var file in new[] { Journal(folder), Snapshots(folder) }) file.Prepare(ClusterId.Parse("bench"), GroupId.Parse("all"), NodeId.Parse("all"));
+        foreach (var file in new[] { Journal(folder), Snapshots(folder) })
+            file.Prepare(ClusterId.Parse("bench"), GroupId.Parse("all"), NodeId.Parse("all"));
         return await TodayCluster.Start(this, folder, nodes);
     }
 
     public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new TodayClient(endpoints));
 
-    public static Config Storage(string folder) => TodayHocon.Sqlite(Journal(folder).ConnectionString, Snapshots(folder).ConnectionString);
+    public static Config Storage(string folder) =>
+        TodayHocon.Sqlite(Journal(folder).ConnectionString, Snapshots(folder).ConnectionString);
 
     public static void StartNode(ActorSystem system, int place)
     {
-        var store = BackoffSupervisor.Props(Backoff.OnStop(Props.Create(() => new SingletonStore(place)), "values", TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5), 0.2, maxNrOfRetries: -1));
-        system.ActorOf(ClusterSingletonManager.Props(store, PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)), Manager);
-        system.ActorOf(ClusterSingletonProxy.Props($"/user/{Manager}", ClusterSingletonProxySettings.Create(system)), TodayClient.ActorName);
+        var store = BackoffSupervisor.Props(Backoff.OnStop(Props.Create(() => new SingletonStore(place)), "values",
+            TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5), 0.2, maxNrOfRetries: -1));
+        system.ActorOf(ClusterSingletonManager.Props(store, PoisonPill.Instance,
+            ClusterSingletonManagerSettings.Create(system)), Manager);
+        system.ActorOf(ClusterSingletonProxy.Props($"/user/{Manager}", ClusterSingletonProxySettings.Create(system)),
+            TodayClient.ActorName);
     }
 
     static SqliteJournalFile Journal(string folder) => new(Path.Combine(folder, "journal.db"));

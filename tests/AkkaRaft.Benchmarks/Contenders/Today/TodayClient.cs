@@ -25,7 +25,8 @@ internal sealed class TodayClient : IStoreClient
 
     public TodayClient(string endpoints)
     {
-        _nodes = [.. endpoints.Split(',').Select(address => _system.ActorSelection($"akka.tcp://{RaftHocon.SystemName}@{address}/user/{ActorName}"))];
+        _nodes = [.. endpoints.Split(',').Select(address =>
+            _system.ActorSelection($"akka.tcp://{RaftHocon.SystemName}@{address}/user/{ActorName}"))];
         _actors = new IActorRef?[_nodes.Length];
     }
 
@@ -48,10 +49,13 @@ internal sealed class TodayClient : IStoreClient
             {
                 // A selection would cost its path in each message.
                 var actor = Volatile.Read(ref _actors[node]);
-                if (actor is null) Volatile.Write(ref _actors[node], actor = await _nodes[node].ResolveOne(s_attempt).ConfigureAwait(false));
+                if (actor is null)
+                    Volatile.Write(ref _actors[node],
+                        actor = await _nodes[node].ResolveOne(s_attempt).ConfigureAwait(false));
                 return await actor.Ask<T>(message, s_attempt).ConfigureAwait(false);
             }
-            catch (Exception problem) when (problem is AskTimeoutException or ActorNotFoundException && Stopwatch.GetElapsedTime(begun) < s_patience)
+            catch (Exception problem) when (problem is AskTimeoutException or ActorNotFoundException
+                && Stopwatch.GetElapsedTime(begun) < s_patience)
             {
                 Volatile.Write(ref _actors[node], null);
                 Interlocked.CompareExchange(ref _node, (node + 1) % _nodes.Length, node);

@@ -23,7 +23,8 @@ internal static class TodayHocon
         .WithFallback(DistributedData.DefaultConfig());
 
     /// <summary>As our own nodes' SQLite.</summary>
-    public static Config Sqlite(string journal, string snapshots) => ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture,
+    public static Config Sqlite(string journal, string snapshots) =>
+        ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture,
         $$"""
         akka.persistence {
           journal {

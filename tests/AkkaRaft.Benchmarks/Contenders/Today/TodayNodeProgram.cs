@@ -15,7 +15,8 @@ internal static class TodayNodeProgram
         var addresses = endpoints.Split(',');
         var isSingleton = contender == SingletonContender.Word;
         var config = TodayHocon.Node(addresses[place], addresses);
-        using var system = ActorSystem.Create(Raft.RaftHocon.SystemName, isSingleton ? SingletonContender.Storage(folder).WithFallback(config) : config);
+        using var system = ActorSystem.Create(Raft.RaftHocon.SystemName,
+            isSingleton ? SingletonContender.Storage(folder).WithFallback(config) : config);
         await AllAreUp(system, addresses.Length);
         if (isSingleton) SingletonContender.StartNode(system, place);
         else DistributedDataContender.StartNode(system, place);
@@ -27,6 +28,7 @@ internal static class TodayNodeProgram
     static async Task AllAreUp(ActorSystem system, int nodes)
     {
         var cluster = ClusterExtension.Get(system);
-        while (cluster.SelfMember.Status != MemberStatus.Up || cluster.State.Members.Count(member => member.Status == MemberStatus.Up) < nodes) await Task.Delay(100);
+        while (cluster.SelfMember.Status != MemberStatus.Up
+            || cluster.State.Members.Count(member => member.Status == MemberStatus.Up) < nodes) await Task.Delay(100);
     }
 }
