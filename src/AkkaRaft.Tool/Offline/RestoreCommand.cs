@@ -41,8 +41,8 @@ public static class RestoreCommand
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
             await using var node = await RaftOfflineNode.Restore(system, initialMembers, path);
             StderrLogger.Say(named is null
-                ? $"Done. Restore each of {string.Join(", ", initialMembers.Members.Select(member => member.Id))} from this "
-                    + $"file, and start the service with the cluster id {settings.ClusterId}."
+                ? $"Done. Restore each of {string.Join(", ", initialMembers.Members.Select(member => member.Id))} "
+                    + $"from this file, and start the service with the cluster id {settings.ClusterId}."
                 : $"Done. When all of its nodes are restored, start each: {Start(app, initialMembers)}");
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "

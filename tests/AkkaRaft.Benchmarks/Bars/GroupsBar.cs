@@ -20,7 +20,7 @@ internal static class GroupsBar
     const double WantedShare = 0.5;
     const int InFlight = 1000;
 
-    static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan s_idleWarmUp = TimeSpan.FromSeconds(30);
     static readonly TimeSpan s_firstWarmUp = TimeSpan.FromSeconds(15);
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(1);
 
@@ -72,7 +72,7 @@ internal static class GroupsBar
         await using var second = await FloorProcesses.Start(run.Folder, RemoteFloor.Peer, RemotePeer.FreeAddress(),
             address);
         WorkerProcess[] all = [.. many.Nodes, first, second];
-        await IdleBar.Points(all, s_warmUp);
+        await IdleBar.Points(all, s_idleWarmUp);
         var points = await IdleBar.Points(all, run.Measured * 4);
         run.Say($"idle: {Shown(points[..3], "0.00")} % of a core, Akka.Remote alone {Shown(points[3..], "0.00")} %");
         return (points[..3], points[3..].Average());

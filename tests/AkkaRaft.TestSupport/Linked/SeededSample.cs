@@ -12,37 +12,45 @@ internal static class SeededSample
     public static void Sample<T>(this Gen<T> gen, Action<T> assert, long iter = -1, int threads = -1) =>
         Run(gen, assert, TestSeed.OfProperties, iter, threads);
 
-    public static void Sample<T1, T2>(this Gen<(T1, T2)> gen, Action<T1, T2> assert, long iter = -1) =>
-        gen.Sample(input => assert(input.Item1, input.Item2), iter);
+    public static void Sample<T1, T2>(
+        this Gen<(T1, T2)> gen, Action<T1, T2> assert, long iter = -1, int threads = -1) =>
+        gen.Sample(input => assert(input.Item1, input.Item2), iter, threads);
 
-    public static void Sample<T1, T2, T3>(this Gen<(T1, T2, T3)> gen, Action<T1, T2, T3> assert, long iter = -1) =>
-        gen.Sample(input => assert(input.Item1, input.Item2, input.Item3), iter);
+    public static void Sample<T1, T2, T3>(
+        this Gen<(T1, T2, T3)> gen, Action<T1, T2, T3> assert, long iter = -1, int threads = -1) =>
+        gen.Sample(input => assert(input.Item1, input.Item2, input.Item3), iter, threads);
 
     public static void Sample<T1, T2, T3, T4>(
-        this Gen<(T1, T2, T3, T4)> gen, Action<T1, T2, T3, T4> assert, long iter = -1) =>
-        gen.Sample(input => assert(input.Item1, input.Item2, input.Item3, input.Item4), iter);
+        this Gen<(T1, T2, T3, T4)> gen, Action<T1, T2, T3, T4> assert, long iter = -1, int threads = -1) =>
+        gen.Sample(input => assert(input.Item1, input.Item2, input.Item3, input.Item4), iter, threads);
 
     public static void Sample<T1, T2, T3, T4, T5, T6>(
-        this Gen<(T1, T2, T3, T4, T5, T6)> gen, Action<T1, T2, T3, T4, T5, T6> assert, long iter = -1) => gen.Sample(
-        input => assert(input.Item1, input.Item2, input.Item3, input.Item4, input.Item5, input.Item6), iter);
+        this Gen<(T1, T2, T3, T4, T5, T6)> gen, Action<T1, T2, T3, T4, T5, T6> assert,
+        long iter = -1, int threads = -1) =>
+        gen.Sample(input => assert(input.Item1, input.Item2, input.Item3, input.Item4, input.Item5, input.Item6),
+            iter, threads);
 
     // A predicate could otherwise bind to an Action above, which would ignore its result.
     public static void Sample<T>(this Gen<T> gen, Func<T, bool> holds, long iter = -1, int threads = -1) =>
         gen.Sample(input => holds(input).ShouldBeTrue(), iter, threads);
 
-    public static void Sample<T1, T2>(this Gen<(T1, T2)> gen, Func<T1, T2, bool> holds, long iter = -1) =>
-        gen.Sample(input => holds(input.Item1, input.Item2), iter);
+    public static void Sample<T1, T2>(
+        this Gen<(T1, T2)> gen, Func<T1, T2, bool> holds, long iter = -1, int threads = -1) =>
+        gen.Sample(input => holds(input.Item1, input.Item2), iter, threads);
 
-    public static void Sample<T1, T2, T3>(this Gen<(T1, T2, T3)> gen, Func<T1, T2, T3, bool> holds, long iter = -1) =>
-        gen.Sample(input => holds(input.Item1, input.Item2, input.Item3), iter);
+    public static void Sample<T1, T2, T3>(
+        this Gen<(T1, T2, T3)> gen, Func<T1, T2, T3, bool> holds, long iter = -1, int threads = -1) =>
+        gen.Sample(input => holds(input.Item1, input.Item2, input.Item3), iter, threads);
 
     public static void Sample<T1, T2, T3, T4>(
-        this Gen<(T1, T2, T3, T4)> gen, Func<T1, T2, T3, T4, bool> holds, long iter = -1) =>
-        gen.Sample(input => holds(input.Item1, input.Item2, input.Item3, input.Item4), iter);
+        this Gen<(T1, T2, T3, T4)> gen, Func<T1, T2, T3, T4, bool> holds, long iter = -1, int threads = -1) =>
+        gen.Sample(input => holds(input.Item1, input.Item2, input.Item3, input.Item4), iter, threads);
 
     public static void Sample<T1, T2, T3, T4, T5, T6>(
-        this Gen<(T1, T2, T3, T4, T5, T6)> gen, Func<T1, T2, T3, T4, T5, T6, bool> holds, long iter = -1) => gen.Sample(
-        input => holds(input.Item1, input.Item2, input.Item3, input.Item4, input.Item5, input.Item6), iter);
+        this Gen<(T1, T2, T3, T4, T5, T6)> gen, Func<T1, T2, T3, T4, T5, T6, bool> holds,
+        long iter = -1, int threads = -1) =>
+        gen.Sample(input => holds(input.Item1, input.Item2, input.Item3, input.Item4, input.Item5, input.Item6),
+            iter, threads);
 
     public static void Run<T>(Gen<T> gen, Action<T> assert, ulong seed, long iter, int threads = -1)
     {
