@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Backups;
 
-/// <summary>A verified backup file.</summary>
+/// <summary>An open backup file whose checksums have been verified.</summary>
 internal sealed class BackupFile : IDisposable
 {
     const int PieceBytes = 256 * 1024;
@@ -23,10 +23,10 @@ internal sealed class BackupFile : IDisposable
 
     public long FileBytes => _file.Length;
 
-    /// <summary>Of the whole file, as sha256sum prints it.</summary>
+    /// <summary>The SHA-256 of the entire file, as sha256sum prints it.</summary>
     public string Sha256 { get; }
 
-    /// <exception cref="RaftBackupException">The file is no backup, of a newer version, damaged, or
+    /// <exception cref="RaftBackupException">The file is not a backup, or is of a newer version, corrupt or
     /// unreadable.</exception>
     public static BackupFile Open(string path, CancellationToken cancellation = default)
     {
@@ -37,7 +37,7 @@ internal sealed class BackupFile : IDisposable
             if (Directory.Exists(path)) throw new IOException("It is a folder: name one backup file.");
             file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0,
                 FileOptions.SequentialScan);
-            var opened = Verified(file, cancellation);
+            var opened = Verify(file, cancellation);
             file = null;
             return opened;
         }
@@ -67,23 +67,23 @@ internal sealed class BackupFile : IDisposable
         }
 
         if (checksum.Value != Header.Snapshot.Checksum)
-            throw Damaged(_file.Name, "its content was changed while it was read");
+            throw Corrupt(_file.Name, "its content was changed while it was read");
     }
 
     public void Dispose() => _file.Dispose();
 
-    static BackupFile Verified(FileStream file, CancellationToken cancellation)
+    static BackupFile Verify(FileStream file, CancellationToken cancellation)
     {
-        using var all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var header = ReadHeader(file, all);
+        using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var header = ReadHeader(file, sha256);
         var contentAt = file.Position;
-        // No overflow: a header may claim any length.
+        // Subtracts, because a header may claim a length with which a sum would overflow.
         var rest = file.Length - contentAt - BackupFormat.DigestBytes;
         if (rest < header.Snapshot.Length)
             throw Truncated(file.Name,
                 $"it has {file.Length} bytes, and its header promises {header.Snapshot.Length - rest} more");
         if (rest > header.Snapshot.Length)
-            throw Damaged(file.Name, $"it has {rest - header.Snapshot.Length} bytes more than its header says");
+            throw Corrupt(file.Name, $"it has {rest - header.Snapshot.Length} bytes more than its header says");
 
         var checksum = new SnapshotChecksum();
         var piece = new byte[PieceBytes];
@@ -92,22 +92,22 @@ internal sealed class BackupFile : IDisposable
             cancellation.ThrowIfCancellationRequested();
             var read = piece.AsSpan(0, (int)Math.Min(piece.Length, left));
             file.ReadExactly(read);
-            all.AppendData(read);
+            sha256.AppendData(read);
             checksum.Append(read);
             left -= read.Length;
         }
 
         var digest = new byte[BackupFormat.DigestBytes];
         file.ReadExactly(digest);
-        if (!all.GetCurrentHash().AsSpan().SequenceEqual(digest))
-            throw Damaged(file.Name, "its SHA-256 is not the one that was written at its end");
+        if (!sha256.GetCurrentHash().AsSpan().SequenceEqual(digest))
+            throw Corrupt(file.Name, "its SHA-256 is not the one that was written at its end");
         if (checksum.Value != header.Snapshot.Checksum)
-            throw Damaged(file.Name, "its content does not have the checksum that the snapshot had");
-        all.AppendData(digest);
-        return new BackupFile(file, header, contentAt, Convert.ToHexStringLower(all.GetCurrentHash()));
+            throw Corrupt(file.Name, "its content does not have the checksum that the snapshot had");
+        sha256.AppendData(digest);
+        return new BackupFile(file, header, contentAt, Convert.ToHexStringLower(sha256.GetCurrentHash()));
     }
 
-    static BackupHeader ReadHeader(FileStream file, IncrementalHash all)
+    static BackupHeader ReadHeader(FileStream file, IncrementalHash sha256)
     {
         var start = new byte[BackupFormat.Magic.Length + BackupFormat.LengthBytes];
         var got = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
@@ -117,18 +117,18 @@ internal sealed class BackupFile : IDisposable
         if (got < start.Length) throw Truncated(file.Name, $"it has {got} bytes");
         var length = BinaryPrimitives.ReadInt32LittleEndian(start.AsSpan(BackupFormat.Magic.Length));
         if (length is < 1 or > BackupFormat.MaxHeaderBytes)
-            throw Damaged(file.Name, $"its header would have {length} bytes");
+            throw Corrupt(file.Name, $"its header would have {length} bytes");
 
         var bytes = new byte[start.Length + length + BackupFormat.HeaderHashBytes];
         start.CopyTo(bytes, 0);
-        if (file.ReadAtLeast(bytes.AsSpan(start.Length), bytes.Length - start.Length,
-            throwOnEndOfStream: false) < bytes.Length - start.Length)
+        var rest = bytes.AsSpan(start.Length);
+        if (file.ReadAtLeast(rest, rest.Length, throwOnEndOfStream: false) < rest.Length)
             throw Truncated(file.Name, $"it has {file.Length} bytes, and even its header is incomplete");
-        all.AppendData(bytes);
+        sha256.AppendData(bytes);
         var hashAt = bytes.Length - BackupFormat.HeaderHashBytes;
-        if (XxHash64.HashToUInt64(bytes.AsSpan(0,
-            hashAt)) != BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(hashAt)))
-            throw Damaged(file.Name, "its header does not have the checksum that was written with it");
+        var stored = BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(hashAt));
+        if (XxHash64.HashToUInt64(bytes.AsSpan(0, hashAt)) != stored)
+            throw Corrupt(file.Name, "its header does not have the checksum that was written with it");
         return Parse(file.Name, bytes.AsSpan(start.Length, length));
     }
 
@@ -144,7 +144,7 @@ internal sealed class BackupFile : IDisposable
         catch (Exception cause) when (cause is SerializationException or FormatException or ArgumentException
             or InvalidProtocolBufferException)
         {
-            throw Damaged(path, $"its header says what no backup says: {cause.Message}", cause);
+            throw Corrupt(path, $"its header is invalid: {cause.Message}", cause);
         }
     }
 
@@ -177,11 +177,11 @@ internal sealed class BackupFile : IDisposable
         $"The backup {path} is truncated: {what}. {Nothing} Copy it again from its source, or use another backup.",
         RaftBackupFailure.Truncated);
 
-    static RaftBackupException Damaged(string path, string what, Exception? cause = null) => new(
+    static RaftBackupException Corrupt(string path, string what, Exception? cause = null) => new(
         $"The backup {path} is corrupt: {what.TrimEnd('.')}. {Nothing} Copy it again from its source, or use another "
         + "backup.", RaftBackupFailure.Damaged, cause);
 
     static RaftBackupException Unreadable(string path, Exception cause) => new(
-        $"The backup {path} cannot be read: {cause.Message.TrimEnd('.')}. {Nothing} Look whether the file is there, "
-        + "and who may read it.", RaftBackupFailure.Unreadable, cause);
+        $"The backup {path} cannot be read: {cause.Message.TrimEnd('.')}. {Nothing} Check that the file exists "
+        + "and is readable.", RaftBackupFailure.Unreadable, cause);
 }

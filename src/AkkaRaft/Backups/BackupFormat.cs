@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace AkkaRaft.Backups;
 
 /// <summary>
-/// 16 bytes of magic, 4 of header length, the header, 8 of xxHash 64 over all that, the content, and a SHA-256 over all
-/// before it; little-endian. This frame never changes: the header has the version.
+/// The layout of a backup file, little-endian: 16 bytes of magic, 4 of header length, the header, 8 of xxHash 64 over
+/// all that, the content, and a SHA-256 over everything before it. It never changes: the version is in the header.
 /// </summary>
 internal static class BackupFormat
 {

@@ -4,13 +4,13 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Backups;
 
-/// <summary><paramref name="MadeAt"/> is in whole milliseconds.</summary>
+/// <summary>The metadata at the start of a backup file. Its times are stored in milliseconds.</summary>
 internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Node, StoredSnapshot Snapshot,
     DateTimeOffset MadeAt, string Library)
 {
     const int MaxLibraryLength = 100;
 
-    /// <summary>The leader's clock at the last entry, if the node still had that.</summary>
+    /// <summary>The leader's clock at the last entry, if the node still had that entry.</summary>
     public DateTimeOffset? LastTime { get; init; }
 
     public static string ThisLibrary { get; } =
@@ -44,7 +44,7 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
             LastTime = header.HasLastMs ? EntryFormat.Time(header.LastMs) : null,
         };
 
-    public RaftBackup Told(long fileBytes, string sha256) => new()
+    public RaftBackup Describe(long fileBytes, string sha256) => new()
     {
         FormatVersion = Snapshot.Meta.Moment.Format,
         Cluster = Cluster,
@@ -63,5 +63,5 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
     static string CheckLibrary(string? version) =>
         version is { Length: > 0 and <= MaxLibraryLength } && !version.Any(char.IsControl)
         ? version
-        : throw WireChecks.Bad("the version of its AkkaRaft is no version");
+        : throw WireChecks.Bad("its AkkaRaft version is invalid");
 }

@@ -2,27 +2,28 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Backups;
 
+/// <summary>Where a backup is written: a file, or the caller's stream.</summary>
 internal abstract class BackupTarget : IDisposable
 {
-    /// <summary>For messages.</summary>
+    /// <summary>For error messages.</summary>
     public abstract string Name { get; }
 
-    /// <summary>A stream for a whole backup. Null if earlier bytes cannot be dropped.</summary>
+    /// <summary>Starts or restarts the backup. Null if the bytes of an earlier attempt cannot be discarded.</summary>
     public abstract Stream? Begin();
 
-    /// <summary>From now on the backup survives a power failure.</summary>
-    public abstract void Commit();
+    /// <summary>Makes the complete backup durable.</summary>
+    public virtual void Commit() { }
 
-    /// <summary>Deletes a backup without <see cref="Commit"/>.</summary>
-    public abstract void Dispose();
+    /// <summary>Deletes the backup unless it was committed.</summary>
+    public virtual void Dispose() { }
 
     public static RaftBackupException NotWritten(string name, Exception cause) =>
         new($"The backup could not be written to {name}: {FileErrors.Words(cause)}. There is no new backup there. "
-            + $"{FileErrors.KnownRemedy(cause) ?? "See to that."} Or name another place, and try again.",
+            + $"{FileErrors.KnownRemedy(cause) ?? "Fix that."} Or choose another path, and try again.",
             RaftBackupFailure.NotWritten, cause);
 }
 
-/// <summary>Written under another name, synced, and renamed: it appears whole or not at all.</summary>
+/// <summary>Writes to a temporary file, syncs it and renames it, so that the backup appears atomically.</summary>
 internal sealed class BackupFileTarget : BackupTarget
 {
     const int BufferBytes = 256 * 1024;
@@ -34,13 +35,8 @@ internal sealed class BackupFileTarget : BackupTarget
 
     FileStream? _stream;
 
-    BackupFileTarget(string path, bool overwrite, Action<string> syncFolder)
-    {
-        _syncFolder = syncFolder;
-        _path = path;
-        _partial = path + ".partial";
-        _overwrite = overwrite;
-    }
+    BackupFileTarget(string path, bool overwrite, Action<string> syncFolder) =>
+        (_path, _partial, _overwrite, _syncFolder) = (path, path + ".partial", overwrite, syncFolder);
 
     public override string Name => _path;
 
@@ -67,8 +63,7 @@ internal sealed class BackupFileTarget : BackupTarget
         try
         {
             // Overwrites an interrupted backup; one in progress is locked.
-            _stream = new FileStream(_partial, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
-            return _stream;
+            return _stream = new FileStream(_partial, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
@@ -101,7 +96,7 @@ internal sealed class BackupFileTarget : BackupTarget
         }
         catch (IOException cause) when (replaces)
         {
-            // The older backup is gone: without this one there would be none.
+            // The older backup has been replaced, so deleting this one would leave none.
             throw new RaftBackupException($"The backup {_path} is complete, but a power failure may restore the older "
                 + $"file that it replaced: {FileErrors.Words(cause)}. Make another backup elsewhere.",
                 RaftBackupFailure.NotWritten, cause);
@@ -154,7 +149,7 @@ internal sealed class BackupFileTarget : BackupTarget
     }
 }
 
-/// <summary>The caller drops what a failed backup wrote.</summary>
+/// <summary>Writes to the caller's stream. The caller must discard what a failed backup wrote.</summary>
 internal sealed class BackupStreamTarget(Stream stream) : BackupTarget
 {
     readonly long _start = stream.CanSeek ? stream.Position : 0;
@@ -174,13 +169,5 @@ internal sealed class BackupStreamTarget(Stream stream) : BackupTarget
 
         _begun = true;
         return stream;
-    }
-
-    public override void Commit()
-    {
-    }
-
-    public override void Dispose()
-    {
     }
 }

@@ -3,10 +3,11 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Backups;
 
+/// <summary>Writes one backup to a stream in the <see cref="BackupFormat"/>.</summary>
 internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDisposable
 {
     readonly SnapshotChecksum _content = new();
-    readonly IncrementalHash _all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    readonly IncrementalHash _sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     long _fileBytes;
 
@@ -22,21 +23,21 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
         Written += piece.Length;
     }
 
-    /// <summary>Null if the content does not match the header: the backup is void.</summary>
+    /// <summary>Null if the content does not match the header, which makes the backup invalid.</summary>
     public async Task<RaftBackup?> End(CancellationToken cancellation)
     {
         if (Written != header.Snapshot.Length || _content.Value != header.Snapshot.Checksum)
             return null;
-        await Write(_all.GetCurrentHash(), cancellation).NoContext();
+        await Write(_sha256.GetCurrentHash(), cancellation).NoContext();
         await stream.FlushAsync(cancellation).NoContext();
-        return header.Told(_fileBytes, Convert.ToHexStringLower(_all.GetCurrentHash()));
+        return header.Describe(_fileBytes, Convert.ToHexStringLower(_sha256.GetCurrentHash()));
     }
 
-    public void Dispose() => _all.Dispose();
+    public void Dispose() => _sha256.Dispose();
 
     async Task Write(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
-        _all.AppendData(bytes.Span);
+        _sha256.AppendData(bytes.Span);
         _fileBytes += bytes.Length;
         await stream.WriteAsync(bytes, cancellation).NoContext();
     }

@@ -23,16 +23,16 @@ public sealed record RaftBackup
     /// <summary>The leader's clock at that entry; null if the node no longer had it.</summary>
     public DateTimeOffset? LastEntryTime { get; init; }
 
-    /// <summary>The members at that entry. A restore names its own.</summary>
+    /// <summary>The members at that entry. A restore specifies its own members.</summary>
     public required RaftConfiguration Configuration { get; init; }
 
     /// <summary>Size of the state machine's state and the sessions.</summary>
     public required long StateBytes { get; init; }
 
-    /// <summary>The client's clock.</summary>
+    /// <summary>When the backup was made, by the client's clock.</summary>
     public required DateTimeOffset MadeAt { get; init; }
 
-    /// <summary>The version of AkkaRaft.</summary>
+    /// <summary>The version of AkkaRaft that wrote it.</summary>
     public required string LibraryVersion { get; init; }
 
     /// <summary>Size of the whole file.</summary>
@@ -50,6 +50,6 @@ public sealed record RaftBackup
     public static RaftBackup Verify(string path, CancellationToken cancellationToken = default)
     {
         using var file = BackupFile.Open(path, cancellationToken);
-        return file.Header.Told(file.FileBytes, file.Sha256);
+        return file.Header.Describe(file.FileBytes, file.Sha256);
     }
 }

@@ -24,7 +24,7 @@ public enum RaftBackupFailure
     /// <summary>The target cannot be written.</summary>
     NotWritten,
 
-    /// <summary>The nodes take no snapshots, and a backup is one.</summary>
+    /// <summary>The nodes take no snapshots, which a backup needs.</summary>
     NoSnapshots,
 
     /// <summary>No node sent a complete snapshot in time.</summary>

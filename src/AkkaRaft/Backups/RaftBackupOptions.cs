@@ -16,7 +16,7 @@ public sealed record RaftBackupOptions
 }
 
 /// <summary>The progress of a backup.</summary>
-/// <param name="Node">The sending node. If it fails, the backup starts over with another one.</param>
+/// <param name="Node">The sending node. If it fails, the backup restarts with another one.</param>
 /// <param name="Bytes">Bytes of state written.</param>
 /// <param name="TotalBytes">Size of the state; 0 while the node takes its snapshot.</param>
 public readonly record struct RaftBackupProgress(NodeId Node, long Bytes, long TotalBytes);

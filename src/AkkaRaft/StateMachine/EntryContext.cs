@@ -3,11 +3,11 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 
-/// <summary>What a command handler may know of its entry: equal on every node and at every replay.</summary>
-/// <param name="Index">The entry's place in the log. It grows with every command, but not always by one.</param>
+/// <summary>Describes the entry that a command handler applies: equal on every node and at every replay.</summary>
+/// <param name="Index">The entry's log index. It grows with every command, but not always by one.</param>
 /// <param name="Term">The term of the leader that appended it.</param>
-/// <param name="Time">That leader's wall clock then, in whole milliseconds; it never falls along the log. Use it as
-/// information only, since a leader's wrong clock can put it far ahead. Let things expire by
+/// <param name="Time">That leader's wall clock, in milliseconds; it never decreases along the log. Use it for
+/// information only, because a leader with a wrong clock can move it far ahead. For expiry, use
 /// <see cref="GroupClock"/>.</param>
 public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOffset Time)
 {
@@ -23,19 +23,19 @@ public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOf
     public int Version { get; init; }
 
     /// <summary>
-    /// Random numbers that are equal on all nodes, and that no other cluster or restored backup repeats. They are no
-    /// secrets.
+    /// Random numbers that are equal on all nodes, and that no other cluster or restored backup repeats. They are not
+    /// secret.
     /// </summary>
     /// <exception cref="InvalidOperationException">This entry's handler is not running, or the group has not switched
     /// to format 5.</exception>
     [JsonIgnore]
     public EntryRandom Random => ApplyScope.RandomOf(Index);
 
-    /// <summary>Another new Guid at each call, drawn from <see cref="Random"/>: equal on all nodes.</summary>
+    /// <summary>A new Guid at each call, drawn from <see cref="Random"/>: equal on all nodes.</summary>
     /// <inheritdoc cref="Random" path="/exception" />
     public Guid NewGuid() => Random.NextGuid();
 
-    // Without Random, which may throw. Nor may it have a field: applications store this type.
+    // Omits Random, which may throw. Random has no backing field either, because applications store this type.
     bool PrintMembers(StringBuilder builder)
     {
         builder.Append(CultureInfo.CurrentCulture,

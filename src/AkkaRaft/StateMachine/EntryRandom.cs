@@ -7,7 +7,7 @@ namespace AkkaRaft;
 
 /// <summary>
 /// The random numbers of one log entry (<see cref="EntryContext.Random"/>): the same on every node, at every replay and
-/// in every version of .NET. They are no secrets: whoever reads the log can compute them.
+/// in every version of .NET. They are not secret: anyone with the log can compute them.
 /// </summary>
 public sealed class EntryRandom : Random
 {

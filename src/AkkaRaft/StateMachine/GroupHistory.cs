@@ -17,7 +17,7 @@ public readonly struct GroupHistory
     internal GroupHistory(ulong id, HistoryStart start, LogIndex index) =>
         (_id, _start, Revision) = (id, start, start.Offset + index.Value);
 
-    /// <summary>That of the running command; in a query, that of the last applied entry.</summary>
+    /// <summary>The revision of the running command; in a query, that of the last applied entry.</summary>
     public long Revision { get; }
 
     /// <summary>The first revision of this history.</summary>
@@ -36,5 +36,5 @@ public readonly struct GroupHistory
         : new ChangePosition(_id, new ActionOrdinal(revision - _start.Offset, int.MaxValue));
 }
 
-/// <summary>What the first entry of a history has fixed.</summary>
+/// <summary>The first index of a history, its revision offset, and the group clock of the restore, if any.</summary>
 internal readonly record struct HistoryStart(long Index, long Offset, TimeSpan? RestoredAt);

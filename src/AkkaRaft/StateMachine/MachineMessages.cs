@@ -6,8 +6,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Node to machine, first of all: the user's Props make the machine, so its constructor cannot get this. Answered by
-/// <see cref="MachineStarted"/>.
+/// Node to machine, as its first message: the user's Props create the machine, so its constructor cannot take these.
+/// Answered by <see cref="MachineStarted"/>.
 /// </summary>
 internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerificationNeeded
 {
@@ -23,7 +23,7 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
     public MachineActivity Activity { get; init; } = new();
 }
 
-/// <summary>Machine to node. The node refuses other commands before they enter the log.</summary>
+/// <summary>Machine to node: what it has registered. The node refuses commands of other types.</summary>
 internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnlyList<Type> QueryTypes,
     IReadOnlyList<Type> ResultTypes)
     : INoSerializationVerificationNeeded
@@ -43,16 +43,16 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>Of snapshots in the simple form, of the values in tables, of changes and of outbox messages.</summary>
     public IReadOnlyList<Type> StateTypes { get; init; } = [];
 
-    /// <summary>Tried with the first state only; null if that can be written.</summary>
+    /// <summary>Why no snapshot could ever be written, judged by the initial state; null if one can.</summary>
     public string? WhyNoSnapshots { get; init; }
 
     public IEnumerable<Type> Types =>
         CommandTypes.Concat(QueryTypes).Concat(ResultTypes).Concat(StateTypes);
 
-    /// <summary>The version from which on the group takes a command; 1 if it is not here.</summary>
+    /// <summary>The first version that accepts each command; 1 for those that are not listed.</summary>
     public IReadOnlyDictionary<Type, int> Since { get; init; } = ReadOnlyDictionary<Type, int>.Empty;
 
-    /// <summary>Commands that the machine still applies, but the group takes no more.</summary>
+    /// <summary>Commands that the machine still applies, but that leaders no longer accept.</summary>
     public IReadOnlySet<Type> Retired { get; init; } = ReadOnlySet<Type>.Empty;
 
     public int Version { get; init; } = 1;
@@ -69,7 +69,7 @@ internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
     /// <summary>Set if a later committed entry says that the command failed.</summary>
     public CommandFailure? Recorded { get; init; }
 
-    /// <summary>For the entry of a check: nobody will ask for the state there any more.</summary>
+    /// <summary>For the entry that begins a state check: the check has ended, so no capture is needed.</summary>
     public bool IsCheckOver { get; init; }
 }
 
@@ -86,7 +86,7 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     /// <inheritdoc cref="IUserState.Bytes" />
     public long? StateBytes { get; init; }
 
-    /// <inheritdoc cref="StateMachine.DiskTables.HasShrunk" />
+    /// <inheritdoc cref="DiskTables.HasShrunk" />
     public bool HasShrunk { get; init; }
 
     public ApplyOutput? Output { get; init; }
@@ -96,12 +96,12 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public ActionView Actions { get; init; } = ActionView.Empty;
 }
 
-/// <summary>With an error the command was applied, but its result cannot be serialized.</summary>
+/// <summary>An entry's outcome. An error means that it was applied, but its result is unavailable.</summary>
 internal readonly record struct EntryResult(EntryId Entry, Payload? Value, string? Error)
 {
     public EntryVerdict Verdict { get; init; }
 
-    /// <summary>Where a session's command was applied, perhaps as an earlier copy; null for this entry.</summary>
+    /// <summary>Where a session's command was applied, perhaps by an earlier attempt; null for this entry.</summary>
     public LogIndex? AppliedAt { get; init; }
 
     public OpenSessionEntry? Opened { get; init; }
@@ -110,25 +110,29 @@ internal readonly record struct EntryResult(EntryId Entry, Payload? Value, strin
     public CommandFailure? Failure { get; init; }
 }
 
+/// <summary>What the <see cref="SessionTable"/> has decided about an entry.</summary>
 internal enum EntryVerdict
 {
-    /// <summary>Carried out, perhaps as an earlier copy.</summary>
+    /// <summary>Applied, perhaps by an earlier attempt, whose result then answers this one too.</summary>
     Done,
 
-    /// <summary>See <see cref="SessionVerdict.Expired"/>.</summary>
+    /// <summary>Not applied before, so the handler must run. No <see cref="EntryResult"/> has this verdict.</summary>
+    New,
+
+    /// <summary>Not applied: the session is unknown, or has ended.</summary>
     SessionExpired,
 
-    /// <summary>See <see cref="SessionVerdict.Answered"/>.</summary>
+    /// <summary>Not applied now: the client had stopped waiting. Whether it ever was applied is forgotten.</summary>
     Answered,
 
-    /// <summary>See <see cref="SessionVerdict.BeyondLimit"/>.</summary>
+    /// <summary>Not applied: the session has too many unanswered commands.</summary>
     BeyondLimit,
 
-    /// <summary>No session was opened: there are as many as there may be.</summary>
+    /// <summary>No session was opened: the limit is reached.</summary>
     TooManySessions,
 }
 
-/// <summary>Node to machine: answer from the state as it is. Answered by <see cref="QueriesAnswered"/>.</summary>
+/// <summary>Node to machine: answer from the current state. Answered by <see cref="QueriesAnswered"/>.</summary>
 internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded;
 
 /// <summary>The node has decoded the query to check it. From now on the object belongs to the machine.</summary>
@@ -152,7 +156,7 @@ internal sealed record CaptureSnapshot(SnapshotMeta At) : INoSerializationVerifi
 /// <summary>Machine to node: the user's code threw.</summary>
 internal sealed record SnapshotNotCaptured(SnapshotMeta At, Exception Cause) : INoSerializationVerificationNeeded;
 
-/// <summary>Node to machine: begin anew from this. Answered by <see cref="SnapshotRestored"/>.</summary>
+/// <summary>Node to machine: replace the state with this. Answered by <see cref="SnapshotRestored"/>.</summary>
 internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store, string Place)
     : INoSerializationVerificationNeeded;
 

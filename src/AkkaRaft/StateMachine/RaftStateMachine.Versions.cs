@@ -6,9 +6,9 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
-    /// Declares a version: needed to do something else with known commands. The group upgrades to it in one entry, once
-    /// all members have it; until then each node does what the version before did. Afterwards a node without it refuses
-    /// to start.
+    /// Declares a version, which is needed to change what existing commands do. The group upgrades to it in one entry,
+    /// once all members have it; until then each node behaves as the previous version. Afterwards a node without it
+    /// refuses to start.
     /// </summary>
     /// <param name="number">2 for the first change, then 3, and so on. Keep a declaration as long as a group may have
     /// an older version.</param>
@@ -37,9 +37,7 @@ public abstract partial class RaftStateMachine
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <param name="handler">Changes the state.</param>
     /// <param name="since">The version, declared with <see cref="Version"/>.</param>
-    /// <exception cref="ArgumentException">The type is registered for that version already or not concrete, or the
-    /// handler is asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object}, int)" path="/exception" />
     protected void Command<TCommand>(Action<TCommand> handler, int since) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, WithoutResult(handler), since);
 
@@ -50,16 +48,14 @@ public abstract partial class RaftStateMachine
     /// <typeparam name="TResult">The type of the result.</typeparam>
     /// <param name="handler">Changes the state and returns the result; null for no result.</param>
     /// <param name="since">The version, declared with <see cref="Version"/>.</param>
-    /// <exception cref="ArgumentException">The type is registered for that version already or not concrete, or the
-    /// handler is asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object}, int)" path="/exception" />
     protected void Command<TCommand, TResult>(Func<TCommand, TResult> handler, int since) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler,
             command => handler((TCommand)command), since);
 
     /// <summary>
     /// Leaders refuse this command from now on; it is definitely not applied. Its handler must stay for stored entries,
-    /// and may go in the release after that.
+    /// and can be removed in the release after that.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
     /// <exception cref="ArgumentException">It has no handler.</exception>

@@ -10,9 +10,9 @@ using AkkaRaft.Storage;
 namespace AkkaRaft;
 
 /// <summary>
-/// The base of a replicated state machine: an actor whose state is made by the committed commands, in log order, and so
-/// is equal on every node (Raft 2). Register handlers in the constructor with <c>Command</c> and <c>Query</c>. Prefer
-/// <see cref="TableStateMachine"/>, which needs no snapshot code and rolls back a command that fails.
+/// The base of a replicated state machine: an actor whose state results from the committed commands, in log order, and
+/// so is equal on every node (Raft 2). Register handlers in the constructor with <c>Command</c> and <c>Query</c>.
+/// Prefer <see cref="TableStateMachine"/>, which needs no snapshot code and rolls back a command that fails.
 /// </summary>
 /// <remarks>
 /// <para>A command handler may use only the command, the state and <see cref="Entry"/>: no clock, no random numbers, no
@@ -34,7 +34,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     TimeProvider _time = TimeProvider.System;
     bool _hasWarnedOfPause;
 
-    /// <summary>Makes a machine without handlers.</summary>
+    /// <summary>Creates a state machine without handlers.</summary>
     protected RaftStateMachine()
     {
         Definition = new MachineDefinition(GetType());
@@ -53,7 +53,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     internal ActionScope Actions { get; }
 
-    /// <summary>Replicated like the user's state; a snapshot has both.</summary>
+    /// <summary>The library's part of the replicated state. A snapshot holds it with the user's.</summary>
     internal ReplicatedState Replicated { get; } = new();
 
     internal Replica Replica
@@ -70,9 +70,9 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// result.
     /// </summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
-    /// <param name="handler">Changes the state and returns the result; null for no result. An assignment has a value,
-    /// too, which goes back to the client and stays in its session. Without it:
-    /// <c>put => { _values[put.Key] = put.Value; }</c>.</param>
+    /// <param name="handler">Changes the state and returns the result; null for no result. An assignment is an
+    /// expression too: its value is returned to the client and kept in its session. To avoid that, use a block: <c>put
+    /// => { _values[put.Key] = put.Value; }</c>.</param>
     /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
@@ -83,9 +83,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <summary>Registers the handler of a command without a result. It runs on every node, in log order.</summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <param name="handler">Changes the state.</param>
-    /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
-    /// asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
     protected void Command<TCommand>(Action<TCommand> handler) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, WithoutResult(handler));
 
@@ -95,9 +93,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <typeparam name="TResult">The type of the result.</typeparam>
     /// <param name="handler">Changes the state and returns the result; null for no result.</param>
-    /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
-    /// asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
     protected void Command<TCommand, TResult>(Func<TCommand, TResult> handler) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler, command => handler((TCommand)command));
 
@@ -107,9 +103,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// </summary>
     /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
     /// <param name="handler">Answers from the state; null is an answer. If it throws, only the query fails.</param>
-    /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
-    /// asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
     protected void Query<TQuery>(Func<TQuery, object?> handler) where TQuery : notnull =>
         QueriesFor<TQuery>().Add(typeof(TQuery), null, handler, query => handler((TQuery)query));
 
@@ -119,9 +113,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
     /// <typeparam name="TResult">The type of the answer.</typeparam>
     /// <param name="handler">Answers from the state; null is an answer. If it throws, only the query fails.</param>
-    /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
-    /// asynchronous.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
     protected void Query<TQuery, TResult>(Func<TQuery, TResult> handler) where TQuery : notnull =>
         QueriesFor<TQuery>().Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query));
 
@@ -132,9 +124,9 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <typeparam name="T">A type that the payload serializer can write; this registers it. The serialized state is in
     /// memory for a while, and at most 2 GiB: above some tens of megabytes use the streaming form.</typeparam>
     /// <param name="take">Returns the state, between two commands. Unless its type is deeply immutable, it is
-    /// serialized before the next command runs. If it throws, no snapshot is taken, and the node goes on.</param>
-    /// <param name="restore">Replaces the state, perhaps of a machine that has applied commands, by the one that
-    /// <paramref name="take"/> saw. If it throws, the node stops.</param>
+    /// serialized before the next command runs. If it throws, no snapshot is taken, and the node continues.</param>
+    /// <param name="restore">Replaces the state with the one that <paramref name="take"/> returned. The state machine
+    /// may have applied commands before. If it throws, the node stops.</param>
     /// <exception cref="ArgumentException">Snapshots are registered already.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Snapshot<T>(Func<T> take, Action<T> restore) where T : notnull => Snapshot(take, restore, false);
@@ -159,13 +151,13 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// one piece and one row of the snapshot store.
     /// </summary>
     /// <param name="take">Called between two commands; it should return quickly. Its pieces are read later, on other
-    /// threads and beside further commands: they must give the state of that moment, such as the contents of an
-    /// immutable collection. A piece may have any length, and must not change before the next one is asked for. If it
-    /// throws, no snapshot is taken, and the node goes on.</param>
-    /// <param name="restore">Replaces the state by that of the same bytes, in pieces of other lengths, each checked by
-    /// its checksum. A piece is valid until the next one is asked for. It may wait for nothing but the pieces. If it
-    /// throws, the node stops. Nothing else is called meanwhile: let go of a big state before you read the new one, or
-    /// both are in memory at once.</param>
+    /// threads and concurrently with further commands. They must represent the state at the call, such as the contents
+    /// of an immutable collection. A piece may have any length, and must not change before the next one is requested.
+    /// If it throws, no snapshot is taken, and the node continues.</param>
+    /// <param name="restore">Replaces the state from the same bytes, which arrive verified, in pieces of other lengths.
+    /// A piece is valid until the next one is requested. It may await nothing but the pieces. If it throws, the node
+    /// stops. No handler runs meanwhile, so release a large state before reading the new one, or both are in memory at
+    /// once.</param>
     /// <exception cref="ArgumentException">Snapshots are registered already.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Snapshot(Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take,
@@ -189,8 +181,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     /// <summary>
-    /// Registers what the replicas of a machine with fields are compared by, and turns the background check on. A
-    /// machine with streaming snapshots, or none, is compared only so.
+    /// Registers the checksum by which the replicas of a state machine with fields are compared, and enables the
+    /// background check. With streaming snapshots, or none, replicas cannot be compared without it.
     /// </summary>
     /// <param name="checksum">Called between two commands. It must be equal for equal states, in every process and
     /// build: <c>GetHashCode</c> is not.</param>
@@ -202,18 +194,18 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     /// <summary>
-    /// Takes messages of other actors, which come on this node only and in no order that the log knows. It must not
-    /// change what commands read or write, or the nodes drift apart: propose a command instead. The default leaves them
+    /// Handles messages from other actors. They reach only this node, and are not ordered by the log. So this must not
+    /// change what commands read or write, or the replicas diverge: propose a command instead. The default leaves them
     /// unhandled.
     /// </summary>
     /// <param name="message">The message.</param>
     protected virtual void OnMessage(object message) => Unhandled(message);
 
-    /// <summary>The node's own messages, and <see cref="OnMessage"/> for all others.</summary>
+    /// <summary>Handles the node's messages, and passes all others to <see cref="OnMessage"/>.</summary>
     /// <param name="message">The message.</param>
     protected sealed override void OnReceive(object message)
     {
-        // The handlers are the application's, and may stand: this thread could be the one that reads the sockets.
+        // The application's handlers may block, and this thread could be the one that reads the sockets.
         _wait.Begin();
         try
         {
@@ -237,7 +229,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 break;
             case RunQueries { Queries: var queries }:
                 var answered = new QueriesAnswered([.. queries.Select(Answer)]);
-                Replica.Settle();
+                Replica.EndReads();
                 Sender.Tell(answered);
                 break;
             case StartMachine start:
@@ -246,7 +238,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
-                Replica.Settle();
+                Replica.EndReads();
                 Sender.Tell(Capture(capture.At));
                 break;
             case RestoreSnapshot restore:
@@ -254,7 +246,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 RunTask(() => Restore(restore, node));
                 break;
             default:
-                Take(message);
+                HandleUserMessage(message);
                 break;
         }
     }
@@ -265,7 +257,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         return Replica.Queries.Answer(query);
     }
 
-    void Take(object message)
+    void HandleUserMessage(object message)
     {
         _activity.Begin(MachineWork.Message, 0, message.GetType());
         try
@@ -274,11 +266,11 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
         finally
         {
-            _replica?.Settle();
+            _replica?.EndReads();
         }
     }
 
-    /// <summary>Ends what the state machine waits for; only Akka calls it.</summary>
+    /// <summary>Cancels a restore in progress; only Akka calls it.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed override void AroundPostStop()
     {
@@ -287,7 +279,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         base.AroundPostStop();
     }
 
-    /// <summary>Fails: the new instance has lost the state that the entries made.</summary>
+    /// <summary>Always fails, because a restarted instance has lost its state.</summary>
     /// <param name="reason">What the old instance threw.</param>
     protected sealed override void PostRestart(Exception reason) =>
         Invariant.Broken(
@@ -302,7 +294,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     void Apply(ApplyEntries apply)
     {
         var output = Replica.Entries.Apply(apply.Entries);
-        Replica.Settle();
+        Replica.EndReads();
         foreach (var (entry, cause) in output.UnwritableResults)
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
                 cause.Message);
@@ -321,7 +313,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     [SuppressMessage("Design", "CA1031",
-        Justification = "The log has all that a snapshot has: whatever it throws costs a snapshot.")]
+        Justification = "The log still has all entries: an exception loses only the snapshot.")]
     object Capture(SnapshotMeta at)
     {
         Invariant.Holds(at.Last.Index == Replicated.Applied);
@@ -354,7 +346,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         PiecesRead? read = null;
         var reader = new SnapshotReader(restore.Snapshot, async offset =>
         {
-            // The wait for the disk or the leader is not the application's.
+            // Time spent waiting for the disk or the leader must not count as a stuck handler.
             _activity.End();
             read = await restore.Store.Ask<PiecesRead>(
                 new ReadPiece(self, last, offset), Timeout.InfiniteTimeSpan, _stopped.Token);
@@ -369,11 +361,11 @@ public abstract partial class RaftStateMachine : UntypedActor
         {
             throw new TablesUnreadableException(cause);
         }
-        catch (IncompatibleStateException unfit)
+        catch (IncompatibleStateException cause)
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                $"The snapshot at {last} in {restore.Place} cannot be restored: {unfit.Message}. Nothing was changed.",
-                unfit);
+                $"The snapshot at {last} in {restore.Place} cannot be restored: {cause.Message}. Nothing was changed.",
+                cause);
         }
         catch (Exception cause) when (cause is not (RaftInvariantException or RaftNodeException))
         {
@@ -383,7 +375,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
 
         _activity.End();
-        Replica.Settle();
+        Replica.EndReads();
         restore.Store.Tell(new EndReading(self, last), self);
         node.Tell(new SnapshotRestored(last)
             { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status, Actions = Replicated.View }, self);

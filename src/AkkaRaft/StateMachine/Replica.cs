@@ -39,24 +39,25 @@ internal sealed class Replica
 
     public bool HasTables => Form is { Form: Proto.SnapshotForm.Tables };
 
-    /// <summary>State and sections of this moment (B58). The bytes are made while they are read.</summary>
+    /// <summary>Captures user state and sections at one index (B58). The bytes are produced lazily.</summary>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Capture() =>
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
 
-    /// <summary>A flush if the tables are on disk, and else the whole state.</summary>
-    public WriteSnapshot Capture(SnapshotMeta at) => (Form as TableStore)?.Flush(_state) is { } flush
-        ? new WriteSnapshot(at, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>()) { Flush = flush }
-        : new WriteSnapshot(at, Capture());
+    /// <summary>A flush if the tables are on disk, and otherwise the entire state.</summary>
+    public WriteSnapshot Capture(SnapshotMeta at) =>
+        Form!.Flush(_state) is { } flush ? new WriteSnapshot(at, null, flush) : new WriteSnapshot(at, Capture());
 
-    /// <summary>Called before any answer, since a handler may have caught the failure of a read.</summary>
+    /// <summary>
+    /// Ends the reads of tables on disk. Called before any reply, because a handler may have caught a read failure.
+    /// </summary>
     /// <exception cref="TablesUnreadableException">The disk has failed.</exception>
-    public void Settle()
+    public void EndReads()
     {
-        Disk?.Settle();
+        Disk?.EndReads();
         if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
     }
 
-    /// <summary>After an exception the state is of no use any more.</summary>
+    /// <summary>After an exception the state is unusable.</summary>
     public async Task Restore(SnapshotReader reader, EntryId last)
     {
         var header = await SnapshotLayout.ReadHeader(reader);
@@ -91,7 +92,7 @@ internal sealed class Replica
         ? ComparableState.OfValue(_start.Codec, typeof(long), of())
         : Form?.Compare(_start.Codec);
 
-    [SuppressMessage("Design", "CA1031", Justification = "What the user's code throws costs a check, not the node.")]
+    [SuppressMessage("Design", "CA1031", Justification = "An exception from user code fails only the check.")]
     CapturedState CaptureForCheck(EntryId check)
     {
         var began = _start.Time.GetTimestamp();

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>What the applied entries have made, besides the user's state. It reads no clock and no settings.</summary>
+/// <summary>The replicated state other than the user's. It reads no local clock and no settings.</summary>
 internal sealed class ReplicatedState
 {
     readonly IStateSection[] _sections;
@@ -48,18 +48,18 @@ internal sealed class ReplicatedState
     /// <summary>Sessions expire by this: in format 1 the wall clock, then the group clock, counted from 1970.</summary>
     public DateTimeOffset Clock { get; set; } = DateTimeOffset.MinValue;
 
-    /// <summary>The latest time of any entry: it never falls, whatever the leaders' clocks do.</summary>
+    /// <summary>The latest time of any entry: it never decreases, even if leaders' clocks do.</summary>
     public DateTimeOffset WallClock { get; set; } = DateTimeOffset.MinValue;
 
     public int Format { get; set; } = Formats.First;
 
-    /// <summary>What all members can do (<see cref="AgreementEntry"/>); it only grows.</summary>
+    /// <summary>The capabilities of all members (<see cref="AgreementEntry"/>); they only grow.</summary>
     public Capabilities? Agreed { get; set; }
 
     /// <summary>The latest <see cref="NoOpEntry.Seed"/>.</summary>
     public UInt128 Seed { get; set; }
 
-    /// <summary>Never 0.</summary>
+    /// <summary>The seed folded to 64 bits; never 0.</summary>
     public ulong ShortSeed => Math.Max(1, (ulong)Seed ^ (ulong)(Seed >> 64));
 
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
@@ -67,7 +67,7 @@ internal sealed class ReplicatedState
 
     public void Agree(Capabilities gained) => Agreed = Agreed?.With(gained) ?? gained;
 
-    /// <summary>Called before an entry is applied: what expires by its time has expired before it.</summary>
+    /// <summary>Called before an entry is applied, so that what expires by its time is gone by then.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Advance(LogEntry entry)
     {
@@ -83,7 +83,7 @@ internal sealed class ReplicatedState
         Format = moment.Format;
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
         if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin, entry);
-        // In whole milliseconds, as in a snapshot: a node that begins with one must decide like the others.
+        // Truncated to milliseconds, as in a snapshot: a node that restores one must decide like the others.
         var now = Format < Formats.GroupClock
             ? time
             : DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
@@ -91,8 +91,9 @@ internal sealed class ReplicatedState
         foreach (var section in _sections) section.Advance(entry, this);
     }
 
-    // The original group may have fired and delivered all of these after the state was copied, or may still run. A
-    // leader acts only when it has applied its first entry, which is this one or a later one: so none acts before this.
+    // After a restore or a recovery, timers and outbox are held: the original group may have fired and delivered them
+    // after the state was copied, or may still be running. A leader acts only once it has applied its own first entry,
+    // which is this one or a later one, so no leader acts before the hold.
     void BeginHistory(ulong origin, LogEntry entry)
     {
         // A group that was never restored has only switched its format.

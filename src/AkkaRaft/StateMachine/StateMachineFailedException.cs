@@ -6,7 +6,7 @@ namespace AkkaRaft;
 /// </summary>
 public sealed class StateMachineFailedException : RaftException
 {
-    /// <summary>Makes the exception.</summary>
+    /// <summary>Creates the exception.</summary>
     /// <param name="entry">The entry that could not be applied.</param>
     /// <param name="commandType">The type of its command, or what its payload claims to be.</param>
     /// <param name="message">What happened, what is known, what to do.</param>

@@ -28,7 +28,7 @@ public sealed class BackupFileTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_written_is_told_and_read_again()
+    public async Task Written_backup_is_described_and_read_back()
     {
         var (bytes, told) = await SomeBackup.Written();
         File.WriteAllBytes(FilePath, bytes);
@@ -44,7 +44,8 @@ public sealed class BackupFileTests : IDisposable
     }
 
     [Fact]
-    public void Any_content_and_header_comes_back() => Gen.Select(Gen.Byte.Array[1, 2_000], MessageGen.Configuration, Gen.Int[1, 5]).Sample((content, voters, pieces) =>
+    public void Any_content_and_header_round_trip() => Gen.Select(Gen.Byte.Array[1, 2_000], MessageGen.Configuration,
+        Gen.Int[1, 5]).Sample((content, voters, pieces) =>
     {
         var header = SomeBackup.HeaderOf(content, voters);
         var (bytes, told) = SomeBackup.Written(header, content, pieces).GetAwaiter().GetResult();
@@ -66,22 +67,24 @@ public sealed class BackupFileTests : IDisposable
 
                 var failure = Refused(flipped).Failure;
 
-                failure.ShouldBeOneOf(at < BackupFormat.Magic.Length ? [RaftBackupFailure.NotABackup] : [RaftBackupFailure.Damaged, RaftBackupFailure.Truncated]);
+                failure.ShouldBeOneOf(at < BackupFormat.Magic.Length
+                    ? [RaftBackupFailure.NotABackup] : [RaftBackupFailure.Damaged, RaftBackupFailure.Truncated]);
             }
         }
     }
 
     [Fact]
-    public async Task Every_cut_is_noticed()
+    public async Task Every_truncation_is_detected()
     {
         var (bytes, _) = await SomeBackup.Written();
 
         Refused([]).Failure.ShouldBe(RaftBackupFailure.NotABackup);
-        for (var length = 1; length < bytes.Length; length++) Refused(bytes[..length]).Failure.ShouldBe(RaftBackupFailure.Truncated);
+        for (var length = 1; length < bytes.Length; length++)
+            Refused(bytes[..length]).Failure.ShouldBe(RaftBackupFailure.Truncated);
     }
 
     [Fact]
-    public async Task Bytes_behind_the_end_are_noticed()
+    public async Task Trailing_bytes_are_detected()
     {
         var (bytes, _) = await SomeBackup.Written();
 
@@ -89,8 +92,10 @@ public sealed class BackupFileTests : IDisposable
     }
 
     [Fact]
-    public void Arbitrary_bytes_are_refused_and_never_throw_anything_else() => Gen.Select(Gen.Bool, Gen.Byte.Array[0, 400]).Sample(
-        (isNamed, bytes) => Refused(isNamed ? [.. BackupFormat.Magic, .. bytes] : bytes).Message.ShouldContain(FilePath), iter: 3_000, threads: 1);
+    public void Arbitrary_bytes_are_refused_and_never_throw_anything_else() =>
+        Gen.Select(Gen.Bool, Gen.Byte.Array[0, 400]).Sample(
+        (isNamed, bytes) => Refused(isNamed ? [.. BackupFormat.Magic, .. bytes] : bytes)
+            .Message.ShouldContain(FilePath), iter: 3_000, threads: 1);
 
     [Fact]
     public async Task Newer_version_is_refused_by_name()
@@ -111,13 +116,14 @@ public sealed class BackupFileTests : IDisposable
         Refused(WithHeader(bytes, header => header.Version = 0)).Failure.ShouldBe(RaftBackupFailure.Damaged);
         Refused(WithHeader(bytes, header => header.Cluster = "")).Message.ShouldContain("cluster id");
         Refused(WithHeader(bytes, header => header.Snapshot = null)).Message.ShouldContain("no snapshot");
-        Refused(WithHeader(bytes, header => header.Snapshot.Length = long.MaxValue)).Failure.ShouldBe(RaftBackupFailure.Truncated);
+        Refused(WithHeader(bytes, header => header.Snapshot.Length = long.MaxValue))
+            .Failure.ShouldBe(RaftBackupFailure.Truncated);
         Refused(WithHeader(bytes, header => header.MadeMs = long.MaxValue)).Message.ShouldContain("no date");
         Refused(WithHeader(bytes, header => header.Library = "1\u001b[2J")).Message.ShouldContain("no version");
     }
 
     [Fact]
-    public async Task Content_that_is_not_the_snapshot_is_void()
+    public async Task Content_that_does_not_match_the_header_is_invalid()
     {
         var other = SomeBackup.Content.ToArray();
         other[17] ^= 1;
@@ -127,18 +133,21 @@ public sealed class BackupFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Field_that_a_later_version_added_is_passed_over()
+    public async Task Field_that_a_later_version_added_is_ignored()
     {
         var (bytes, _) = await SomeBackup.Written();
 
-        Open(WithHeader(bytes, _ => { }, [0xa2, 0x06, 0x03, 1, 2, 3])).ShouldBe((SomeBackup.Header, Convert.ToHexString(SomeBackup.Content)));
+        Open(WithHeader(bytes, _ => { }, [0xa2, 0x06, 0x03, 1, 2, 3]))
+            .ShouldBe((SomeBackup.Header, Convert.ToHexString(SomeBackup.Content)));
     }
 
     [Fact]
     public void File_that_is_missing_or_a_folder_is_refused()
     {
-        Should.Throw<RaftBackupException>(() => BackupFile.Open(FilePath)).Failure.ShouldBe(RaftBackupFailure.Unreadable);
-        Should.Throw<RaftBackupException>(() => BackupFile.Open(_folder.Path)).Failure.ShouldBe(RaftBackupFailure.Unreadable);
+        Should.Throw<RaftBackupException>(() => BackupFile.Open(FilePath))
+            .Failure.ShouldBe(RaftBackupFailure.Unreadable);
+        Should.Throw<RaftBackupException>(() => BackupFile.Open(_folder.Path))
+            .Failure.ShouldBe(RaftBackupFailure.Unreadable);
     }
 
     [Fact]
@@ -184,7 +193,8 @@ public sealed class BackupFileTests : IDisposable
         byte[] prefix = [.. BackupFormat.Magic, .. size, .. changed];
         var hash = new byte[BackupFormat.HeaderHashBytes];
         BinaryPrimitives.WriteUInt64LittleEndian(hash, XxHash64.HashToUInt64(prefix));
-        byte[] all = [.. prefix, .. hash, .. bytes[(at + length + BackupFormat.HeaderHashBytes)..^BackupFormat.DigestBytes]];
+        byte[] all = [.. prefix, .. hash, .. bytes[(at + length + BackupFormat.HeaderHashBytes)
+            ..^BackupFormat.DigestBytes]];
         return [.. all, .. SHA256.HashData(all)];
     }
 }

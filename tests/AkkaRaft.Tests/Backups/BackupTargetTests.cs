@@ -14,7 +14,7 @@ public sealed class BackupTargetTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void File_is_there_when_it_is_whole()
+    public void File_appears_only_when_it_is_complete()
     {
         using (var target = BackupFileTarget.Open(FilePath, overwrite: false))
         {
@@ -36,7 +36,7 @@ public sealed class BackupTargetTests : IDisposable
     }
 
     [Fact]
-    public void What_a_crash_left_is_written_over()
+    public void Partial_file_of_a_crash_is_overwritten()
     {
         File.WriteAllText(FilePath + ".partial", "much that an earlier backup wrote before its process was killed");
         using (var target = BackupFileTarget.Open(FilePath, overwrite: false))
@@ -50,7 +50,7 @@ public sealed class BackupTargetTests : IDisposable
     }
 
     [Fact]
-    public void Backup_that_starts_over_has_nothing_of_the_first_try()
+    public void Restarted_backup_has_nothing_of_the_first_attempt()
     {
         using (var target = BackupFileTarget.Open(FilePath, overwrite: false))
         {
@@ -67,7 +67,8 @@ public sealed class BackupTargetTests : IDisposable
     {
         File.WriteAllText(FilePath, "old");
 
-        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(FilePath, overwrite: false)).Failure.ShouldBe(RaftBackupFailure.FileExists);
+        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(FilePath, overwrite: false))
+            .Failure.ShouldBe(RaftBackupFailure.FileExists);
         using (var interrupted = BackupFileTarget.Open(FilePath, overwrite: true)) interrupted.Begin().Write("half"u8);
         File.ReadAllText(FilePath).ShouldBe("old");
 
@@ -84,7 +85,7 @@ public sealed class BackupTargetTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_folder_that_cannot_be_synced_never_costs_an_older_backup(bool isThereOne)
+    public void A_failed_folder_sync_never_deletes_the_only_backup(bool isThereOne)
     {
         if (isThereOne) File.WriteAllText(FilePath, "older");
 
@@ -113,17 +114,20 @@ public sealed class BackupTargetTests : IDisposable
     }
 
     [Fact]
-    public void Place_that_cannot_be_written_to_is_told_at_once()
+    public void Unwritable_path_is_reported_immediately()
     {
-        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(Path.Combine(_folder.Path, "none", "x"), overwrite: false)).Failure.ShouldBe(RaftBackupFailure.NotWritten);
-        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(_folder.Path, overwrite: true)).Failure.ShouldBe(RaftBackupFailure.FileExists);
+        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(Path.Combine(_folder.Path, "none", "x"),
+            overwrite: false)).Failure.ShouldBe(RaftBackupFailure.NotWritten);
+        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(_folder.Path, overwrite: true))
+            .Failure.ShouldBe(RaftBackupFailure.FileExists);
 
         using var first = BackupFileTarget.Open(FilePath, overwrite: false);
-        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(FilePath, overwrite: false)).Failure.ShouldBe(RaftBackupFailure.NotWritten);
+        Should.Throw<RaftBackupException>(() => BackupFileTarget.Open(FilePath, overwrite: false))
+            .Failure.ShouldBe(RaftBackupFailure.NotWritten);
     }
 
     [Fact]
-    public void Stream_starts_over_only_if_it_can_go_back()
+    public void Stream_restarts_only_if_it_can_seek()
     {
         var memory = new MemoryStream();
         memory.Write("before "u8);

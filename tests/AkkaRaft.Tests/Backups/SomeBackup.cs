@@ -12,12 +12,14 @@ internal static class SomeBackup
 
     public static BackupHeader HeaderOf(ReadOnlySpan<byte> content, Configuration? members = null) => new(
         ClusterId.Parse("orders"), GroupId.Parse("default"), NodeId.Parse("2"),
-        new StoredSnapshot(new SnapshotMeta(Messages.Id(9, 6), members ?? Messages.Joint), content.Length, XxHash64.HashToUInt64(content)), Messages.Time, "1.2.3")
+        new StoredSnapshot(new SnapshotMeta(Messages.Id(9, 6), members ?? Messages.Joint), content.Length,
+            XxHash64.HashToUInt64(content)), Messages.Time, "1.2.3")
     {
         LastTime = Messages.Time.AddMilliseconds(-1_500),
     };
 
-    public static async Task<(byte[] Bytes, RaftBackup? Told)> Written(BackupHeader? header = null, byte[]? content = null, int pieces = 3)
+    public static async Task<(byte[] Bytes, RaftBackup? Told)> Written(BackupHeader? header = null,
+        byte[]? content = null, int pieces = 3)
     {
         var stream = new MemoryStream();
         using var writer = new BackupWriter(stream, header ?? Header);

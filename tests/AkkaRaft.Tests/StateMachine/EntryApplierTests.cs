@@ -9,7 +9,7 @@ public sealed class EntryApplierTests
     static readonly InMemoryCodec Codec = new();
 
     [Fact]
-    public void A_copy_in_a_session_gets_the_first_result_and_runs_no_handler()
+    public void A_retry_in_a_session_gets_the_first_result_and_runs_no_handler()
     {
         var sum = new Sum();
         var stamp = new SessionStamp(new LogIndex(1), 1, 1);

@@ -48,7 +48,8 @@ public sealed class HandlerRegistrationTests : TestKit
         var machine = Sys.ActorOf(Props.Create(() => new Machine(register)));
         machine.Tell(new StartMachine(codec), TestActor);
         ExpectMsg<MachineStarted>();
-        var entry = new CommandEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch, codec.Encode(new Add(3)));
+        var entry = new CommandEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch,
+            codec.Encode(new Add(3)));
         machine.Tell(new ApplyEntries([new CommittedEntry(entry, true)]), TestActor);
         return ExpectMsg<EntriesApplied>().Results.Single().Value is { } value ? codec.Decode(value) : null;
     }
@@ -89,7 +90,7 @@ public sealed class HandlerRegistrationTests : TestKit
     }
 
     [Fact]
-    public void Type_of_which_no_object_can_be_is_refused() =>
+    public void Type_that_is_not_concrete_is_refused() =>
         RefusalOf(m => m.Abstract()).ShouldBeOfType<ArgumentException>().Message.ShouldContain("concrete");
 
     [Fact]
@@ -100,7 +101,8 @@ public sealed class HandlerRegistrationTests : TestKit
         Watch(machine);
         machine.Tell(new StartMachine(codec), TestActor);
         ExpectMsg<MachineStarted>();
-        var entry = new CommandEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch, codec.Encode(new Add(3)));
+        var entry = new CommandEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch,
+            codec.Encode(new Add(3)));
 
         machine.Tell(new ApplyEntries([new CommittedEntry(entry, true)]), TestActor);
 

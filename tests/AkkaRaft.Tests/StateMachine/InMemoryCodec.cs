@@ -19,12 +19,14 @@ internal sealed class InMemoryCodec : IPayloadCodec
 
     public Payload Encode(object value, int format = Formats.First) => value is Unwritable
         ? throw new NotSupportedException("Unwritable is not registered.")
-        : new Payload(format, value.GetType().AssemblyQualifiedName!, JsonSerializer.SerializeToUtf8Bytes(value, value.GetType()));
+        : new Payload(format, value.GetType().AssemblyQualifiedName!, JsonSerializer.SerializeToUtf8Bytes(value,
+            value.GetType()));
 
     public object Decode(Payload payload)
     {
         Interlocked.Increment(ref _decoded);
-        var type = Type.GetType(payload.Manifest) ?? throw new NotSupportedException($"{payload.Manifest} is not registered.");
+        var type = Type.GetType(payload.Manifest) ?? throw new NotSupportedException(
+            $"{payload.Manifest} is not registered.");
         return JsonSerializer.Deserialize(payload.Bytes.Span, type)!;
     }
 }

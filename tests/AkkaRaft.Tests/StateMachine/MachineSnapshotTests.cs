@@ -104,7 +104,7 @@ public sealed class MachineSnapshotTests : TestKit
     }
 
     [Theory, InlineData(typeof(Simple)), InlineData(typeof(Streaming))]
-    public async Task Damaged_bytes_and_those_of_the_other_form_stop_the_machine_with_an_error_that_says_so(Type kind)
+    public async Task Corrupt_bytes_and_those_of_the_other_form_stop_the_machine_with_a_clear_error(Type kind)
     {
         var machine = Started(kind);
         Apply(machine, 1, "a", "b");
@@ -115,11 +115,12 @@ public sealed class MachineSnapshotTests : TestKit
         Fails(Started(kind), snapshot, bytes).ShouldContain("checksum");
         bytes[^2]--;
         Fails(Started(kind), snapshot, bytes[..^1]).ShouldContain("two ways to recover");
-        Fails(Started(kind == typeof(Simple) ? typeof(Streaming) : typeof(Simple)), snapshot, bytes).ShouldContain("form");
+        Fails(Started(kind == typeof(Simple) ? typeof(Streaming) : typeof(Simple)), snapshot, bytes)
+            .ShouldContain("form");
     }
 
     [Fact]
-    public async Task User_code_that_throws_while_taking_costs_a_snapshot_and_while_restoring_the_node()
+    public async Task An_exception_in_take_fails_the_snapshot_and_one_in_restore_stops_the_node()
     {
         var machine = Started(typeof(Unable));
         Apply(machine, 1, "a");
@@ -163,7 +164,8 @@ public sealed class MachineSnapshotTests : TestKit
     void Apply(IActorRef machine, long first, params string[] notes)
     {
         machine.Tell(new ApplyEntries([.. notes.Select((note, i) => new CommittedEntry(
-            new CommandEntry(Id(first + i, 1), DateTimeOffset.UnixEpoch, _codec.Encode(new Note(note))), false))]), _node);
+            new CommandEntry(Id(first + i, 1), DateTimeOffset.UnixEpoch, _codec.Encode(new Note(note))), false))]),
+                _node);
         _node.ExpectMsg<EntriesApplied>().UpTo.Value.ShouldBe(first + notes.Length - 1);
     }
 
@@ -176,7 +178,7 @@ public sealed class MachineSnapshotTests : TestKit
     static async Task<(StoredSnapshot Snapshot, byte[] Bytes)> Read(WriteSnapshot captured)
     {
         var bytes = new List<byte>();
-        await foreach (var piece in captured.Content) bytes.AddRange(piece.Span);
+        await foreach (var piece in captured.Content!) bytes.AddRange(piece.Span);
         byte[] all = [.. bytes];
         return (new StoredSnapshot(captured.At, all.Length, XxHash64.HashToUInt64(all)), all);
     }
@@ -186,7 +188,8 @@ public sealed class MachineSnapshotTests : TestKit
     public void A_state_machine_that_stops_in_the_middle_of_a_restore_waits_for_nothing_more()
     {
         var machine = Started(typeof(Simple));
-        machine.Tell(new RestoreSnapshot(new StoredSnapshot(new SnapshotMeta(Id(3, 1), Identity.FirstConfiguration), 10, 1), _store, "a file"), _node);
+        machine.Tell(new RestoreSnapshot(new StoredSnapshot(new SnapshotMeta(Id(3, 1), Identity.FirstConfiguration),
+            10, 1), _store, "a file"), _node);
         _store.ExpectMsg<ReadPiece>();
         var question = _store.LastSender.Path;
         Asked().ShouldNotBeOfType<EmptyLocalActorRef>();

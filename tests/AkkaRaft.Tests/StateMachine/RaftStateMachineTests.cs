@@ -8,7 +8,8 @@ public sealed class RaftStateMachineTests : TestKit
     readonly InMemoryCodec _codec = new();
     readonly TestProbe _node;
 
-    public RaftStateMachineTests(ITestOutputHelper output) : base("akka.loglevel = WARNING", output: output) => _node = CreateTestProbe("node");
+    public RaftStateMachineTests(ITestOutputHelper output) : base("akka.loglevel = WARNING", output: output) =>
+        _node = CreateTestProbe("node");
 
     public sealed record Append(string Text);
 
@@ -91,11 +92,13 @@ public sealed class RaftStateMachineTests : TestKit
     }
 
     CommandEntry Entry(long index, object command, long term = 2) =>
-        new(new EntryId(new LogIndex(index), new Term(term)), new DateTimeOffset(2026, 5, 4, 3, 2, 0, TimeSpan.Zero), _codec.Encode(command));
+        new(new EntryId(new LogIndex(index), new Term(term)), new DateTimeOffset(2026, 5, 4, 3, 2, 0, TimeSpan.Zero),
+            _codec.Encode(command));
 
     static NoOpEntry NoOp(long index) => new(new EntryId(new LogIndex(index), new Term(2)), DateTimeOffset.UnixEpoch);
 
-    static ApplyEntries Apply(params LogEntry[] entries) => new([.. entries.Select(e => new CommittedEntry(e, WantsResult: true))]);
+    static ApplyEntries Apply(params LogEntry[] entries) =>
+        new([.. entries.Select(e => new CommittedEntry(e, WantsResult: true))]);
 
     EntriesApplied Applied(IActorRef machine, params LogEntry[] entries)
     {
@@ -114,15 +117,17 @@ public sealed class RaftStateMachineTests : TestKit
     string Lines(IActorRef machine) => (string)_codec.Decode(Asked(machine, new GetAll()).Value!);
 
     [Fact]
-    public void Machine_says_what_it_has_handlers_for()
+    public void Machine_reports_the_types_of_its_handlers()
     {
         var machine = Sys.ActorOf(Props.Create(() => new Journal()));
 
         machine.Tell(new StartMachine(_codec), _node.Ref);
 
         var started = _node.ExpectMsg<MachineStarted>();
-        started.CommandTypes.ShouldBe([typeof(Append), typeof(Clear), typeof(Fail), typeof(Stamp), typeof(ReturnUnwritable), typeof(ReturnState)]);
-        started.QueryTypes.ShouldBe([typeof(GetAll), typeof(FailQuery), typeof(EntryQuery), typeof(UnwritableQuery), typeof(NullQuery)]);
+        started.CommandTypes.ShouldBe([typeof(Append), typeof(Clear), typeof(Fail), typeof(Stamp),
+            typeof(ReturnUnwritable), typeof(ReturnState)]);
+        started.QueryTypes.ShouldBe([typeof(GetAll), typeof(FailQuery), typeof(EntryQuery), typeof(UnwritableQuery),
+            typeof(NullQuery)]);
         started.ResultTypes.ShouldBe([typeof(int), typeof(string)]);
     }
 
@@ -132,7 +137,8 @@ public sealed class RaftStateMachineTests : TestKit
     {
         var machine = NewMachine();
 
-        var applied = Applied(machine, NoOp(1), Entry(2, new Append("a")), new ConfigurationEntry(NoOp(3).Id, DateTimeOffset.UnixEpoch, Configuration.Empty),
+        var applied = Applied(machine, NoOp(1), Entry(2, new Append("a")), new ConfigurationEntry(NoOp(3).Id,
+            DateTimeOffset.UnixEpoch, Configuration.Empty),
             Entry(4, new Append("b")));
         Applied(machine, Entry(5, new Append("c"))).UpTo.ShouldBe(new LogIndex(5));
 
@@ -165,7 +171,8 @@ public sealed class RaftStateMachineTests : TestKit
     {
         var machine = NewMachine();
 
-        var applied = Applied(machine, Entry(1, new Append("a")), Entry(2, new ReturnState()), Entry(3, new Append("b")));
+        var applied = Applied(machine, Entry(1, new Append("a")), Entry(2, new ReturnState()),
+            Entry(3, new Append("b")));
 
         _codec.Decode(applied.Results[1].Value!).ShouldBeOfType<List<string>>().ShouldBe(["a"]);
     }
@@ -215,7 +222,8 @@ public sealed class RaftStateMachineTests : TestKit
         var machine = NewMachine();
         Watch(machine);
 
-        machine.Tell(Apply(Entry(1, new Append("a")), Entry(2, new Fail("bad luck"), term: 5), Entry(3, new Append("b"))), _node.Ref);
+        machine.Tell(Apply(Entry(1, new Append("a")), Entry(2, new Fail("bad luck"), term: 5),
+            Entry(3, new Append("b"))), _node.Ref);
         machine.Tell(Apply(Entry(4, new Append("c"))), _node.Ref);
 
         var error = _node.ExpectMsg<StateMachineFailedException>();
@@ -244,7 +252,8 @@ public sealed class RaftStateMachineTests : TestKit
     public void Command_that_cannot_be_read_stops_the_machine()
     {
         var machine = NewMachine();
-        var unreadable = new CommandEntry(NoOp(1).Id, DateTimeOffset.UnixEpoch, new Payload(1, "Shop.Gone, Shop", new byte[] { 1 }));
+        var unreadable = new CommandEntry(NoOp(1).Id, DateTimeOffset.UnixEpoch, new Payload(1, "Shop.Gone, Shop",
+            new byte[] { 1 }));
 
         machine.Tell(Apply(unreadable), _node.Ref);
 
@@ -287,7 +296,7 @@ public sealed class RaftStateMachineTests : TestKit
     }
 
     [Fact]
-    public void Failing_queries_are_errors_of_the_asker_alone()
+    public void A_failing_query_affects_only_its_caller()
     {
         var machine = NewMachine();
         Applied(machine, Entry(1, new Append("a")));

@@ -6,7 +6,8 @@ namespace AkkaRaft.Tests.StateMachine;
 public sealed class SessionMachineTests : TestKit
 {
     static readonly DateTimeOffset Start = new(2026, 11, 23, 8, 0, 0, TimeSpan.Zero);
-    static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(60), MaxSessions: 2, MaxResults: 4, MaxResultBytes: 1000);
+    static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(60), MaxSessions: 2, MaxResults: 4,
+        MaxResultBytes: 1000);
 
     readonly InMemoryCodec _codec = new();
     readonly TestProbe _node;
@@ -48,7 +49,8 @@ public sealed class SessionMachineTests : TestKit
 
     EntryId Next => new(new LogIndex(++_index), new Term(2));
 
-    CommandEntry InSession(LogIndex session, long sequence, object command, long lowest = 1, DateTimeOffset? time = null) =>
+    CommandEntry InSession(LogIndex session, long sequence, object command, long lowest = 1,
+        DateTimeOffset? time = null) =>
         new(Next, time ?? Start, _codec.Encode(command)) { Stamp = new SessionStamp(session, sequence, lowest) };
 
     OpenSessionEntry Opening(DateTimeOffset? time = null) => new(Next, time ?? Start, Limits);
@@ -73,7 +75,7 @@ public sealed class SessionMachineTests : TestKit
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_copy_of_a_command_is_answered_with_the_first_result_and_the_handler_does_not_run()
+    public void A_retry_is_answered_with_the_first_result_and_the_handler_does_not_run()
     {
         var session = Open();
         var first = Apply(InSession(session, 1, new Add(3)));
@@ -88,7 +90,7 @@ public sealed class SessionMachineTests : TestKit
         Sum.ShouldBe(13);
     }
 
-    /// <summary>The first copy's leader failed before it answered.</summary>
+    /// <summary>The first attempt's leader failed before it answered.</summary>
     [Fact, Trait("RaftBug", "B85")]
     public void A_result_is_kept_on_nodes_where_nobody_waited_for_it()
     {
@@ -100,7 +102,7 @@ public sealed class SessionMachineTests : TestKit
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_result_that_cannot_be_serialized_is_told_in_the_same_words_to_every_copy()
+    public void An_unserializable_result_gives_every_retry_the_same_error()
     {
         var session = Open();
         var entry = InSession(session, 1, new ReturnUnwritable());
@@ -115,7 +117,7 @@ public sealed class SessionMachineTests : TestKit
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_command_of_a_session_that_is_not_known_is_refused_and_makes_none()
+    public void A_command_of_an_unknown_session_is_refused_and_opens_none()
     {
         var unknown = new LogIndex(99);
 
@@ -132,20 +134,22 @@ public sealed class SessionMachineTests : TestKit
         Apply(InSession(session, 1, new Add(3), time: Start.AddSeconds(59))).Verdict.ShouldBe(EntryVerdict.Done);
         Apply(false, new NoOpEntry(Next, Start.AddSeconds(119)));   // a new leader's, by its own clock
 
-        Apply(InSession(session, 1, new Add(3), time: Start.AddSeconds(60))).Verdict.ShouldBe(EntryVerdict.SessionExpired);
+        Apply(InSession(session, 1, new Add(3), time: Start.AddSeconds(60)))
+            .Verdict.ShouldBe(EntryVerdict.SessionExpired);
         Sum.ShouldBe(3);
     }
 
     [Fact, Trait("RaftBug", "B84")]
-    public void Time_that_handlers_see_never_falls()
+    public void Time_that_handlers_see_never_decreases()
     {
         Apply(false, new NoOpEntry(Next, Start.AddHours(1)));
 
-        _codec.Decode(Apply(new CommandEntry(Next, Start, _codec.Encode(new WhatTime()))).Value!).ShouldBe(Start.AddHours(1));
+        _codec.Decode(Apply(new CommandEntry(Next, Start, _codec.Encode(new WhatTime()))).Value!)
+            .ShouldBe(Start.AddHours(1));
     }
 
     [Fact]
-    public void What_is_answered_too_many_or_without_room_changes_nothing_and_says_so()
+    public void Entries_that_the_session_table_refuses_change_nothing_and_report_why()
     {
         var session = Open();
         Apply(InSession(session, 3, new Add(1), lowest: 3));
@@ -159,17 +163,20 @@ public sealed class SessionMachineTests : TestKit
     }
 
     [Fact]
-    public void Signs_of_life_and_the_end_of_a_session_are_answered()
+    public void Keep_alives_and_the_closing_of_a_session_are_answered()
     {
         var session = Open();
-        Apply(new KeepSessionEntry(Next, Start.AddSeconds(50), session, 1, Closes: false)).Verdict.ShouldBe(EntryVerdict.Done);
+        Apply(new KeepSessionEntry(Next, Start.AddSeconds(50), session, 1, Closes: false))
+            .Verdict.ShouldBe(EntryVerdict.Done);
         Apply(InSession(session, 1, new Add(1), time: Start.AddSeconds(109))).Verdict.ShouldBe(EntryVerdict.Done);
 
-        Apply(new KeepSessionEntry(Next, Start.AddSeconds(109), session, 1, Closes: true)).Verdict.ShouldBe(EntryVerdict.Done);
+        Apply(new KeepSessionEntry(Next, Start.AddSeconds(109), session, 1, Closes: true))
+            .Verdict.ShouldBe(EntryVerdict.Done);
 
-        Apply(new KeepSessionEntry(Next, Start.AddSeconds(109), session, 1, Closes: false)).Verdict.ShouldBe(EntryVerdict.SessionExpired);
+        Apply(new KeepSessionEntry(Next, Start.AddSeconds(109), session, 1, Closes: false))
+            .Verdict.ShouldBe(EntryVerdict.SessionExpired);
     }
 
     [Fact]
-    public void The_limits_of_a_session_are_told_to_whoever_opened_it() => Apply(Opening()).Opened!.Limits.ShouldBe(Limits);
+    public void Opening_a_session_returns_its_limits() => Apply(Opening()).Opened!.Limits.ShouldBe(Limits);
 }

@@ -19,13 +19,15 @@ public sealed class SessionTableProperties
     readonly record struct Step(Kind Kind, int Session, int Sequence, int Lowest, int Seconds, int Bytes);
 
     static readonly Gen<Step> Steps = Gen.Select(
-        Gen.Frequency((2, Gen.Const(Kind.Open)), (20, Gen.Const(Kind.Command)), (1, Gen.Const(Kind.Keep)), (1, Gen.Const(Kind.Close)), (1, Gen.Const(Kind.Copy)),
+        Gen.Frequency((2, Gen.Const(Kind.Open)), (20, Gen.Const(Kind.Command)), (1, Gen.Const(Kind.Keep)),
+            (1, Gen.Const(Kind.Close)), (1, Gen.Const(Kind.Copy)),
             (1, Gen.Const(Kind.Restore))),
-        Gen.Int[0, 4], Gen.Int[1, 12], Gen.Int[0, 12], Gen.Frequency((8, Gen.Int[-3, 3]), (1, Gen.Int[0, 40])), Gen.Int[0, 60],
+        Gen.Int[0, 4], Gen.Int[1, 12], Gen.Int[0, 12], Gen.Frequency((8, Gen.Int[-3, 3]), (1, Gen.Int[0, 40])),
+            Gen.Int[0, 60],
         (kind, session, sequence, lowest, seconds, bytes) => new Step(kind, session, sequence, lowest, seconds, bytes));
 
     [Fact, Trait("RaftBug", "B84"), Trait("RaftBug", "B85")]
-    public void Each_sequence_is_applied_once_and_all_copies_have_its_result() => Steps.Array[1, 150].Sample(steps =>
+    public void Each_sequence_is_applied_once_and_all_retries_get_its_result() => Steps.Array[1, 150].Sample(steps =>
     {
         var run = new Run();
         foreach (var step in steps) run.Take(step);
@@ -64,7 +66,8 @@ public sealed class SessionTableProperties
             _stamp = _stamp.AddSeconds(step.Seconds);   // backwards too: the next leader's clock is another one
             _clock = _stamp > _clock ? _stamp : _clock;
             _state.Advance(_stamp, LogMoment.First);
-            foreach (var model in _models.Where(model => model.Last + model.Limits.Timeout <= _clock)) model.IsClosed = true;
+            foreach (var model in _models.Where(model => model.Last + model.Limits.Timeout <= _clock))
+                model.IsClosed = true;
             switch (step.Kind)
             {
                 case Kind.Open:
@@ -96,7 +99,8 @@ public sealed class SessionTableProperties
 
         void Open(Step step, LogIndex index)
         {
-            var limits = new SessionLimits(TimeSpan.FromSeconds(10 + step.Lowest), 3, 5 + step.Lowest, 1 + (step.Bytes * 2));
+            var limits = new SessionLimits(TimeSpan.FromSeconds(10 + step.Lowest), 3, 5 + step.Lowest,
+                1 + (step.Bytes * 2));
             var isOpened = Table.Open(index, limits);
             isOpened.ShouldBe(_models.Count(model => !model.IsClosed) < 3);
             if (isOpened) _models.Add(new Model(index, limits, _clock));
@@ -113,24 +117,25 @@ public sealed class SessionTableProperties
             var verdict = Table.Judge(stamp, out var result);
             if (model.IsClosed)
             {
-                verdict.ShouldBe(SessionVerdict.Expired);
+                verdict.ShouldBe(EntryVerdict.SessionExpired);
                 return;
             }
 
             model.Last = _clock;
             model.Lowest = Math.Max(model.Lowest, lowest);
-            if (step.Sequence < model.Lowest) verdict.ShouldBe(SessionVerdict.Answered);
+            if (step.Sequence < model.Lowest) verdict.ShouldBe(EntryVerdict.Answered);
             else if (model.Applied.TryGetValue(step.Sequence, out var first))
             {
-                verdict.ShouldBe(SessionVerdict.Duplicate);
+                verdict.ShouldBe(EntryVerdict.Done);
                 result.ShouldNotBeNull().Index.ShouldBe(first.Index);
                 if (!result.IsForgotten) result.Value.ShouldBe(first.Value);
                 if (first.Value.Size > model.Limits.MaxResultBytes) result.IsForgotten.ShouldBeTrue();
             }
-            else if (step.Sequence >= model.Lowest + model.Limits.MaxResults) verdict.ShouldBe(SessionVerdict.BeyondLimit);
+            else if (step.Sequence >= model.Lowest + model.Limits.MaxResults) verdict.ShouldBe(
+                EntryVerdict.BeyondLimit);
             else
             {
-                verdict.ShouldBe(SessionVerdict.Apply);
+                verdict.ShouldBe(EntryVerdict.New);
                 var value = new Payload(1, "", new byte[step.Bytes]);
                 model.Applied.Add(step.Sequence, (index, value));
                 Table.Record(stamp, new SessionResult(index, value, null));

@@ -10,7 +10,8 @@ namespace AkkaRaft.Tests.StateMachine;
 public sealed class SessionTableTests
 {
     static readonly DateTimeOffset Start = new(2026, 11, 23, 8, 0, 0, TimeSpan.Zero);
-    static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(60), MaxSessions: 3, MaxResults: 4, MaxResultBytes: 200);
+    static readonly SessionLimits Limits = new(TimeSpan.FromSeconds(60), MaxSessions: 3, MaxResults: 4,
+        MaxResultBytes: 200);
 
     readonly ReplicatedState _state = new();
     long _index;
@@ -30,24 +31,24 @@ public sealed class SessionTableTests
         return id;
     }
 
-    SessionVerdict Judge(SessionStamp stamp) => Table.Judge(stamp, out _);
+    EntryVerdict Judge(SessionStamp stamp) => Table.Judge(stamp, out _);
 
     SessionResult Apply(SessionStamp stamp, Payload? value = null, string? error = null)
     {
-        Judge(stamp).ShouldBe(SessionVerdict.Apply);
+        Judge(stamp).ShouldBe(EntryVerdict.New);
         var result = new SessionResult(Next, value, error);
         Table.Record(stamp, result);
         return result;
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_sequence_is_applied_once_and_every_other_copy_has_the_first_result()
+    public void A_sequence_is_applied_once_and_every_retry_gets_the_first_result()
     {
         var session = Open();
         var first = Apply(Stamp(session, 1), Bytes(3));
 
-        Table.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
-        Table.Judge(Stamp(session, 1), out var oncemore).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out var again).ShouldBe(EntryVerdict.Done);
+        Table.Judge(Stamp(session, 1), out var oncemore).ShouldBe(EntryVerdict.Done);
 
         again.ShouldBeSameAs(first);
         oncemore.ShouldBeSameAs(first);
@@ -61,31 +62,32 @@ public sealed class SessionTableTests
         var third = Apply(Stamp(session, 3));
         var first = Apply(Stamp(session, 1));
 
-        Table.Judge(Stamp(session, 3), out var again).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 3), out var again).ShouldBe(EntryVerdict.Done);
         again.ShouldBeSameAs(third);
-        Table.Judge(Stamp(session, 1), out again).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out again).ShouldBe(EntryVerdict.Done);
         again.ShouldBeSameAs(first);
-        Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(session, 2)).ShouldBe(EntryVerdict.New);
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void What_the_client_waits_for_no_more_is_not_applied_and_not_kept()
+    public void A_command_that_the_client_no_longer_awaits_is_not_applied_and_not_kept()
     {
         var session = Open();
         Apply(Stamp(session, 1), Bytes(3));
 
         Apply(Stamp(session, 3, lowest: 3));
 
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Answered);
-        Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Answered);   // it came too late, and it is not known here whether it ever came
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.Answered);
+        // It came too late, and it is not known here whether it ever came.
+        Judge(Stamp(session, 2)).ShouldBe(EntryVerdict.Answered);
         Table.Copy().Single().Results.Keys.ShouldBe([3]);
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_session_that_is_not_known_is_an_error_and_never_made_again()
+    public void An_unknown_session_is_an_error_and_is_never_recreated()
     {
-        Judge(Stamp(new LogIndex(5), 1)).ShouldBe(SessionVerdict.Expired);
-        Judge(Stamp(new LogIndex(5), 1)).ShouldBe(SessionVerdict.Expired);
+        Judge(Stamp(new LogIndex(5), 1)).ShouldBe(EntryVerdict.SessionExpired);
+        Judge(Stamp(new LogIndex(5), 1)).ShouldBe(EntryVerdict.SessionExpired);
         Table.Keep(new LogIndex(5), 1, closes: false).ShouldBeFalse();
 
         Table.Count.ShouldBe(0);
@@ -97,19 +99,19 @@ public sealed class SessionTableTests
         _state.Advance(Start, LogMoment.First);
         var session = Open();
         _state.Advance(Start.AddSeconds(60).AddMilliseconds(-1), LogMoment.First);
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);   // and so it lasts from now on again
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.New);   // and so it lasts from now on again
 
         _state.Advance(Start.AddSeconds(119), LogMoment.First);
-        Judge(Stamp(session, 2)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(session, 2)).ShouldBe(EntryVerdict.New);
         _state.Advance(Start.AddSeconds(179), LogMoment.First);
 
-        Judge(Stamp(session, 3)).ShouldBe(SessionVerdict.Expired);
+        Judge(Stamp(session, 3)).ShouldBe(EntryVerdict.SessionExpired);
         Table.Count.ShouldBe(0);
     }
 
     /// <summary>A fast clock ends sessions early, which clients see as an error.</summary>
     [Fact, Trait("RaftBug", "B84")]
-    public void Time_never_falls_whatever_leaders_clocks_say()
+    public void Time_never_decreases_even_if_leaders_clocks_do()
     {
         _state.Advance(Start, LogMoment.First);
         var session = Open();
@@ -117,16 +119,16 @@ public sealed class SessionTableTests
         _state.Advance(Start.AddHours(-1), LogMoment.First);
         _state.Clock.ShouldBe(Start);
         _state.Advance(Start.AddSeconds(59), LogMoment.First);
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.New);
         _state.Advance(Start.AddHours(1), LogMoment.First);
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Expired);
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.SessionExpired);
 
         var late = Open();
         _state.Advance(Start.AddSeconds(60), LogMoment.First);   // the next leader is right again
-        Judge(Stamp(late, 1)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(late, 1)).ShouldBe(EntryVerdict.New);
     }
 
-    /// <summary>The session gets its whole time.</summary>
+    /// <summary>The session gets its full timeout.</summary>
     [Fact, Trait("RaftBug", "B84")]
     public void A_session_begins_with_the_tables_time_not_with_its_entrys()
     {
@@ -136,11 +138,11 @@ public sealed class SessionTableTests
 
         _state.Advance(Start.AddHours(1).AddSeconds(59), LogMoment.First);
 
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.New);
     }
 
     [Fact]
-    public void A_sign_of_life_keeps_a_session_and_says_what_is_answered()
+    public void A_keep_alive_extends_a_session_and_acknowledges_results()
     {
         _state.Advance(Start, LogMoment.First);
         var session = Open();
@@ -162,12 +164,12 @@ public sealed class SessionTableTests
 
         Table.Keep(session, 1, closes: true).ShouldBeTrue();
 
-        Judge(Stamp(session, 1)).ShouldBe(SessionVerdict.Expired);
+        Judge(Stamp(session, 1)).ShouldBe(EntryVerdict.SessionExpired);
         Table.Keep(session, 1, closes: true).ShouldBeFalse();
     }
 
     [Fact]
-    public void No_session_gives_way_to_another_one()
+    public void No_session_is_evicted_for_another_one()
     {
         var first = Open();
         Open();
@@ -175,7 +177,7 @@ public sealed class SessionTableTests
 
         Table.Open(Next, Limits).ShouldBeFalse();
 
-        Judge(Stamp(first, 1)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(first, 1)).ShouldBe(EntryVerdict.New);
         Table.Keep(first, 1, closes: true);
         Table.Open(Next, Limits).ShouldBeTrue();
     }
@@ -185,8 +187,8 @@ public sealed class SessionTableTests
     {
         var session = Open();
 
-        Judge(Stamp(session, 5)).ShouldBe(SessionVerdict.BeyondLimit);
-        Judge(Stamp(session, 5, lowest: 2)).ShouldBe(SessionVerdict.Apply);
+        Judge(Stamp(session, 5)).ShouldBe(EntryVerdict.BeyondLimit);
+        Judge(Stamp(session, 5, lowest: 2)).ShouldBe(EntryVerdict.New);
     }
 
     [Fact, Trait("RaftBug", "B85")]
@@ -195,8 +197,8 @@ public sealed class SessionTableTests
         var session = Open();
         for (var sequence = 1; sequence <= 4; sequence++) Apply(Stamp(session, sequence), Bytes(60));
 
-        Table.Judge(Stamp(session, 1), out var oldest).ShouldBe(SessionVerdict.Duplicate);
-        Table.Judge(Stamp(session, 4), out var newest).ShouldBe(SessionVerdict.Duplicate);
+        Table.Judge(Stamp(session, 1), out var oldest).ShouldBe(EntryVerdict.Done);
+        Table.Judge(Stamp(session, 4), out var newest).ShouldBe(EntryVerdict.Done);
 
         oldest!.IsForgotten.ShouldBeTrue();
         oldest.Value.ShouldBeNull();
@@ -251,19 +253,20 @@ public sealed class SessionTableTests
 
         var restored = await Read(Written(_state));
 
-        restored.Sessions.Judge(Stamp(session, 1), out var again).ShouldBe(SessionVerdict.Duplicate);
+        restored.Sessions.Judge(Stamp(session, 1), out var again).ShouldBe(EntryVerdict.Done);
         again.ShouldBe(first);
-        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Apply);
+        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(EntryVerdict.New);
         restored.Advance(Start.AddHours(-1), LogMoment.First);
         restored.Clock.ShouldBe(Start);
         restored.Advance(Start.AddSeconds(60), LogMoment.First);
-        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(SessionVerdict.Expired);
+        restored.Sessions.Judge(Stamp(session, 2), out _).ShouldBe(EntryVerdict.SessionExpired);
     }
 
     [Fact]
     public async Task The_bytes_in_a_snapshot_stay_as_they_are()
     {
-        var session = new Session(new LogIndex(6), Messages.Limits) { LastActive = Messages.Time, LowestUnanswered = 250 };
+        var session = new Session(new LogIndex(6), Messages.Limits) { LastActive = Messages.Time,
+            LowestUnanswered = 250 };
         session.Add(250, new SessionResult(new LogIndex(300), Messages.Command, null));
         session.Add(252, new SessionResult(new LogIndex(299), null, "not serializable"));
         session.Add(253, new SessionResult(new LogIndex(301), null, null) { IsForgotten = true });
@@ -289,19 +292,21 @@ public sealed class SessionTableTests
     }
 
     [Fact]
-    public async Task A_table_that_is_cut_damaged_or_newer_is_refused()
+    public async Task A_truncated_corrupt_or_newer_table_is_refused()
     {
         var session = Open();
         Apply(Stamp(session, 1), new Payload(1, "", Encoding.UTF8.GetBytes("result")));
         var bytes = Written(_state);
 
         for (var length = 0; length < bytes.Length; length++)
-            (await Should.ThrowAsync<SerializationException>(() => Read(bytes[..length]))).Message.ShouldContain("its sessions");
+            (await Should.ThrowAsync<SerializationException>(() => Read(bytes[..length])))
+                .Message.ShouldContain("its sessions");
         bytes[^4] ^= 1;
         (await Should.ThrowAsync<SerializationException>(() => Read(bytes))).Message.ShouldContain("checksum");
         var newer = SnapshotLayout.Framed(new AkkaRaft.Serialization.Proto.SavedSessions
             { Version = (uint)Formats.Newest + 1 });
-        (await Should.ThrowAsync<SerializationException>(() => Read(newer))).Message.ShouldContain($"format version is {Formats.Newest + 1}");
+        (await Should.ThrowAsync<SerializationException>(() => Read(newer)))
+            .Message.ShouldContain($"format version is {Formats.Newest + 1}");
         BinaryPrimitives.WriteInt32LittleEndian(newer, -1);
         (await Should.ThrowAsync<SerializationException>(() => Read(newer))).Message.ShouldContain("claims -1 bytes");
     }

@@ -31,7 +31,7 @@ internal sealed class ActionDeclarations
         _outboxes.Add(type, onFailure is null ? null : (message, error) => onFailure((T)message, error));
     }
 
-    /// <summary>The type of the outbox that takes this message; null if none does.</summary>
+    /// <summary>The type of the outbox that accepts this message; null if none does.</summary>
     public Type? OutboxOf(object message) => Outboxes.FirstOrDefault(type => type.IsInstanceOfType(message));
 
     public Action<object, string>? FailureHandlerOf(object message) =>

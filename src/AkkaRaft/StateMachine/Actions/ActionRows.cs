@@ -5,15 +5,15 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Rows whose values are messages of raft.proto.</summary>
+/// <summary>Stores timers, outbox messages and changes as rows whose values are messages of raft.proto.</summary>
 internal static class ActionRows
 {
     const int RowsPerMessage = 64;
 
     public static Row Of(ReadOnlySpan<byte> key, IMessage value)
     {
-        var row = Row.Of(key, Row.NoValue, value.CalculateSize(), out var room);
-        value.WriteTo(room);
+        var row = Row.Of(key, Row.NoValue, value.CalculateSize(), out var target);
+        value.WriteTo(target);
         return row;
     }
 
@@ -27,8 +27,8 @@ internal static class ActionRows
 
     public static SectionImage Image(RowTree.Frozen rows) => new(
         (int)((rows.Count + RowsPerMessage - 1) / RowsPerMessage),
-        rows.Scan().Chunk(RowsPerMessage).Select(some =>
-            new Proto.SavedRows { Rows = { some.Select(row => UnsafeByteOperations.UnsafeWrap(row.Bytes)) } }));
+        rows.Scan().Chunk(RowsPerMessage).Select(batch =>
+            new Proto.SavedRows { Rows = { batch.Select(row => UnsafeByteOperations.UnsafeWrap(row.Bytes)) } }));
 
     public static IEnumerable<Row> In(Proto.SavedRows saved) => saved.Rows.Select(bytes =>
         new Row(bytes.ToByteArray()) is { IsWellFormed: true } row ? row : throw WireChecks.Bad("a row is malformed"));

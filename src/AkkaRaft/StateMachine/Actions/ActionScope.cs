@@ -4,8 +4,8 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// What the running handler does to timers, outbox and feeds. It is staged, and takes effect only if the handler
-/// returns, also in a machine whose fields cannot be rolled back.
+/// Stages the running handler's actions: its changes to timers, outbox and feeds. They take effect only if the handler
+/// returns, even in a state machine whose fields cannot be rolled back.
 /// </summary>
 internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, ReplicatedState state)
 {
@@ -13,7 +13,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public const int MaxBytes = 64 * 1024;
 
     /// <summary>Keeps sums with the group clock far from an overflow.</summary>
-    static readonly TimeSpan Longest = TimeSpan.FromDays(365_000);
+    static readonly TimeSpan MaxDelay = TimeSpan.FromDays(365_000);
 
     readonly List<Action> _staged = [];
     StoredValues? _values;
@@ -23,9 +23,9 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void SetTimer(string name, object command, bool isHeld, TimeSpan delay = default, bool repeats = false,
         DateTimeOffset? at = null)
     {
-        var entry = Running("A timer was set");
+        var entry = RunningEntry("A timer was set");
         ArgumentNullException.ThrowIfNull(command);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, Longest);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, MaxDelay);
         if (machine.Commands.Find(command, state.Version) is null)
             throw new ArgumentException($"The timer \"{name}\" has a {command.GetType()}, for which this state machine "
                 + $"has no command handler in version {state.Version}. Register one.");
@@ -44,15 +44,15 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public void CancelTimer(string name)
     {
-        Running("A timer was canceled");
+        RunningEntry("A timer was canceled");
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
         _staged.Add(() => state.Timers.Set(key, null));
     }
 
     public string Send(object message, string? key)
     {
-        var entry = RunningInFormat("An outbox message was sent");
-        var place = new ActionOrdinal(entry.Index.Value, _staged.Count);
+        var entry = RunningEntryInFormat("An outbox message was sent");
+        var ordinal = new ActionOrdinal(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
             Message = Encode(message, machine.Actions.OutboxOf(message)!),
@@ -60,13 +60,13 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         };
         if (key is not null) stored.Key = RaftSelection.Checked(key);
-        _staged.Add(() => state.Outbox.Set(place.Key, stored));
-        return OutboxSection.IdOf(place, stored);
+        _staged.Add(() => state.Outbox.Set(ordinal.Key, stored));
+        return OutboxSection.IdOf(ordinal, stored);
     }
 
     public void Publish(string feed, object change)
     {
-        var entry = RunningInFormat("A change was published");
+        var entry = RunningEntryInFormat("A change was published");
         var row = ActionRows.Of(new ActionOrdinal(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
             // The row copies it at once.
@@ -89,13 +89,15 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void Discard() => _staged.Clear();
 
     /// <summary>
-    /// After a restore: what this build could not run must stop the start, not the group hours later.
+    /// Called after a restore. A stored action that this build cannot handle must fail the start now, not stop the
+    /// group hours later.
     /// </summary>
     public void RequireHandlers()
     {
         Require(state.Timers.Restored.Values, "timers", "command handler",
             (_, command) => machine.Commands.Find(command, state.Version) is not null);
-        // No build could deliver a flattened message. It uses up its attempts, and waits for an operator.
+        // A flattened message (see FlattenedValues) is accepted, because no build could deliver it. It exhausts its
+        // attempts, and then waits for an operator.
         Require(state.Outbox.Restored.Values, "outbox messages", "outbox",
             (stored, message) => machine.Actions.Outboxes.Any(
                 type => type.IsInstanceOfType(message) || FlattenedValues.Includes(stored, message, type)));
@@ -121,13 +123,13 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         }
     }
 
-    EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
+    EntryContext RunningEntry(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
         + "changed. Do it in a command handler or a Version step.");
 
     // Timers need no such check: they wait in the state until the group has the format.
-    EntryContext RunningInFormat(string what) =>
-        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
+    EntryContext RunningEntryInFormat(string what) =>
+        RunningEntry(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 

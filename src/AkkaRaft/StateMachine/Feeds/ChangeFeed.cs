@@ -25,7 +25,7 @@ public sealed class ChangeFeed<T> where T : notnull
 }
 
 /// <summary>A change that was read from a feed.</summary>
-/// <param name="Position">Store it with what you make of the change, and resume after it.</param>
+/// <param name="Position">Store it with the result of processing the change, and resume after it.</param>
 /// <param name="Time">The time of its command (<see cref="EntryContext.Time"/>).</param>
 /// <param name="Value">What the handler has published.</param>
 public readonly record struct Change<T>(ChangePosition Position, DateTimeOffset Time, T Value);
@@ -37,8 +37,8 @@ public readonly record struct Change<T>(ChangePosition Position, DateTimeOffset 
 [JsonConverter(typeof(ChangePositionConverter))]
 public readonly record struct ChangePosition
 {
-    internal ChangePosition(ulong history, ActionOrdinal place) =>
-        (History, Index, Ordinal) = (history, place.Index, place.Ordinal);
+    internal ChangePosition(ulong history, ActionOrdinal ordinal) =>
+        (History, Index, Ordinal) = (history, ordinal.Index, ordinal.Ordinal);
 
     /// <summary>Before the first change that was ever published.</summary>
     public static ChangePosition Beginning => default;
@@ -53,11 +53,11 @@ public readonly record struct ChangePosition
     internal ActionOrdinal Place => new(Index, Ordinal);
 
     /// <summary>Reads the text of <see cref="ToString"/>.</summary>
-    /// <exception cref="FormatException">It is no position.</exception>
+    /// <exception cref="FormatException">The text is not a position.</exception>
     public static ChangePosition Parse(string text) => TryParse(text, out var position) ? position
         : throw new FormatException($"\"{text}\" is no position of a change feed, such as {Beginning}.");
 
-    /// <summary>Reads the text of <see cref="ToString"/>; false if it is no position.</summary>
+    /// <summary>Reads the text of <see cref="ToString"/>; false if it is not a position.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ChangePosition position)
     {
         var culture = CultureInfo.InvariantCulture;
@@ -70,7 +70,7 @@ public readonly record struct ChangePosition
         return true;
     }
 
-    /// <summary>The group's history, the index, and the place in that entry.</summary>
+    /// <summary>Formats the group's history id, the log index, and the ordinal within that entry.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{History:x16}-{Index}-{Ordinal}");
 }
@@ -81,7 +81,7 @@ public readonly record struct ChangePosition
 /// </summary>
 public sealed class ChangesUnavailableException : RaftException
 {
-    /// <summary>Makes the exception.</summary>
+    /// <summary>Creates the exception.</summary>
     public ChangesUnavailableException(string message, bool isOtherHistory) : base(RaftOutcome.NotApplied, message) =>
         IsOtherHistory = isOtherHistory;
 

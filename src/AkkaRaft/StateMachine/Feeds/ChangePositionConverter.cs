@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Without it, a reader's checkpoint in JSON would silently come back as the beginning.</summary>
+/// <summary>Writes a position as text. By default, JSON would silently read it back as the beginning.</summary>
 internal sealed class ChangePositionConverter : JsonConverter<ChangePosition>
 {
     public override ChangePosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -16,12 +16,12 @@ internal sealed class FeedSection : IStateSection
     public ImmutableSortedDictionary<string, FeedView> View => _view ??= _feeds.ToImmutableSortedDictionary(
         feed => feed.Key, feed => new FeedView(feed.Value.Rows.Freeze(), feed.Value.Trimmed), StringComparer.Ordinal);
 
-    public void Add(string feed, Row change) => ToChange(feed).Rows.Put(change);
+    public void Add(string feed, Row change) => Writable(feed).Rows.Put(change);
 
     public void Advance(LogEntry entry, ReplicatedState state)
     {
         if (entry is not NoteEntry { Note: FeedTrimmed trimmed }) return;
-        var feed = ToChange(trimmed.Feed);
+        var feed = Writable(trimmed.Feed);
         foreach (var row in feed.Rows.Freeze().Scan(to: trimmed.Through.KeyAfter))
         {
             feed.Rows.Remove(row.Key);
@@ -47,11 +47,11 @@ internal sealed class FeedSection : IStateSection
     public void Restore(ReadOnlySpan<byte> message)
     {
         var saved = Parser<Proto.SavedRows>.Read(message);
-        if (saved.Trimmed is not null) ToChange(_restoring = saved.Feed).Trimmed = ActionFormat.Read(saved.Trimmed);
+        if (saved.Trimmed is not null) Writable(_restoring = saved.Feed).Trimmed = ActionFormat.Read(saved.Trimmed);
         foreach (var row in ActionRows.In(saved)) Add(_restoring ?? throw WireChecks.Bad("a change has no feed"), row);
     }
 
-    Feed ToChange(string name)
+    Feed Writable(string name)
     {
         _view = null;
         if (!_feeds.TryGetValue(name, out var feed)) _feeds.Add(name, feed = new Feed());
@@ -65,3 +65,6 @@ internal sealed class FeedSection : IStateSection
         public ActionOrdinal Trimmed { get; set; }
     }
 }
+
+/// <summary>An immutable view of a feed. <paramref name="Trimmed"/> is the last change that was discarded.</summary>
+internal sealed record FeedView(RowTree.Frozen Rows, ActionOrdinal Trimmed);

@@ -39,9 +39,9 @@ public interface IOutboxHandler<in T>
     Task<object?> Deliver(T message, OutboxContext context, CancellationToken cancellationToken);
 }
 
-/// <summary>What a handler knows of a delivery.</summary>
+/// <summary>Describes one delivery attempt.</summary>
 /// <param name="IdempotencyKey">Unique to the message, and the same in every attempt, on every node, and after a
 /// restore.</param>
-/// <param name="Attempt">From 1. A new leader counts again, after the attempts that the log shows as lost in a
-/// crash. So 1 does not prove that the message is new to the receiver.</param>
+/// <param name="Attempt">Starts at 1. A new leader restarts the count after the attempts that the log shows as lost in
+/// a crash. So 1 does not prove that the message is new to the receiver.</param>
 public readonly record struct OutboxContext(string IdempotencyKey, int Attempt);

@@ -20,7 +20,7 @@ internal sealed class OutboxAttempt(
 
     public IActorRef Node => node;
 
-    /// <summary>How many calls of this outbox the node runs at a time, without those that it has given up.</summary>
+    /// <summary>The node's limit of concurrent calls for this outbox, not counting abandoned ones.</summary>
     public int MaxConcurrent { get; init; }
 
     public object Message => message;
@@ -29,7 +29,7 @@ internal sealed class OutboxAttempt(
 
     public CancellationToken Cancellation => cancellation;
 
-    /// <summary>Any thread may call it.</summary>
+    /// <summary>Reports the outcome to the node, from any thread.</summary>
     public void End(object? result, Exception? error) =>
         node.Tell(new AttemptEnded(this, result, error), ActorRefs.NoSender);
 }

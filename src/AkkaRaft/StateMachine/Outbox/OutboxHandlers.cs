@@ -12,7 +12,7 @@ public sealed class OutboxHandlers : IOutboxSender
     readonly Dictionary<Type, Deliver> _handlers = [];
     readonly Dictionary<(IActorRef Node, Type Outbox), int> _calls = [];
 
-    /// <summary>Makes an empty set.</summary>
+    /// <summary>Creates an empty set.</summary>
     public OutboxHandlers() => Find = _handlers.GetValueOrDefault;
 
     internal OutboxHandlers(Func<Type, Deliver?> find) => Find = find;
@@ -33,7 +33,8 @@ public sealed class OutboxHandlers : IOutboxSender
 
     bool IOutboxSender.Handles(Type outbox) => Find(outbox) is not null;
 
-    // A call that ignores its cancellation cannot be ended, and holds memory or a thread. Each timeout would add one.
+    // Calls are limited, because one that ignores its cancellation cannot be aborted and holds memory or a thread. Each
+    // timeout would leak another.
     void IOutboxSender.Send(OutboxAttempt attempt)
     {
         var limit = Math.Max(MinCallLimit, 4L * attempt.MaxConcurrent);

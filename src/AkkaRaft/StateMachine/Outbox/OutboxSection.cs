@@ -7,7 +7,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The undelivered outbox messages, in the order in which they were sent.</summary>
 internal sealed class OutboxSection : IStateSection
 {
-    readonly long[] _inState = new long[3];
+    readonly long[] _counts = new long[3];
     RowTree _rows = new();
     OutboxView? _view;
     long _orders;
@@ -15,25 +15,25 @@ internal sealed class OutboxSection : IStateSection
     public string Name => "outbox";
 
     public OutboxView View => _view ??= new OutboxView(
-        _rows.Freeze(), _inState[(int)Proto.ActionState.Held], _inState[(int)Proto.ActionState.Failed], _orders);
+        _rows.Freeze(), _counts[(int)Proto.ActionState.Held], _counts[(int)Proto.ActionState.Failed], _orders);
 
-    /// <summary>One message of each type that the last snapshot had.</summary>
+    /// <summary>One message of each type in the restored snapshot, to check that it has an outbox.</summary>
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
 
     /// <summary>
-    /// It has the seed of the leadership in which the message was sent. So it stays the same after a restore, and two
-    /// copies of a group never give one id to different messages.
+    /// A message's idempotency key. It contains the seed of the leadership in which the message was sent. So it stays
+    /// the same after a restore, and two copies of a group never give one key to different messages.
     /// </summary>
-    public static string IdOf(ActionOrdinal place, Proto.OutboxMessage message) =>
-        new ChangePosition(message.Seed, place).ToString();
+    public static string IdOf(ActionOrdinal ordinal, Proto.OutboxMessage message) =>
+        new ChangePosition(message.Seed, ordinal).ToString();
 
-    /// <summary>Null removes it.</summary>
+    /// <summary>Adds or replaces a message; null removes it.</summary>
     public void Set(ReadOnlySpan<byte> key, Proto.OutboxMessage? message)
     {
         _view = null;
         var old = message is null ? _rows.Remove(key) : _rows.Put(ActionRows.Of(key, message));
-        if (old.Exists) _inState[(int)ActionRows.MessageIn(old).State]--;
-        if (message is not null) _inState[(int)message.State]++;
+        if (old.Exists) _counts[(int)ActionRows.MessageIn(old).State]--;
+        if (message is not null) _counts[(int)message.State]++;
     }
 
     /// <summary>Consumes a delivery's outcome. This is never rolled back.</summary>
@@ -47,7 +47,10 @@ internal sealed class OutboxSection : IStateSection
         return ActionRows.PayloadOf(message.Message);
     }
 
-    /// <summary>Failed ones too: the original cluster may have retried them since.</summary>
+    /// <summary>
+    /// Suspends all messages after a restore or a recovery. That includes failed ones, because the original cluster may
+    /// have retried them since.
+    /// </summary>
     public void Hold()
     {
         foreach (var row in View.Rows.Scan())
@@ -58,8 +61,8 @@ internal sealed class OutboxSection : IStateSection
         }
     }
 
-    /// <returns>How many messages it has selected.</returns>
-    public long Obey(ActionOrder order)
+    /// <returns>How many messages the operator's order selected.</returns>
+    public long ApplyOrder(ActionOrder order)
     {
         var (selected, id) = (0L, order.Selection.Name);
         foreach (var row in id is null ? View.Rows.Scan()
@@ -92,7 +95,7 @@ internal sealed class OutboxSection : IStateSection
     public void Reset(ReplicatedState state)
     {
         (_rows, _view) = (new(), null);
-        Array.Clear(_inState);
+        Array.Clear(_counts);
         Restored.Clear();
     }
 
@@ -105,4 +108,11 @@ internal sealed class OutboxSection : IStateSection
             Restored.TryAdd(saved.Message.Manifest, saved.Message);
         }
     }
+}
+
+/// <summary>An immutable view of the outbox. <paramref name="Orders"/> counts the operators' orders.</summary>
+internal sealed record OutboxView(RowTree.Frozen Rows, long Held, long Failed, long Orders)
+{
+    public bool IsFullUnder(RaftSettings settings) =>
+        Rows.Count >= settings.OutboxMaxMessages || Rows.Bytes >= settings.OutboxMaxBytes;
 }

@@ -63,7 +63,7 @@ public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDic
         return true;
     }
 
-    /// <summary>Replaces a row's value by what a function makes of it.</summary>
+    /// <summary>Replaces a row's value with the result of a function.</summary>
     /// <param name="key">The row's key.</param>
     /// <param name="change">Gets the present value, and returns the new one.</param>
     /// <returns>The new value.</returns>

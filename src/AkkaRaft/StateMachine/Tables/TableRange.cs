@@ -42,7 +42,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     private protected KeyType KeyType { get; }
 
-    /// <summary>The rows from one key up to, but without, another.</summary>
+    /// <summary>The rows from one key (inclusive) to another (exclusive).</summary>
     /// <param name="from">The lowest key.</param>
     /// <param name="before">The lowest key that is left out.</param>
     public TableRange<TKey, TValue> Range(TKey from, TKey before) => From(from).Before(before);
@@ -64,7 +64,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     public TableRange<TKey, TValue> Through(TKey key) => Within(null, Successor(KeyType.Encode(key)));
 
     /// <summary>
-    /// The rows whose keys begin so. A string or <c>byte[]</c> key starts with the prefix. The first members of a tuple
+    /// The rows whose keys have this prefix. A string or <c>byte[]</c> key starts with it. The first members of a tuple
     /// or record key equal it: <c>Prefix("ann")</c> or <c>Prefix(("ann", 2026))</c>.
     /// </summary>
     /// <typeparam name="TPrefix">The key's type, that of its first member, or a tuple of its first members.</typeparam>
@@ -78,9 +78,9 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
                 + $"{type.Shape}. Give the first members of a key, in their order.", nameof(prefix));
         var start = type.Encode(prefix);
         if (typeof(TKey) != typeof(string) && typeof(TKey) != typeof(byte[]))
-            return Within([.. start], [.. start, KeyEncoding.AboveAll]);
+            return Within([.. start], [.. start, AboveAll]);
 
-        // Without the zero that ends the string, up to the first bytes that do not start so.
+        // Drops the string's terminator. The range ends at the first key that does not have this prefix.
         byte[] before = [.. start[..^1].TrimEnd(byte.MaxValue)];
         before[^1]++;
         return Within([.. start[..^1]], before);
@@ -92,7 +92,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     public TableRange<TKey, TValue> Reverse() => new(this, null, null, !_isDescending);
 
     /// <summary>One page of the rows, for a query's answer.</summary>
-    /// <param name="size">The most rows, from 1.</param>
+    /// <param name="size">The maximum number of rows, at least 1.</param>
     /// <param name="continuation">That of the previous page of the same range; null for the first page.</param>
     /// <exception cref="ArgumentException">The size is below 1, or the continuation is malformed.</exception>
     public TablePage<TKey, TValue> Page(int size, string? continuation = null)
@@ -121,7 +121,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     private protected TValue ValueOf(Row row) => Store.Decode<TValue>(Stored, row);
 
-    // With a checksum: other text, such as "null", would else be a key, and end the pages early.
+    // It has a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
 
     TKey KeyOf(Row row) => (TKey)KeyType.Decode(row.Key);

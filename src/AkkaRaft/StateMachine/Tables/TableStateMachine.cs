@@ -16,26 +16,26 @@ public abstract class TableStateMachine : RaftStateMachine
 {
     readonly TableStore _store;
 
-    /// <summary>Makes a machine whose state is in tables from the start.</summary>
+    /// <summary>Creates a machine whose state is in tables from the start.</summary>
     protected TableStateMachine() : this(since: 1)
     {
     }
 
     /// <summary>
-    /// Makes a machine that moves its state from fields to tables in a rolling upgrade. Until the group runs that
-    /// version, its fields and their <c>Snapshot</c> registration count. The <c>Version</c> step copies them.
+    /// Creates a machine that moves its state from fields to tables in a rolling upgrade. Until the group runs that
+    /// version, its fields and their <c>Snapshot</c> registration are used. The <c>Version</c> step copies them.
     /// </summary>
     /// <param name="since">The version from which the state is in tables.</param>
     protected TableStateMachine(int since) =>
         Definition.Add(_store = new TableStore(Scope, Replicated, since), since);
 
-    /// <summary>Declares a table. Its rows are ordered by key, alike on all nodes and in all cultures.</summary>
+    /// <summary>Declares a table. Its rows are ordered by key, equally on all nodes and in all cultures.</summary>
     /// <typeparam name="TKey">A string, an integer, an enum, bool, double, decimal, Guid, a date or time,
     /// <c>byte[]</c>, or a tuple or record of these. It cannot change once rows are stored.</typeparam>
     /// <typeparam name="TValue">Any type that a command could have. It may change as docs/changing-types.md
     /// says.</typeparam>
     /// <param name="name">The name under which it is stored.</param>
-    /// <exception cref="ArgumentException">The name is taken, or the type cannot be a key.</exception>
+    /// <exception cref="ArgumentException">The name is in use, or the type cannot be a key.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected Table<TKey, TValue> Table<TKey, TValue>(string name) where TKey : notnull
     {
@@ -47,7 +47,7 @@ public abstract class TableStateMachine : RaftStateMachine
     /// <typeparam name="T">Any type that a command could have.</typeparam>
     /// <param name="name">The name under which it is stored.</param>
     /// <param name="initial">The value until the first write: a constant, the same in every build.</param>
-    /// <exception cref="ArgumentException">The name is taken.</exception>
+    /// <exception cref="ArgumentException">The name is in use.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected Cell<T> Cell<T>(string name, T initial = default!) =>
         new(_store, Declare<T>(name, keys: null, initial), initial);

@@ -7,7 +7,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The timers, by name and by the time at which they are due.</summary>
+/// <summary>The replicated timers, indexed by name and by due time.</summary>
 internal sealed class TimerSection : IStateSection
 {
     RowTree _all = new();
@@ -20,12 +20,10 @@ internal sealed class TimerSection : IStateSection
 
     public TimerView View => _view ??= new TimerView(_all.Freeze(), _byClock.Freeze(), _byWall.Freeze(), _checksum);
 
-    /// <summary>One command of each type that the last snapshot had.</summary>
+    /// <summary>One command of each type in the restored snapshot, to check that it has a handler.</summary>
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
 
-    /// <summary>
-    /// Due (8), the entry that set it (8), and its name: all that a firing needs, in the order of time.
-    /// </summary>
+    /// <summary>The key in the due-time index: the due time (8 bytes), the index that set it (8), its name.</summary>
     public static byte[] DueKey(ReadOnlySpan<byte> name, Proto.Timer timer)
     {
         var key = new byte[16 + name.Length];
@@ -54,7 +52,7 @@ internal sealed class TimerSection : IStateSection
         if (timer is not null) Index(name, timer);
     }
 
-    /// <summary>Consumes a turn of the timer. This is never rolled back, or a handler that throws would loop.</summary>
+    /// <summary>Consumes one firing. This is never rolled back, or a handler that throws would loop.</summary>
     /// <returns>Its command; null if the firing is obsolete.</returns>
     public Payload? Fire(TimerFired fired, TimeSpan clock)
     {
@@ -63,12 +61,13 @@ internal sealed class TimerSection : IStateSection
         var timer = ActionRows.TimerIn(row);
         if (timer.State != Proto.ActionState.Pending || timer.SetAt != fired.SetAt.Value || timer.Due != fired.Due)
             return null;
-        // Once for all the turns that it has missed.
+        // A periodic timer fires only once for all the periods that it has missed.
         if (timer.Period > 0) timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
         Set(name, timer.Period > 0 ? timer : null);
         return ActionRows.PayloadOf(timer.Command);
     }
 
+    /// <summary>Suspends timers after a restore or a recovery, until an operator releases them.</summary>
     public void Hold()
     {
         foreach (var row in View.All.Scan())
@@ -79,8 +78,8 @@ internal sealed class TimerSection : IStateSection
         }
     }
 
-    /// <returns>How many timers it has selected.</returns>
-    public long Obey(ActionOrder order)
+    /// <returns>How many timers the operator's order selected.</returns>
+    public long ApplyOrder(ActionOrder order)
     {
         var selected = 0L;
         foreach (var row in order.Selection.Name is { } name
@@ -95,10 +94,6 @@ internal sealed class TimerSection : IStateSection
         }
 
         return selected;
-    }
-
-    public void Advance(LogEntry entry, ReplicatedState state)
-    {
     }
 
     public SectionImage Capture() => ActionRows.Image(View.All);
@@ -121,7 +116,7 @@ internal sealed class TimerSection : IStateSection
         }
     }
 
-    // Without the command, whose type may differ by build. One that differs shows in the state when the timer fires.
+    // Excludes the command, whose type may differ by build. A different command shows in the state when it fires.
     static ulong HashOf(ReadOnlySpan<byte> name, Proto.Timer timer) => XxHash3.HashToUInt64(
         MemoryMarshal.AsBytes<long>(
             [timer.SetAt, timer.Due, timer.Period, (long)timer.State, timer.IsWall ? 1 : 0, timer.IsNeverHeld ? 1 : 0]),
@@ -134,4 +129,14 @@ internal sealed class TimerSection : IStateSection
         _checksum ^= HashOf(name, timer);
         if (timer.State == Proto.ActionState.Pending) IndexOf(timer).Put(Row.Of(DueKey(name, timer), Row.NoValue, []));
     }
+}
+
+/// <summary>An immutable view of the timers.</summary>
+/// <param name="All">By name.</param>
+/// <param name="ByClock">The pending ones that wait for the group clock, by <see cref="TimerSection.DueKey"/>.</param>
+/// <param name="ByWall">The pending ones that wait for a wall-clock time.</param>
+/// <param name="Checksum">Kept up to date with each change, so that a state check need not read the timers.</param>
+internal sealed record TimerView(RowTree.Frozen All, RowTree.Frozen ByClock, RowTree.Frozen ByWall, ulong Checksum)
+{
+    public bool NeedsClock => ByClock.Count > 0;
 }

@@ -1,80 +1,90 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Where a <see cref="SnapshotStore"/> keeps snapshots, each in a slot with a number: rows of a plug-in, or files. All
-/// answers come in the store's own turns.
+/// The storage behind a <see cref="SnapshotStore"/>: a folder, or an Akka.Persistence plug-in. Each snapshot has a
+/// numbered slot, and the directory lists the slots that are complete. All callbacks run on the store's actor. The
+/// default implementations are for storage without tables on disk.
 /// </summary>
-internal interface ISlots
+internal interface ISlots : IDisposable
 {
-    /// <summary>Whether a request is open; none begins after <see cref="Close"/>.</summary>
+    /// <summary>Whether a request is in flight.</summary>
     bool IsBusy { get; }
 
-    /// <summary>False if the message is no answer.</summary>
+    /// <summary>Completes a request; false if the message is not the reply to one.</summary>
     bool OnMessage(object message);
 
+    /// <summary>Starts no more requests. Those in flight still complete.</summary>
     void Close();
 
-    /// <summary>For messages.</summary>
+    /// <summary>The slot's file name or persistence id, for error messages.</summary>
     string NameOf(int slot);
 
     /// <summary>
-    /// Gives the newest directory, durable; null if there is none. If it is lost and slots are left, gives an empty one
-    /// that knows their numbers, also with a failure.
+    /// Loads the newest directory, which is then durable; null if there is none. If it is lost or unreadable and slots
+    /// remain, the result is an empty directory with their highest number, even together with a failure.
     /// </summary>
     void Load(Action<SnapshotDirectory?, Exception?> done);
 
-    /// <summary>After a failure it may be stored all the same.</summary>
+    /// <summary>The directory may have been stored even if this fails.</summary>
     void Save(SnapshotDirectory directory, Action<Exception?> done);
 
-    /// <summary>Begins a slot, of which at most <paramref name="ahead"/> bytes wait for the disk.</summary>
-    ISlotWriter Write(int slot, int ahead);
+    ISlotWriter Write(int slot, int maxUnsynced);
+
+    /// <summary>Assigns the flush's table file to the slot, so that it is kept until <see cref="Flush"/>.</summary>
+    void PrepareFlush(int slot, TableFlush flush) => Invariant.Broken("a flush needs a snapshot folder");
+
+    /// <summary>Writes the changed rows in one durable transaction. The new table version is the snapshot.</summary>
+    void Flush(int slot, SnapshotMeta at, TableFlush flush, Action<SnapshotSlot?, Exception?> done) =>
+        Invariant.Broken("a flush needs a snapshot folder");
 
     void Read(SnapshotSlot slot, long offset, int length, Action<ReadOnlyMemory<byte>, Exception?> done);
 
     /// <summary>
-    /// For one reader that goes through a whole snapshot: gives bytes from there on, none at the end. They are valid
-    /// until the next call of this or <see cref="EndReading"/>.
+    /// For the one reader that restores a snapshot: reads some bytes from the offset on, none at the end. They are
+    /// valid until the next call of this or <see cref="EndSequential"/>.
     /// </summary>
-    void ReadOn(SnapshotSlot slot, long offset, Action<ReadOnlyMemory<byte>, Exception?> done);
+    void ReadSequential(SnapshotSlot slot, long offset, Action<ReadOnlyMemory<byte>, Exception?> done);
 
-    void EndReading();
+    void EndSequential() { }
+
+    /// <summary>The tables that a state machine can use on disk; null if it must read the snapshot's bytes.</summary>
+    TableVersion? TablesOf(SnapshotSlot slot) => null;
+
+    /// <summary>Keeps the table file, if any, that the state machine uses from this index on.</summary>
+    void OnMachineAt(long index, TableFile? file) { }
 
     void Delete(int slot, Action<Exception?> done);
 
-    /// <summary>A run that ended in the middle of its work may leave more than the directory knows.</summary>
-    void DeleteStrays(Predicate<int> isStray)
-    {
-    }
+    /// <summary>Deletes slots that an interrupted run has left, and that the directory does not know.</summary>
+    void DeleteStrays(Predicate<int> isStray) { }
 }
 
-/// <summary>Takes the bytes of one snapshot, in their order.</summary>
+/// <summary>Writes the bytes of one snapshot to its slot, in order.</summary>
 internal interface ISlotWriter
 {
-    int Slot { get; }
-
-    /// <summary>Bytes so far.</summary>
+    /// <summary>The number of bytes added so far.</summary>
     long Length { get; }
 
-    /// <summary>Their <see cref="Storage.SnapshotChecksum"/>.</summary>
+    /// <summary>Their <see cref="SnapshotChecksum"/>.</summary>
     ulong Checksum { get; }
 
-    /// <summary>Bytes that the sender need not keep.</summary>
-    long Taken { get; }
+    /// <summary>How many bytes may be acknowledged to the sender. It runs a bounded amount ahead of the disk.</summary>
+    long Accepted { get; }
 
     /// <summary>
-    /// <paramref name="done"/> is called when more may come, and for the last bytes when all are durable. After a
-    /// failure or <see cref="End"/> it is called no more.
+    /// <paramref name="done"/> is called when more may be added, or, for the last bytes, when all are durable. It is
+    /// not called after an earlier failure or <see cref="End"/>.
     /// </summary>
     void Add(ReadOnlyMemory<byte> bytes, bool isLast, Action<Exception?> done);
 
-    /// <summary>Gives the slot up, unless it is whole.</summary>
+    /// <summary>Stops writing, and releases the writer's resources.</summary>
     void End();
 
-    SnapshotSlot ToSlot(SnapshotMeta mark);
+    SnapshotSlot ToSlot(int slot, SnapshotMeta meta);
 
-    /// <summary>
-    /// Gives pieces of the unfinished snapshot from there on, valid until the next call; none if they cannot be read
-    /// yet.
-    /// </summary>
+    /// <summary>Reads the unfinished snapshot; empty if that is not possible yet. Valid until the next call.</summary>
     IReadOnlyList<ReadOnlyMemory<byte>> ReadBack(long offset) => [];
 }
+
+/// <summary>Runs an action on the store's actor after a delay; replaces a pending one with the same key.</summary>
+internal delegate void StoreTimer(object key, TimeSpan delay, Action run);

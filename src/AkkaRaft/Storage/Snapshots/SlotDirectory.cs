@@ -1,98 +1,99 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Which slots hold which snapshots. A slot may be deleted when it has no reader and the stored directory does not name
-/// it.
+/// The in-memory state of the directory: which slots hold which snapshots. A slot may be deleted once it has no reader
+/// and the stored directory does not list it.
 /// </summary>
 internal sealed class SlotDirectory
 {
-    /// <summary>Keeps late writes of the last run below this run's versions.</summary>
-    const long VersionsOfALife = 1 << 20;
+    /// <summary>Each run skips this many versions, so that late writes of the last run stay below its own.</summary>
+    const long VersionsPerRun = 1 << 20;
 
-    /// <summary>The same for slots: in a database the last run can be another process that still writes.</summary>
-    internal const int SlotsOfALife = 1 << 10;
+    /// <summary>The same for slots: with a database, the last run may be a process that still writes.</summary>
+    internal const int SlotsPerRun = 1 << 10;
 
-    readonly List<SnapshotSlot> _named = [];
+    readonly List<SnapshotSlot> _listed = [];
     readonly List<int> _open = [];
-    // No longer named: still read, to be deleted, safe to delete.
+    // No longer listed. Held: still being read. Garbage: the stored directory may still list it. Deletable: it does
+    // not.
     readonly List<SnapshotSlot> _held = [];
     readonly List<int> _garbage = [];
     readonly List<int> _deletable = [];
     readonly List<EntryId> _readers = [];
 
-    // Corrupt: nobody reads them, but they stay named until another snapshot covers as much.
-    readonly HashSet<int> _condemned = [];
+    // They are not read any more, but stay listed until another snapshot covers the same entries.
+    readonly HashSet<int> _corrupt = [];
 
     long _version;
     int _firstOfThisRun;
     int _lastSlot;
 
-    public SnapshotSlot? Newest => SnapshotDirectory.NewestOf(_named);
+    public SnapshotSlot? Newest => SnapshotDirectory.NewestOf(_listed);
 
     public bool HasGarbage => _garbage.Count > 0;
 
     public void Recover(SnapshotDirectory? stored)
     {
         if (stored is null) return;
-        _version = stored.Version + VersionsOfALife;
-        _lastSlot = _firstOfThisRun = stored.LastSlot + SlotsOfALife;
-        _named.AddRange(stored.Slots);
+        _version = stored.Version + VersionsPerRun;
+        _lastSlot = _firstOfThisRun = stored.LastSlot + SlotsPerRun;
+        _listed.AddRange(stored.Slots);
         _garbage.AddRange(stored.Open);
-        // Older snapshots were for a peer. A leader now sends the newest.
-        // Of two with the same end, the earlier one may be corrupt.
+        // Older snapshots were kept for transfers to peers, and a leader now sends the newest. Of two with the same
+        // last entry, the earlier one may be corrupt.
         var newest = Newest;
-        _garbage.AddRange(_named.Where(slot => slot != newest).Select(slot => slot.Number));
-        _named.RemoveAll(slot => slot != newest);
+        _garbage.AddRange(_listed.Where(slot => slot != newest).Select(slot => slot.Number));
+        _listed.RemoveAll(slot => slot != newest);
     }
 
-    public void Condemn(SnapshotSlot slot) => _condemned.Add(slot.Number);
+    public void MarkCorrupt(SnapshotSlot slot) => _corrupt.Add(slot.Number);
 
-    /// <summary>No snapshot counts any more. Their slots become strays, which stay for now.</summary>
-    public void ForgetAll() => _named.Clear();
+    /// <summary>Unlists all snapshots. Their slots become strays, which are deleted later.</summary>
+    public void ForgetAll() => _listed.Clear();
 
     /// <summary>Whether a slot is of an earlier run, and unknown to the directory.</summary>
     public bool IsStray(int slot) => slot <= _firstOfThisRun
-        && !_named.Concat(_held).Any(known => known.Number == slot)
+        && !_listed.Concat(_held).Any(known => known.Number == slot)
         && !_garbage.Contains(slot) && !_deletable.Contains(slot);
 
-    /// <returns>A number that was never used.</returns>
+    /// <returns>A slot number that has never been used (B93).</returns>
     public int Open()
     {
         _open.Add(++_lastSlot);
         return _lastSlot;
     }
 
-    /// <summary>The snapshot is whole; the next directory names it.</summary>
-    public void Name(SnapshotSlot slot)
+    /// <summary>Lists a completely written slot in the next version of the directory.</summary>
+    public void Add(SnapshotSlot slot)
     {
         _open.Remove(slot.Number);
-        _named.Add(slot);
+        _listed.Add(slot);
     }
 
     public void Discard(int slot)
     {
-        // No directory ever named an open one. So a full disk gets room at once.
+        // No directory has ever listed an open slot. Deleting it at once frees space on a full disk.
         if (_open.Remove(slot))
         {
             _deletable.Add(slot);
             return;
         }
 
-        _named.RemoveAll(named => named.Number == slot);
+        _listed.RemoveAll(listed => listed.Number == slot);
         _garbage.Add(slot);
     }
 
-    /// <summary>Gives up all others, except newer ones. Returns whether that changes anything.</summary>
+    /// <summary>Unlists all other snapshots, except newer ones. Returns whether any was unlisted.</summary>
     public bool Retain(IReadOnlyList<EntryId> kept)
     {
-        // The node may not know of it yet.
+        // A newer snapshot stays, because the node may not have learned of it yet (B54).
         var newest = kept.Max(last => last.Index);
-        var gone = _named.Where(slot => slot.Snapshot.Last.Index <= newest && !kept.Contains(slot.Snapshot.Last))
-            .Union(_named.Where(slot => _condemned.Contains(slot.Number) && Find(slot.Snapshot.Last) is not null))
+        var gone = _listed.Where(slot => slot.Snapshot.Last.Index <= newest && !kept.Contains(slot.Snapshot.Last))
+            .Union(_listed.Where(slot => _corrupt.Contains(slot.Number) && Find(slot.Snapshot.Last) is not null))
             .ToList();
         foreach (var slot in gone)
         {
-            _named.Remove(slot);
+            _listed.Remove(slot);
             if (_readers.Contains(slot.Snapshot.Last)) _held.Add(slot);
             else _garbage.Add(slot.Number);
         }
@@ -105,11 +106,10 @@ internal sealed class SlotDirectory
 
     public SnapshotSlot? Find(EntryId last) => Find(slot => slot.Snapshot.Last == last);
 
-    public SnapshotSlot? Find(Model.SnapshotName name) =>
-        Find(slot => Model.SnapshotName.Of(slot.Snapshot) == name);
+    public SnapshotSlot? Find(SnapshotName name) => Find(slot => SnapshotName.Of(slot.Snapshot) == name);
 
-    SnapshotSlot? Find(Func<SnapshotSlot, bool> fits) =>
-        _named.Concat(_held).FirstOrDefault(slot => !_condemned.Contains(slot.Number) && fits(slot));
+    SnapshotSlot? Find(Func<SnapshotSlot, bool> matches) =>
+        _listed.Concat(_held).FirstOrDefault(slot => !_corrupt.Contains(slot.Number) && matches(slot));
 
     public void Hold(EntryId last) => _readers.Add(last);
 
@@ -117,25 +117,24 @@ internal sealed class SlotDirectory
     {
         _readers.Remove(last);
         if (_readers.Contains(last)) return;
-        // The stored directory may still name it.
+        // The stored directory may still list it.
         _garbage.AddRange(_held.Where(slot => slot.Snapshot.Last == last).Select(slot => slot.Number));
         _held.RemoveAll(slot => slot.Snapshot.Last == last);
     }
 
-    /// <returns>With the slots that may be deleted once it is stored.</returns>
-    public (SnapshotDirectory Directory, IReadOnlyList<int> Covers) NextVersion() => (
+    /// <returns>The directory to store, and the slots that may be deleted once it is stored.</returns>
+    public (SnapshotDirectory Directory, IReadOnlyList<int> Garbage) NextVersion() => (
         // After a crash the next run deletes all open slots.
-        new SnapshotDirectory(++_version,
-            [.. _named])
-            {
-                Open = [.. _open, .. _held.Select(slot => slot.Number), .. _garbage, .. _deletable],
-                LastSlot = _lastSlot,
-            },
+        new SnapshotDirectory(++_version, [.. _listed])
+        {
+            Open = [.. _open, .. _held.Select(slot => slot.Number), .. _garbage, .. _deletable],
+            LastSlot = _lastSlot,
+        },
         [.. _garbage]);
 
-    public void Stored(IReadOnlyList<int> covers)
+    public void Stored(IReadOnlyList<int> garbage)
     {
-        foreach (var slot in covers)
+        foreach (var slot in garbage)
         {
             if (_garbage.Remove(slot)) _deletable.Add(slot);
         }
@@ -146,6 +145,6 @@ internal sealed class SlotDirectory
     public void Deleted(int slot)
     {
         _deletable.Remove(slot);
-        _condemned.Remove(slot);
+        _corrupt.Remove(slot);
     }
 }

@@ -1,8 +1,4 @@
-using System.Buffers.Binary;
 using System.IO.Hashing;
-using AkkaRaft.StateMachine;
-using Google.Protobuf;
-using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Storage;
 
@@ -12,21 +8,18 @@ namespace AkkaRaft.Storage;
 /// </summary>
 internal sealed class SnapshotChecksum
 {
-    /// <summary>The header of tables has three numbers.</summary>
-    const int LongestHeader = 32;
-
-    readonly byte[] _start = new byte[SnapshotLayout.LengthBytes + LongestHeader];
-    readonly XxHash64 _whole = new();
+    readonly byte[] _start = new byte[SnapshotFrames.LengthBytes + SnapshotFrames.MaxTablesHeaderBytes];
+    readonly XxHash64 _allBytes = new();
     readonly XxHash3 _message = new();
     bool? _hasTables;
     int _seen;
     ulong _sum;
 
-    // Of the message that is being read. Nothing is buffered: a corrupt length may claim gigabytes.
+    // The state of the current message. It is not buffered, because a corrupt length may claim gigabytes.
     int _lengthBytes;
     long _missing;
 
-    public ulong Value => _hasTables != true ? _whole.GetCurrentHashAsUInt64()
+    public ulong Value => _hasTables != true ? _allBytes.GetCurrentHashAsUInt64()
         : _sum + (_lengthBytes == 0 ? 0 : ~_message.GetCurrentHashAsUInt64());
 
     public static ulong Of(ReadOnlySpan<byte> snapshot)
@@ -38,34 +31,16 @@ internal sealed class SnapshotChecksum
 
     public static ulong OfMessage(ReadOnlySpan<byte> message) => XxHash3.HashToUInt64(message);
 
-    /// <summary>Whether a snapshot that begins so has tables; null if these bytes are too few to tell.</summary>
-    public static bool? HasTables(ReadOnlySpan<byte> start)
-    {
-        if (start.Length < SnapshotLayout.LengthBytes) return null;
-        var length = BinaryPrimitives.ReadUInt32LittleEndian(start);
-        if (length > LongestHeader) return false;
-        if (start.Length < SnapshotLayout.LengthBytes + length) return null;
-        try
-        {
-            return Proto.SnapshotHeader.Parser.ParseFrom(start.Slice(SnapshotLayout.LengthBytes, (int)length)).Form
-                == Proto.SnapshotForm.Tables;
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return false;
-        }
-    }
-
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (_hasTables is null)
         {
             var part = bytes[..Math.Min(bytes.Length, _start.Length - _seen)];
             part.CopyTo(_start.AsSpan(_seen));
-            _hasTables = HasTables(_start.AsSpan(0, _seen += part.Length));
+            _hasTables = SnapshotFrames.HasTables(_start.AsSpan(0, _seen += part.Length));
         }
 
-        if (_hasTables != true) _whole.Append(bytes);
+        if (_hasTables != true) _allBytes.Append(bytes);
         if (_hasTables != false) AddMessages(bytes);
     }
 
@@ -73,9 +48,9 @@ internal sealed class SnapshotChecksum
     {
         while (!bytes.IsEmpty)
         {
-            for (; _lengthBytes < SnapshotLayout.LengthBytes && !bytes.IsEmpty; bytes = bytes[1..])
+            for (; _lengthBytes < SnapshotFrames.LengthBytes && !bytes.IsEmpty; bytes = bytes[1..])
                 _missing |= (long)bytes[0] << (8 * _lengthBytes++);
-            if (_lengthBytes < SnapshotLayout.LengthBytes) return;
+            if (_lengthBytes < SnapshotFrames.LengthBytes) return;
             var part = bytes[..(int)Math.Min(bytes.Length, _missing)];
             _message.Append(part);
             bytes = bytes[part.Length..];

@@ -2,28 +2,29 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
+/// <summary>The configuration of a <see cref="SnapshotStore"/>.</summary>
 internal sealed record SnapshotOptions
 {
     public required string PluginId { get; init; }
 
-    /// <summary>For messages.</summary>
+    /// <summary>Where the snapshots are stored, for error messages.</summary>
     public required string Place { get; init; }
 
     /// <summary>If set, snapshots are files there, and no plug-in is used.</summary>
     public IDiskFolder? Folder { get; init; }
 
-    /// <summary>Whether a snapshot with tables goes into a file of tables. It needs a folder.</summary>
+    /// <summary>Whether a snapshot with tables is stored in a table file. This needs a folder.</summary>
     public bool TablesOnDisk { get; init; }
 
-    public Storage.TableCorruption TableDamage => field ??= new(Time);
+    public TableCorruption Corruption => field ??= new(Time);
 
     /// <summary>Bytes in one row, or in one piece of a file that is read or written.</summary>
     public int RowBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Bytes of a file that have a checksum of their own.</summary>
+    /// <summary>The size of a file's blocks, each of which has a checksum.</summary>
     public int BlockBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Bytes a second, for the node's own snapshots.</summary>
+    /// <summary>The rate limit for the node's own snapshots, in bytes per second.</summary>
     public long WriteRate { get; init; } = 16 * 1024 * 1024;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -31,7 +32,7 @@ internal sealed record SnapshotOptions
     public JournalClaim Claim { get; init; } = new();
 }
 
-/// <summary>SnapshotStore to node; null if there is none.</summary>
+/// <summary>SnapshotStore to node, at startup: the newest snapshot, if any.</summary>
 internal sealed record SnapshotsRecovered(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
 /// <summary>SnapshotStore to node; answers <see cref="SendSnapshotChunk"/>.</summary>
@@ -48,40 +49,61 @@ internal sealed record ReadBackupChunk(IActorRef Client, BackupChunkRequest Requ
 internal sealed record BackupChunkRead(IActorRef Client, BackupChunkRequest Request, ReadOnlyMemory<byte>? Bytes)
     : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to itself: the client reads no more.</summary>
-internal sealed record LoanOver(SnapshotName Snapshot) : INoSerializationVerificationNeeded;
-
 /// <summary>
-/// SnapshotStore to node: an error for the operator, and the last entry of the snapshot that it ends, if any.
+/// SnapshotStore to node: an error to log, and the last entry of the snapshot that it aborted, if any.
 /// </summary>
 internal sealed record SnapshotTrouble(string What, Exception? Cause, EntryId? Snapshot = null)
     : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to node: a snapshot, or without one the directory, cannot be read.</summary>
+/// <summary>SnapshotStore to node: a snapshot cannot be read; or the directory, if none is given.</summary>
 internal sealed record SnapshotUnreadable(string What, Exception? Cause, StoredSnapshot? Snapshot = null)
     : INoSerializationVerificationNeeded
 {
-    /// <summary>The state machine waits for it.</summary>
+    /// <summary>Whether the state machine depends on this snapshot, and so cannot take a new one.</summary>
     public bool IsBeingRestored { get; init; }
 
-    /// <summary>A directory whose checksum matches is of a newer release.</summary>
+    /// <summary>An unreadable directory need not be corrupt: a newer release may have written it.</summary>
     public NodeFault Fault => Snapshot is null || Cause is ReadErrorException
         ? NodeFault.Of(JournalKind.Snapshots, What, Cause)
         : new NodeFault(JournalKind.Snapshots, FaultType.Corrupt, What, Cause);
 }
 
 /// <summary>
-/// To SnapshotStore: verify these bytes of the newest snapshot. Answered by <see cref="SnapshotVerified"/>; the node
-/// hears of corruption.
+/// To SnapshotStore: verify these bytes of the newest snapshot. Answered by <see cref="SnapshotVerified"/>; corruption
+/// is reported to the node.
 /// </summary>
 internal sealed record VerifySnapshot(long Offset, int Length) : INoSerializationVerificationNeeded;
 
-/// <summary>Where the next bytes begin; null if there are none.</summary>
+/// <summary>The offset to verify next; null at the end of the pass.</summary>
 internal sealed record SnapshotVerified(long? Next) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to SnapshotStore: keep the snapshot for the machine. If it still comes, by <paramref name="Transfer"/>, the
-/// machine gets what is there, and the end when the snapshot is durable and the node knows it.
+/// Node to SnapshotStore: keep the snapshot while the state machine restores it. If it is still arriving in
+/// <paramref name="Transfer"/>, the state machine can read what has arrived, but gets the end only after the snapshot
+/// is committed and the node has been notified.
 /// </summary>
 internal sealed record BeginReading(StoredSnapshot Snapshot, IActorRef Machine, TransferId? Transfer = null)
     : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// State machine to SnapshotStore, after <see cref="BeginReading"/>; answered by <see cref="PiecesRead"/>. A failure is
+/// reported only to the node.
+/// </summary>
+internal sealed record ReadPiece(IActorRef Machine, EntryId Last, long Offset) : INoSerializationVerificationNeeded;
+
+/// <summary>SnapshotStore to state machine; empty at the end. The pieces are valid until the next request.</summary>
+internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : INoSerializationVerificationNeeded
+{
+    /// <inheritdoc cref="ISlots.TablesOf" />
+    public TableVersion? Tables { get; init; }
+}
+
+/// <summary>To SnapshotStore: the restore is complete; or, without an entry, all the machine's restores end.</summary>
+internal sealed record EndReading(IActorRef Machine, EntryId? Last) : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// Node to SnapshotStore, with either content or a flush; answered by <see cref="SnapshotStored"/> or
+/// <see cref="SnapshotNotStored"/>.
+/// </summary>
+internal sealed record WriteSnapshot(SnapshotMeta At, IAsyncEnumerable<ReadOnlyMemory<byte>>? Content,
+    TableFlush? Flush = null) : INoSerializationVerificationNeeded;

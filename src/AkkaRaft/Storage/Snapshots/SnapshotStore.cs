@@ -4,32 +4,23 @@ using Akka.Persistence;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Keeps snapshots (Raft 7), the node's own and a leader's, as files or as rows of a plug-in. The directory names them
-/// last, so half a snapshot is never visible (B60).
+/// The actor that stores a node's snapshots (Raft 7). It routes each request to the writer of the node's own snapshots,
+/// the receiver of a leader's, or the reader. These share one <see cref="ISlots"/> and one
+/// <see cref="SnapshotCatalog"/>, and run only on this actor.
 /// </summary>
-internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
+internal sealed class SnapshotStore(string id, SnapshotOptions options) : UntypedActor, IWithTimers
 {
-    readonly string _id;
-    readonly SnapshotOptions _options;
-    readonly SlotDirectory _directory = new();
-    readonly HashSet<int> _cleaning = [];
-
     ISlots _slots = null!;
+    SnapshotCatalog _catalog = null!;
+    SnapshotWriter _writer = null!;
+    SnapshotReceiver _receiver = null!;
+    StoredSnapshotReader _reader = null!;
     bool _finishing;
-
-    public SnapshotStore(ClusterId cluster, GroupId group, NodeId node, SnapshotOptions options)
-    {
-        _id = PersistenceIdOf(cluster, group, node);
-        _options = options;
-    }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Null without a folder.</summary>
-    TableSlots? Tables => _slots as TableSlots;
-
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, SnapshotOptions options) =>
-        Akka.Actor.Props.Create(typeof(SnapshotStore), cluster, group, node, options);
+        Akka.Actor.Props.Create(typeof(SnapshotStore), PersistenceIdOf(cluster, group, node), options);
 
     /// <summary>Must never change: the directory and the slots are stored under it.</summary>
     public static string PersistenceIdOf(ClusterId cluster, GroupId group, NodeId node) =>
@@ -37,224 +28,115 @@ internal sealed partial class SnapshotStore : UntypedActor, IWithTimers
 
     protected override void PreStart()
     {
+        var node = new SnapshotReporter(Context.Parent, Self, options.Place);
         try
         {
-            _slots = _options.Folder is { } folder
-                ? SlotsIn(folder)
-                : new RowSlots(_id, Persistence.Instance.Apply(Context.System).SnapshotStoreFor(_options.PluginId),
-                    Self, _options, Later);
+            _slots = options.Folder is { } folder
+                ? new FolderSlots(id, folder, options, new DiskIoQueue(Context))
+                : new RowSlots(id, StartPlugin(), options, Schedule);
         }
         catch (Exception cause)
         {
-            Fail($"The snapshot-store plug-in \"{_options.PluginId}\" of {_id} could not be started", cause);
+            node.Fail($"The snapshot-store plug-in \"{options.PluginId}\" of {id} could not be started", cause);
             Context.Stop(Self);
             return;
         }
 
-        _slots.Load(OnDirectory);
+        _catalog = new SnapshotCatalog(id, _slots, node, options);
+        _writer = new SnapshotWriter(_slots, _catalog, node, Context, options);
+        _reader = new StoredSnapshotReader(_slots, _catalog, node, Self, Schedule);
+        _receiver = new SnapshotReceiver(_slots, _catalog, node, _reader);
+        _catalog.Load();
     }
 
-    protected override void PostStop()
-    {
-        _slots?.Close();
-        Tables?.Dispose();
-    }
+    protected override void PostStop() => _slots?.Dispose();
 
-    // User code makes the bytes: its exception ends only that snapshot.
+    // A producer runs user code, whose exception must abort only that snapshot.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
     protected override void OnReceive(object message)
     {
-        if (_slots.OnMessage(message))
-        {
-            EndIfFinished();
-            return;
-        }
-
-        switch (message)
-        {
-            case FinishJournal:
-                // A late write must not reach the node's next run.
-                _finishing = true;
-                _taking?.Slot.End();
-                _receiving?.Writer.End();
-                _slots.Close();
-                EndIfFinished();
-                break;
-            case not null when _finishing:
-                break;
-            case WriteSnapshot write:
-                Take(write);
-                break;
-            case SnapshotWriter.Piece piece:
-                OnPiece(piece);
-                break;
-            case SnapshotWriter.ContentFailed failed:
-                if (IsWriter(Sender)) NotTaken("its bytes could not be made", failed.Cause);
-                break;
-            case RetainSnapshots retain:
-                if (_directory.Retain(retain.Kept)) Save(_ => { });
-                break;
-            case SendSnapshotChunk send:
-                Send(send);
-                break;
-            case BeginReceiving begin:
-                Begin(begin);
-                break;
-            case StoreSnapshotChunk chunk:
-                Store(chunk);
-                break;
-            case AbandonReceiving abandon:
-                if (_receiving is { } receiving && receiving.Transfer == abandon.Transfer) Abandon();
-                break;
-            case BeginReading begin:
-                Begin(begin);
-                break;
-            case EndReading end:
-                End(end);
-                break;
-            case ReadPiece read:
-                Read(read, Sender);
-                break;
-            case LendSnapshot lend:
-                Lend(lend.Snapshot);
-                break;
-            case ReadBackupChunk read:
-                Read(read);
-                break;
-            case VerifySnapshot verify:
-                Verify(verify, Sender);
-                break;
-            case DropSnapshots:
-                Drop();
-                break;
-            case ReleaseOldData:
-                if (_directory.HasGarbage) Save(_ => { });
-                _slots.DeleteStrays(_directory.IsStray);
-                break;
-            case LoanOver over:
-                TakeBack(over.Snapshot);
-                break;
-            case Then then:
-                then.Act();
-                break;
-            default:
-                Unhandled(message!);
-                break;
-        }
-    }
-
-    TableSlots SlotsIn(IDiskFolder folder)
-    {
-        var disk = new DiskIoQueue(Self, Context.ActorOf(DiskIoQueue.Worker, "disk"),
-            () => Context.ActorOf(DiskIoQueue.Worker, "reader"));
-        return new TableSlots(_id, new FileSlots(folder, _options, disk), _options, disk);
-    }
-
-    // ----- The directory -----
-
-    void OnDirectory(SnapshotDirectory? found, Exception? cause)
-    {
-        _directory.Recover(found);
-        if (cause is not null)
-        {
-            if (IsDamage(cause)) Unreadable($"the directory of snapshots {_id}", cause, null, false);
-            else Fail($"The directory of snapshots {_id} could not be read from {_options.Place}", cause);
-            return;
-        }
-
-        Context.Parent.Tell(new SnapshotsRecovered(_directory.Newest?.Snapshot), Self);
-        // An older file stays until the node has read the newest one: a start that is refused deletes no snapshot.
-        if (_directory.HasGarbage && (_options.Folder is null || found!.Slots.Count < 2)) Save(_ => { });
-    }
-
-    void Drop()
-    {
-        _directory.ForgetAll();
-        Save(failure =>
-        {
-            if (failure is null) Context.Parent.Tell(Rewritten.Instance, Self);
-            else Fail($"The directory of snapshots {_id} could not be stored in {_options.Place}", failure);
-        });
-    }
-
-    /// <summary>Then deletes what the directory no longer names.</summary>
-    void Save(Action<Exception?> done)
-    {
-        var (directory, covers) = _directory.NextVersion();
-        _slots.Save(directory, failure =>
-        {
-            if (failure is not null) Trouble($"the directory of snapshots {_id} could not be stored", failure);
-            else _directory.Stored(covers);
-            done(failure);
-            Clean();
-        });
-    }
-
-    /// <summary>The snapshot counts when the directory that names it is stored.</summary>
-    void Commit(ISlotWriter writer, SnapshotMeta mark, Action<Exception?> done)
-    {
-        _directory.Name(writer.ToSlot(mark));
-        Save(done);
-    }
-
-    void Discard(ISlotWriter writer)
-    {
-        writer.End();
-        _directory.Discard(writer.Slot);
-        Clean();
-    }
-
-    void Clean()
-    {
-        foreach (var slot in _directory.Deletable)
-        {
-            if (!_cleaning.Add(slot)) continue;
-            _slots.Delete(slot, failure =>
-            {
-                _cleaning.Remove(slot);
-                if (failure is null) _directory.Deleted(slot);
-                else Trouble($"{_slots.NameOf(slot)}, which is no longer needed, could not be deleted; it takes room "
-                    + "until the next try", failure);
-            });
-        }
-    }
-
-    // ----- What the node is told -----
-
-    // Any other failure may pass.
-    static bool IsDamage(Exception cause) =>
-        cause is System.Runtime.Serialization.SerializationException or InvalidDataException or ReadErrorException
-        || (cause.InnerException is { } inner && IsDamage(inner));
-
-    void Tell(Input input) => Context.Parent.Tell(new Written(input), Self);
-
-    void Trouble(string what, Exception? cause, EntryId? snapshot = null) =>
-        Context.Parent.Tell(new SnapshotTrouble(what, cause, snapshot), Self);
-
-    void Unreadable(string what, Exception cause, StoredSnapshot? snapshot, bool isBeingRestored) =>
-        Context.Parent.Tell(
-            new SnapshotUnreadable($"{what} in {_options.Place} cannot be read: {cause.Message}", cause, snapshot)
-                { IsBeingRestored = isBeingRestored }, Self);
-
-    void Condemn(SnapshotSlot slot, Exception cause)
-    {
-        _directory.Condemn(slot);
-        // A machine with tables on disk has no other copy from which it could take a new snapshot.
-        Unreadable(NameOf(slot), cause, slot.Snapshot, isBeingRestored: Tables?.ForMachine(slot) is not null);
-    }
-
-    string NameOf(SnapshotSlot slot) => $"the snapshot at {slot.Snapshot.Last}, {_slots.NameOf(slot.Number)}";
-
-    void Fail(string what, Exception cause) =>
-        Context.Parent.Tell(new StorageFailed(JournalKind.Snapshots, what, cause), Self);
-
-    void EndIfFinished()
-    {
+        if (!_slots.OnMessage(message) && !_finishing) Route(message);
         if (_finishing && !_slots.IsBusy) Context.Stop(Self);
     }
 
-    void Later(object key, TimeSpan wait, Action then) => Timers.StartSingleTimer(key, new Then(then), wait);
+    void Route(object message)
+    {
+        switch (message)
+        {
+            case WriteSnapshot write:
+                _writer.Begin(write);
+                break;
+            case SnapshotProducer.Piece piece:
+                _writer.OnPiece(piece, Sender);
+                break;
+            case SnapshotProducer.ContentFailed failed:
+                _writer.OnContentFailed(failed.Cause, Sender);
+                break;
+            case BeginReceiving begin:
+                _receiver.Begin(begin);
+                break;
+            case StoreSnapshotChunk chunk:
+                _receiver.Store(chunk);
+                break;
+            case AbandonReceiving abandon:
+                _receiver.Abandon(abandon.Transfer);
+                break;
+            case SendSnapshotChunk send:
+                _reader.ReadForPeer(send);
+                break;
+            case BeginReading begin:
+                _reader.BeginRestore(begin, _receiver.WriterOf(begin.Transfer));
+                break;
+            case ReadPiece read:
+                _reader.ReadForMachine(read, Sender);
+                break;
+            case EndReading end:
+                _reader.EndRestore(end);
+                break;
+            case LendSnapshot lend:
+                _reader.Lend(lend.Snapshot);
+                break;
+            case ReadBackupChunk read:
+                _reader.ReadForBackup(read);
+                break;
+            case VerifySnapshot verify:
+                _reader.Scrub(verify, Sender);
+                break;
+            case RetainSnapshots retain:
+                _catalog.Retain(retain.Kept);
+                break;
+            case DropSnapshots:
+                _catalog.DropAll();
+                break;
+            case ReleaseOldData:
+                _catalog.DeleteLeftovers();
+                break;
+            case Scheduled scheduled:
+                scheduled.Run();
+                break;
+            case FinishJournal:
+                Finish();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
 
-    sealed record Then(Action Act) : INoSerializationVerificationNeeded;
+    // The actor stops only when no request is in flight: a late write must not reach the node's next run.
+    void Finish()
+    {
+        _finishing = true;
+        _writer.Close();
+        _receiver.Close();
+        _slots.Close();
+    }
+
+    SnapshotPlugin StartPlugin() =>
+        new(Persistence.Instance.Apply(Context.System).SnapshotStoreFor(options.PluginId), Self, options, Schedule);
+
+    void Schedule(object key, TimeSpan delay, Action run) => Timers.StartSingleTimer(key, new Scheduled(run), delay);
+
+    sealed record Scheduled(Action Run) : INoSerializationVerificationNeeded;
 }

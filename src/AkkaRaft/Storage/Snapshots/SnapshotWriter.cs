@@ -1,128 +1,78 @@
-using System.Buffers;
 using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Makes the bytes of the node's own snapshot, at a limited rate: the log's journal needs the same disk.
+/// Stores the node's own snapshots and flushes, one at a time. Each takes three durable steps: the directory reserves a
+/// slot, the slot is written, and the directory lists it.
 /// </summary>
-internal sealed class SnapshotWriter : UntypedActor, IWithTimers
+internal sealed class SnapshotWriter(
+    ISlots slots, SnapshotCatalog catalog, SnapshotReporter node, IActorContext context, SnapshotOptions options)
 {
-    static readonly TimeSpan MostMadeGood = TimeSpan.FromMilliseconds(20);
+    // Of the snapshot in progress. A flush has neither a slot writer nor a producer.
+    SnapshotMeta? _at;
+    int _slot;
+    ISlotWriter? _writer;
+    IActorRef? _producer;
 
-    readonly IAsyncEnumerator<ReadOnlyMemory<byte>> _content;
-    readonly SnapshotOptions _options;
-    readonly CancellationTokenSource _cancelled = new();
-
-    // Reused: the store copies a piece before it asks for the next, and large arrays are freed only by full
-    // collections.
-    readonly ArrayBufferWriter<byte> _piece = new();
-
-    // A whole state may come at once, and is written at the same rate.
-    ReadOnlyMemory<byte> _rest;
-    TimeSpan _nextAt;
-    int _written;
-    bool _ended;
-    bool _producing;
-
-    public SnapshotWriter(IAsyncEnumerable<ReadOnlyMemory<byte>> content, SnapshotOptions options)
+    public void Begin(WriteSnapshot write)
     {
-        _content = content.GetAsyncEnumerator(_cancelled.Token);
-        _options = options;
-    }
-
-    public static Props Props(IAsyncEnumerable<ReadOnlyMemory<byte>> content, SnapshotOptions options) =>
-        Akka.Actor.Props.Create(typeof(SnapshotWriter), content, options);
-
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    protected override void PreStart() => Self.Tell(Next.Instance);
-
-    protected override void PostStop()
-    {
-        _cancelled.Cancel();
-        if (!_producing && !_ended) _ = _content.DisposeAsync().AsTask();
-    }
-
-    protected override void OnReceive(object message)
-    {
-        switch (message)
+        Invariant.Holds(_at is null);
+        (_at, _slot) = (write.At, catalog.Directory.Open());
+        if (write.Flush is not null) slots.PrepareFlush(_slot, write.Flush);
+        // Each piece is synced before the next is produced, because the log needs the same disk.
+        else _writer = slots.Write(_slot, maxUnsynced: 0);
+        catalog.Save(failure =>
         {
-            case Next:
-                RunTask(Produce);
-                break;
-            case PieceTaken:
-                Wait();
-                break;
-            default:
-                Unhandled(message);
-                break;
-        }
+            if (failure is not null) Abort("no slot could be reserved for it", failure);
+            else if (write.Flush is not null) slots.Flush(_slot, write.At, write.Flush, OnFlushed);
+            else _producer = context.ActorOf(SnapshotProducer.Props(write.Content!, options));
+        });
     }
 
-    async Task Produce()
+    public void OnPiece(SnapshotProducer.Piece piece, IActorRef sender)
     {
-        var parent = Context.Parent;
-        var self = Self;
-        _producing = true;
-        try
+        if (!sender.Equals(_producer)) return;
+        _writer!.Add(piece.Bytes, piece.IsLast, failure =>
         {
-            _piece.ResetWrittenCount();
-            while (!_ended && _piece.WrittenCount < _options.RowBytes)
-            {
-                if (_rest.IsEmpty)
-                {
-                    _ended = !await _content.MoveNextAsync();
-                    if (!_ended) _rest = _content.Current;
-                    continue;
-                }
-
-                var length = Math.Min(_rest.Length, _options.RowBytes - _piece.WrittenCount);
-                _piece.Write(_rest.Span[..length]);
-                _rest = _rest[length..];
-            }
-
-            if (_ended) await _content.DisposeAsync();
-            _written = _piece.WrittenCount;
-            parent.Tell(new Piece(_piece.WrittenMemory, _ended), self);
-        }
-        catch (Exception cause)
-        {
-            parent.Tell(new ContentFailed(cause), self);
-        }
-        finally
-        {
-            _producing = false;
-        }
-
-        if (_cancelled.IsCancellationRequested && !_ended) await _content.DisposeAsync();
+            if (failure is not null) Abort("a part of it could not be stored", failure);
+            else if (!piece.IsLast) sender.Tell(SnapshotProducer.PieceTaken.Instance, context.Self);
+            else if (_writer.Length == 0) Abort("it has no bytes", null);
+            else Commit(_writer.ToSlot(_slot, _at!));
+        });
     }
 
-    void Wait()
+    public void OnContentFailed(Exception cause, IActorRef sender)
     {
-        var now = _options.Time.GetElapsedTime(0);
-        // Makes up for a late timer, but must not flood the disk after a stall.
-        var earliest = now - MostMadeGood;
-        _nextAt = (_nextAt > earliest ? _nextAt : earliest)
-            + TimeSpan.FromSeconds((double)_written / _options.WriteRate);
-        var wait = _nextAt - now;
-        // Akka's timers are no finer than 10 ms.
-        if (wait > TimeSpan.FromMilliseconds(5)) Timers.StartSingleTimer(Next.Instance, Next.Instance, wait);
-        else Self.Tell(Next.Instance);
+        if (sender.Equals(_producer)) Abort("its content could not be produced", cause);
     }
 
-    /// <summary>Writer to store; the last one may be empty.</summary>
-    internal sealed record Piece(ReadOnlyMemory<byte> Bytes, bool IsLast) : INoSerializationVerificationNeeded;
+    public void Close() => _writer?.End();
 
-    internal sealed record PieceTaken : INoSerializationVerificationNeeded
+    void OnFlushed(SnapshotSlot? flushed, Exception? failure)
     {
-        public static readonly PieceTaken Instance = new();
+        if (failure is null) Commit(flushed!);
+        else Abort("a part of it could not be stored", failure);
     }
 
-    internal sealed record ContentFailed(Exception Cause) : INoSerializationVerificationNeeded;
-
-    sealed record Next : INoSerializationVerificationNeeded
+    void Commit(SnapshotSlot slot) => catalog.Commit(slot, failure =>
     {
-        public static readonly Next Instance = new();
+        if (failure is null) End(new SnapshotStored(slot.Snapshot));
+        else Abort("the directory that lists it could not be stored", failure);
+    });
+
+    void Abort(string why, Exception? cause)
+    {
+        node.Warn($"the snapshot at {_at!.Last} was not stored: {why}", cause, _at.Last);
+        End(new SnapshotNotStored(_at));
+        catalog.Discard(_slot);
+    }
+
+    void End(Input outcome)
+    {
+        _writer?.End();
+        if (_producer is not null) context.Stop(_producer);
+        (_at, _writer, _producer) = (null, null, null);
+        node.TellCore(outcome);
     }
 }

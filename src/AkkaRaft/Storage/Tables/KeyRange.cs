@@ -1,11 +1,12 @@
-using AkkaRaft.StateMachine;
-
 namespace AkkaRaft.Storage;
 
-/// <summary>The encoded keys from one up to, but without, another, in the order in which they are read.</summary>
+/// <summary>A half-open range of encoded keys, with the direction in which it is scanned.</summary>
 internal readonly record struct KeyRange(byte[] From, byte[] To, bool IsDescending = false)
 {
-    public static readonly KeyRange All = new([], [KeyEncoding.AboveAll]);
+    /// <summary>No encoded key starts with this byte, so it sorts above all keys.</summary>
+    public const byte AboveAll = 0xFF;
+
+    public static readonly KeyRange All = new([], [AboveAll]);
 
     public bool IsEmpty => From.AsSpan().SequenceCompareTo(To) >= 0;
 

@@ -11,7 +11,7 @@ namespace AkkaRaft.Storage;
 /// <para>A row's checksum does not cover the index that leads to it. One flipped bit there would hide the row, and a
 /// leader would confirm a command that its peers, which see the row, refuse. SQLite's own extension for this, cksumvfs,
 /// is not in its .NET packages.</para>
-/// <para>The checksum is in the page's last 8 bytes, which SQLite is asked to leave alone. In memory, and so in the
+/// <para>The checksum is in the page's last 8 bytes, which SQLite is told to reserve. In memory, and so in the
 /// WAL, they are zero, and zero is accepted. Otherwise any other program that opened the file after a crash would make
 /// it look corrupt, by moving the WAL's pages into it.</para>
 /// </remarks>
@@ -25,16 +25,16 @@ internal sealed class PageChecksums
     const int FilePointer = 7;
     const int ReserveBytes = 38;
 
-    // Of sqlite3_io_methods in version 3, in pointers.
+    // The size of sqlite3_io_methods (version 3) and the offsets of its members, in pointers.
     const int MethodsLength = 19;
-    const int ReadPlace = 2;
-    const int WritePlace = 3;
-    const int FeaturesPlace = 12;
+    const int ReadOffset = 2;
+    const int WriteOffset = 3;
+    const int FeaturesOffset = 12;
 
-    /// <summary>With it, SQLite would read a long key or value in parts of pages, which cannot be checked.</summary>
-    const int ReadsParts = 0x8000;
+    /// <summary>With this flag, SQLite would read long values in partial pages, which cannot be verified.</summary>
+    const int SubpageReads = 0x8000;
 
-    // By SQLite's own methods, which are constants. Native code calls these for as long as the process runs.
+    // Keyed by SQLite's own method table, a constant. Never freed: native code calls them until the process ends.
     static readonly ConcurrentDictionary<nint, PageChecksums> Wrappers = new();
 
     static readonly Lazy<FileControl> Control = new(() =>
@@ -52,13 +52,13 @@ internal sealed class PageChecksums
         if (Marshal.ReadInt32(inner) < 3) throw Unsupported();
         var methods = new nint[MethodsLength];
         Marshal.Copy(inner, methods, 0, MethodsLength);
-        _inner = (Marshal.GetDelegateForFunctionPointer<Transfer>(methods[ReadPlace]),
-            Marshal.GetDelegateForFunctionPointer<Transfer>(methods[WritePlace]));
-        var features = Marshal.GetDelegateForFunctionPointer<Features>(methods[FeaturesPlace]);
-        _outer = (Read, Write, file => features(file) & ~ReadsParts);
-        methods[FeaturesPlace] = Marshal.GetFunctionPointerForDelegate(_outer.Features);
-        methods[ReadPlace] = Marshal.GetFunctionPointerForDelegate(_outer.Read);
-        methods[WritePlace] = Marshal.GetFunctionPointerForDelegate(_outer.Write);
+        _inner = (Marshal.GetDelegateForFunctionPointer<Transfer>(methods[ReadOffset]),
+            Marshal.GetDelegateForFunctionPointer<Transfer>(methods[WriteOffset]));
+        var features = Marshal.GetDelegateForFunctionPointer<Features>(methods[FeaturesOffset]);
+        _outer = (Read, Write, file => features(file) & ~SubpageReads);
+        methods[FeaturesOffset] = Marshal.GetFunctionPointerForDelegate(_outer.Features);
+        methods[ReadOffset] = Marshal.GetFunctionPointerForDelegate(_outer.Read);
+        methods[WriteOffset] = Marshal.GetFunctionPointerForDelegate(_outer.Write);
         Marshal.Copy(methods, 0, _methods, MethodsLength);
         Marshal.WriteInt32(_methods, 3);
     }
@@ -78,12 +78,12 @@ internal sealed class PageChecksums
     /// <summary>Call it before the connection's first statement.</summary>
     public static void AddTo(sqlite3 connection)
     {
-        Ask(connection, ReserveBytes, sizeof(ulong));
-        var file = Ask<nint>(connection, FilePointer, 0);
+        Call(connection, ReserveBytes, sizeof(ulong));
+        var file = Call<nint>(connection, FilePointer, 0);
         Marshal.WriteIntPtr(file, Wrappers.GetOrAdd(Marshal.ReadIntPtr(file), inner => new(inner))._methods);
     }
 
-    static T Ask<T>(sqlite3 connection, int operation, T argument) where T : struct =>
+    static T Call<T>(sqlite3 connection, int operation, T argument) where T : struct =>
         Control.Value(connection.DangerousGetHandle(), 0, operation,
             ref MemoryMarshal.AsBytes(new Span<T>(ref argument))[0]) == raw.SQLITE_OK ? argument : throw Unsupported();
 
@@ -91,12 +91,12 @@ internal sealed class PageChecksums
         + $"{raw.GetNativeLibraryName()} cannot keep checksums of pages. Use the SQLite that AkkaRaft brings, or "
         + "akka.raft.table-store = memory.");
 
-    // The offset is the seed, so a page in another's place is corrupt too.
+    // The offset is the seed, so a page at the wrong position is detected too.
     static ulong ChecksumOf(ReadOnlySpan<byte> page, long offset) =>
         XxHash3.HashToUInt64(page[..^sizeof(ulong)], offset);
 
-    // A page of an index with cells, which lie at its end. A zeroed sector there has taken the checksum with it.
-    static bool HasLostItsEnd(ReadOnlySpan<byte> page) =>
+    // Detects a non-empty index page, whose cells are at its end, where the last sector was zeroed with the checksum.
+    static bool HasZeroedTail(ReadOnlySpan<byte> page) =>
         page is [2 or 10, _, _, var high, var low, ..] && high + low > 0 && !page[^512..].ContainsAnyExcept((byte)0);
 
     // Shorter reads are of the file's header.
@@ -107,7 +107,7 @@ internal sealed class PageChecksums
         var page = MemoryMarshal.CreateSpan(ref buffer, length);
         var stored = BinaryPrimitives.ReadUInt64LittleEndian(page[^sizeof(ulong)..]);
         page[^sizeof(ulong)..].Clear();
-        return (stored == 0 ? !HasLostItsEnd(page) : stored == ChecksumOf(page, offset)) ? code : Mismatch;
+        return (stored == 0 ? !HasZeroedTail(page) : stored == ChecksumOf(page, offset)) ? code : Mismatch;
     }
 
     int Write(nint file, ref byte buffer, int length, long offset)

@@ -3,15 +3,15 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// An encoded row in one immutable array, as in a snapshot: the key's length, the key, the number of the value's
-/// <see cref="ValueForm"/> in its table, the value. Both numbers have two bytes.
+/// An encoded row in one immutable array, as in a snapshot: the key's length, the key, the index of the value's
+/// <see cref="ValueForm"/> in its table, and the value. Both numbers have two bytes.
 /// </summary>
 internal readonly struct Row(byte[] bytes)
 {
     /// <summary>The form of a null value.</summary>
     public const int NoValue = 0;
 
-    /// <summary>The form of a row in a write buffer that says that its key was removed.</summary>
+    /// <summary>The form of a tombstone: a row in a write buffer that marks its key as removed.</summary>
     public const int Removed = ushort.MaxValue;
 
     const int NumberBytes = sizeof(ushort);
@@ -31,19 +31,19 @@ internal readonly struct Row(byte[] bytes)
 
     public ReadOnlyMemory<byte> Value => bytes.AsMemory((2 * NumberBytes) + KeyLength);
 
-    /// <summary>For bytes that were read: whether the lengths fit.</summary>
+    /// <summary>Whether the array is long enough for the key length that it declares.</summary>
     public bool IsWellFormed => bytes.Length >= NumberBytes && bytes.Length >= (2 * NumberBytes) + KeyLength;
 
     int KeyLength => BinaryPrimitives.ReadUInt16LittleEndian(bytes);
 
     public static Row Of(ReadOnlySpan<byte> key, int form, ReadOnlySpan<byte> value)
     {
-        var row = Of(key, form, value.Length, out var room);
-        value.CopyTo(room);
+        var row = Of(key, form, value.Length, out var target);
+        value.CopyTo(target);
         return row;
     }
 
-    /// <summary>A row whose value the caller writes, before anything else sees it.</summary>
+    /// <summary>Allocates a row. The caller must fill in the value before sharing it.</summary>
     public static Row Of(ReadOnlySpan<byte> key, int form, int valueLength, out Span<byte> value)
     {
         var bytes = new byte[(2 * NumberBytes) + key.Length + valueLength];
@@ -55,10 +55,10 @@ internal readonly struct Row(byte[] bytes)
     }
 }
 
-/// <summary>What a payload says of its bytes. A table has few forms, so its rows only refer to them.</summary>
+/// <summary>The serializer and manifest of a value. A table stores each once, and its rows refer to them.</summary>
 internal readonly record struct ValueForm(int SerializerId, string Manifest)
 {
-    /// <summary>Bytes that no serializer has seen. The id is that of Akka's serializer for <c>byte[]</c>.</summary>
+    /// <summary>Raw, unserialized bytes. The id is that of Akka's serializer for <c>byte[]</c>.</summary>
     public static readonly ValueForm Bytes = new(4, "raw");
 
     public static ValueForm Of(Payload value) => new(value.SerializerId, value.Manifest);

@@ -3,9 +3,8 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Rows in the order of their keys: a B+ tree that copies on write. <see cref="Freeze"/> takes constant time, and the
-/// first write to a node after it goes to a copy. A balanced binary tree would copy a path of twenty
-/// nodes at every write.
+/// A copy-on-write B+ tree of rows, ordered by key. <see cref="Freeze"/> takes constant time, and only the first write
+/// to a node after it copies that node. An immutable binary tree would copy a path of twenty nodes at every write.
 /// </summary>
 internal sealed class RowTree
 {
@@ -19,7 +18,7 @@ internal sealed class RowTree
 
     public long Count { get; private set; }
 
-    /// <summary>Of all rows.</summary>
+    /// <summary>The total size of the rows.</summary>
     public long Bytes { get; private set; }
 
     /// <returns>The default if there is no such row.</returns>
@@ -28,7 +27,7 @@ internal sealed class RowTree
     static Row Find(Node node, ReadOnlySpan<byte> key)
     {
         while (node.Children is { } children) node = children[node.ChildFor(key)];
-        return node.Search(key) is var place and >= 0 ? node.Rows[place] : default;
+        return node.Search(key) is var index and >= 0 ? node.Rows[index] : default;
     }
 
     /// <returns>The row that it replaces, or the default.</returns>
@@ -42,12 +41,12 @@ internal sealed class RowTree
         }
 
         var key = row.Key;
-        var node = _root = Own(_root);
+        var node = _root = Writable(_root);
         while (node.Children is { } children)
         {
             // A full child is split on the way down, so that its parent always has room for the new half.
             var child = node.ChildFor(key);
-            children[child] = Own(children[child]);
+            children[child] = Writable(children[child]);
             if (children[child].Count == Width)
             {
                 node.Split(child, key);
@@ -57,10 +56,10 @@ internal sealed class RowTree
             node = children[child];
         }
 
-        var place = node.Search(key);
-        var old = place >= 0 ? node.Rows[place] : default;
-        if (old.Exists) node.Rows[place] = row;
-        else node.Insert(~place, row, null);
+        var index = node.Search(key);
+        var old = index >= 0 ? node.Rows[index] : default;
+        if (old.Exists) node.Rows[index] = row;
+        else node.Insert(~index, row, null);
         Account(row, 1);
         Account(old, -1);
         return old;
@@ -71,7 +70,7 @@ internal sealed class RowTree
     {
         var old = Find(key);
         if (!old.Exists) return old;
-        Remove(_root = Own(_root), key);
+        Remove(_root = Writable(_root), key);
         while (_root is { Count: 1, Children: { } children }) _root = children[0];
         Account(old, -1);
         return old;
@@ -93,15 +92,15 @@ internal sealed class RowTree
         }
 
         var child = node.ChildFor(key);
-        Remove(children[child] = Own(children[child]), key);
-        // Merging only into three quarters of a node keeps one row from causing a split and a merge in turn.
+        Remove(children[child] = Writable(children[child]), key);
+        // Merging only up to three quarters of a node keeps one row from causing alternating splits and merges.
         var left = Math.Max(0, child - 1);
         if (node.Count == 1 || children[left].Count + children[left + 1].Count > Width * 3 / 4) return;
-        children[left] = Own(children[left]);
+        children[left] = Writable(children[left]);
         node.Merge(left);
     }
 
-    Node Own(Node node) => node.Owner == _owner ? node : node.CopyFor(_owner);
+    Node Writable(Node node) => node.Owner == _owner ? node : node.CopyFor(_owner);
 
     void Account(Row row, int sign)
     {
@@ -110,7 +109,7 @@ internal sealed class RowTree
         Bytes += sign * (long)row.Bytes.Length;
     }
 
-    /// <summary>The rows of one moment.</summary>
+    /// <summary>An immutable view of the tree.</summary>
     internal sealed class Frozen(Node root, long count, long bytes)
     {
         public long Count => count;
@@ -147,7 +146,7 @@ internal sealed class RowTree
     internal sealed class Node(object owner, bool isLeaf)
     {
         // The first eight bytes of each key. Most comparisons end here, without a cache miss on the row.
-        readonly ulong[] _heads = new ulong[Width];
+        readonly ulong[] _prefixes = new ulong[Width];
 
         public object Owner => owner;
 
@@ -157,17 +156,17 @@ internal sealed class RowTree
 
         public int Count { get; private set; }
 
-        /// <returns>The place of the key, or the complement of where it belongs.</returns>
+        /// <returns>The index of the key, or the complement of its insertion point.</returns>
         public int Search(ReadOnlySpan<byte> key)
         {
             var (low, high) = (Children is null ? 0 : 1, Count - 1);
-            var head = HeadOf(key);
-            if (high >= low && _heads[high] < head) return ~Count;
+            var prefix = PrefixOf(key);
+            if (high >= low && _prefixes[high] < prefix) return ~Count;
             while (low <= high)
             {
                 var middle = (low + high) >>> 1;
-                var order = _heads[middle] == head ? Rows[middle].Key.SequenceCompareTo(key)
-                    : _heads[middle].CompareTo(head);
+                var order = _prefixes[middle] == prefix ? Rows[middle].Key.SequenceCompareTo(key)
+                    : _prefixes[middle].CompareTo(prefix);
                 if (order == 0) return middle;
                 if (order < 0) low = middle + 1;
                 else high = middle - 1;
@@ -176,9 +175,9 @@ internal sealed class RowTree
             return ~low;
         }
 
-        public int FirstNotBelow(ReadOnlySpan<byte> key) => Search(key) is var place && place >= 0 ? place : ~place;
+        public int FirstNotBelow(ReadOnlySpan<byte> key) => Search(key) is var index && index >= 0 ? index : ~index;
 
-        public int ChildFor(ReadOnlySpan<byte> key) => Search(key) is var place && place >= 0 ? place : ~place - 1;
+        public int ChildFor(ReadOnlySpan<byte> key) => Search(key) is var index && index >= 0 ? index : ~index - 1;
 
         public Node CopyFor(object next)
         {
@@ -187,17 +186,17 @@ internal sealed class RowTree
             return copy;
         }
 
-        public void Insert(int place, Row row, Node? child)
+        public void Insert(int index, Row row, Node? child)
         {
-            Copy(this, place, place + 1, Count - place);
-            Set(place, row);
-            Children?[place] = child!;
+            Copy(this, index, index + 1, Count - index);
+            Set(index, row);
+            Children?[index] = child!;
             Count++;
         }
 
-        public void RemoveAt(int place)
+        public void RemoveAt(int index)
         {
-            Copy(this, place + 1, place, Count - place - 1);
+            Copy(this, index + 1, index, Count - index - 1);
             Truncate(Count - 1);
         }
 
@@ -205,7 +204,7 @@ internal sealed class RowTree
         {
             var left = Children![child];
             var right = new Node(owner, left.Children is null);
-            // Ascending keys never fill the left node up again.
+            // With ascending keys the left node gets no more rows, so it is left nearly full.
             var kept = child == Count - 1 && left.FirstNotBelow(next) == Width ? Width - 2 : Width / 2;
             right.Append(left, kept);
             left.Truncate(kept);
@@ -221,15 +220,15 @@ internal sealed class RowTree
             RemoveAt(child + 1);
         }
 
-        static ulong HeadOf(ReadOnlySpan<byte> key)
+        static ulong PrefixOf(ReadOnlySpan<byte> key)
         {
             if (key.Length >= sizeof(ulong)) return BinaryPrimitives.ReadUInt64BigEndian(key);
-            var head = 0UL;
-            for (var i = 0; i < key.Length; i++) head |= (ulong)key[i] << (56 - (8 * i));
-            return head;
+            var prefix = 0UL;
+            for (var i = 0; i < key.Length; i++) prefix |= (ulong)key[i] << (56 - (8 * i));
+            return prefix;
         }
 
-        void Set(int place, Row row) => (Rows[place], _heads[place]) = (row, row.Exists ? HeadOf(row.Key) : 0);
+        void Set(int index, Row row) => (Rows[index], _prefixes[index]) = (row, row.Exists ? PrefixOf(row.Key) : 0);
 
         void Append(Node other, int from)
         {
@@ -240,7 +239,7 @@ internal sealed class RowTree
         void Copy(Node source, int from, int to, int count)
         {
             Array.Copy(source.Rows, from, Rows, to, count);
-            Array.Copy(source._heads, from, _heads, to, count);
+            Array.Copy(source._prefixes, from, _prefixes, to, count);
             if (Children is not null) Array.Copy(source.Children!, from, Children, to, count);
         }
 

@@ -1,17 +1,16 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Turns the bytes of a snapshot into the rows of a file: the reverse of <see cref="TableStream"/>.</summary>
+/// <summary>Parses a snapshot's bytes into a table file's rows: the inverse of <see cref="TableStream"/>.</summary>
 internal sealed class SnapshotSplitter
 {
     readonly List<TablePart> _parts = [new(1, null)];
     readonly List<(int Table, Row Row)> _rows = [];
     readonly SnapshotFrames _frames;
 
-    // Of the last part. The header and the message that counts the sections come first.
+    // How many messages the current part has. The first part begins with two: the header, and the section counts.
     long _expected = 2;
     int _forms;
     int _tables;
@@ -54,10 +53,10 @@ internal sealed class SnapshotSplitter
         _parts[^1] = part.With(message);
     }
 
-    // The file sorts its rows, so any other order would come out as other bytes.
+    // The file sorts its rows, so rows in any other order would read back as different bytes.
     void Check(Row row)
     {
-        if (!row.IsWellFormed || row.Form > _forms || row.IsTombstone || row.Key is [KeyEncoding.AboveAll, ..]
+        if (!row.IsWellFormed || row.Form > _forms || row.IsTombstone || row.Key is [KeyRange.AboveAll, ..]
             || (_previous.Exists && row.Key.SequenceCompareTo(_previous.Key) <= 0))
             throw WireChecks.Bad("a row is malformed, or out of order");
         _previous = row;

@@ -5,8 +5,8 @@ using static SQLitePCL.raw;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// A connection to a SQLite file, opened at its first use, with its prepared statements. It bypasses ADO.NET, whose
-/// commands copy each value. Its users hold its <see cref="Gate"/>.
+/// A lazily opened SQLite connection with its prepared statements. It bypasses ADO.NET, whose commands copy each value.
+/// Callers must hold its <see cref="Gate"/>.
 /// </summary>
 internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup) : IDisposable
 {
@@ -20,12 +20,12 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
 
     public bool IsInTransaction => _connection is { Handle: { } open } && sqlite3_get_autocommit(open) == 0;
 
-    /// <summary>The rows that the last statement has changed.</summary>
+    /// <summary>The number of rows that the last statement changed.</summary>
     public int Changes => sqlite3_changes(Handle);
 
     sqlite3 Handle => _connection?.Handle ?? Open();
 
-    /// <summary>Loads the native library, whose first use would otherwise be a flush, long after the start.</summary>
+    /// <summary>Loads the native library at startup. Otherwise a problem would show only at the first flush.</summary>
     /// <exception cref="RaftStorageException">It cannot be used.</exception>
     public static void RequireLibrary(NodeId node)
     {
@@ -44,7 +44,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         }
     }
 
-    /// <summary>The statement of a constant text, without results of its last use.</summary>
+    /// <summary>The cached statement for a constant SQL text, reset for reuse.</summary>
     public sqlite3_stmt Prepared(string sql)
     {
         if (_statements.TryGetValue(sql, out var known))
@@ -58,7 +58,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         return _statements[sql] = statement;
     }
 
-    /// <returns>Whether it has a row.</returns>
+    /// <returns>Whether the step returned a row.</returns>
     public bool Step(sqlite3_stmt statement) => Check(sqlite3_step(statement)) == SQLITE_ROW;
 
     public void Execute(string sql) => Check(sqlite3_exec(Handle, sql));
@@ -120,7 +120,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
                 new InvalidDataException($"{path} is corrupt: a page has a wrong checksum"),
             // The statements are constants, so an error in one is an error in the stored schema.
             SQLITE_NOTADB or SQLITE_ERROR => new InvalidDataException($"{path} is corrupt: {text}"),
-            // SQLite reports EIO as corruption, too, and that may pass.
+            // SQLite also reports EIO as corruption, and that may be transient.
             _ when (code & byte.MaxValue) == SQLITE_CORRUPT || code is SQLITE_IOERR_READ or CorruptFileSystem =>
                 new ReadErrorException($"{path} cannot be read: {text}"),
             _ => new IOException($"{path} cannot be used: {text} (SQLite code {code})"),

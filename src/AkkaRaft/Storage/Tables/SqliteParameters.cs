@@ -9,11 +9,11 @@ namespace AkkaRaft.Storage;
 /// </summary>
 internal static class SqliteParameters
 {
-    public static void Bind(this sqlite3_stmt statement, int place, ReadOnlySpan<byte> value) =>
-        Check(sqlite3_bind_blob(statement, place, value));
+    public static void Bind(this sqlite3_stmt statement, int index, ReadOnlySpan<byte> value) =>
+        Check(sqlite3_bind_blob(statement, index, value));
 
-    public static void Bind(this sqlite3_stmt statement, int place, long value) =>
-        Check(sqlite3_bind_int64(statement, place, value));
+    public static void Bind(this sqlite3_stmt statement, int index, long value) =>
+        Check(sqlite3_bind_int64(statement, index, value));
 
     static void Check(int code)
     {

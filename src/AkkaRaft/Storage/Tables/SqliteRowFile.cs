@@ -13,7 +13,7 @@ internal sealed class SqliteRowFile : IRowFile
 
     const string Live = $"SELECT {SqliteRows.Columns} FROM live WHERE key >= ?1 AND key < ?2";
 
-    // With the rows of other versions, as tombstones: a condition would let one step search the whole table.
+    // Returns the rows of other versions too, as tombstones: with a filter, one step could scan the entire table.
     const string AsOf = "SELECT key, born, form, checksum, iif(born <= ?3, value, NULL), born <= ?3 FROM live "
         + "WHERE key >= ?1 AND key < ?2 UNION ALL SELECT key, born, form, checksum, "
         + "iif(born <= ?3 AND died > ?3, value, NULL), born <= ?3 AND died > ?3 FROM old WHERE key >= ?1 AND key < ?2";
@@ -22,16 +22,16 @@ internal sealed class SqliteRowFile : IRowFile
 
     readonly string _path;
     readonly SqliteLink _machine;
-    readonly SqliteLink _viewer;
+    readonly SqliteLink _versioned;
     readonly SqliteRowWriter _writer;
 
     public SqliteRowFile(string path, RowFileMode mode)
     {
         _path = path;
-        // The last connection to close moves the WAL into the file, which a read-only one cannot.
+        // The last connection to close checkpoints the WAL, which a read-only one cannot do.
         var reading = mode == RowFileMode.ReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite;
         _machine = new SqliteLink(path, reading, "PRAGMA busy_timeout = 5000; PRAGMA cache_size = -16384");
-        _viewer = new SqliteLink(path, reading, "PRAGMA busy_timeout = 5000");
+        _versioned = new SqliteLink(path, reading, "PRAGMA busy_timeout = 5000");
         _writer = new SqliteRowWriter(path, creates: mode == RowFileMode.Create);
     }
 
@@ -40,10 +40,10 @@ internal sealed class SqliteRowFile : IRowFile
 
     public byte[]? ReadHead()
     {
-        lock (_viewer.Gate)
+        lock (_versioned.Gate)
         {
-            var select = _viewer.Prepared("SELECT bytes FROM head");
-            var head = _viewer.Step(select) ? sqlite3_column_blob(select, 0).ToArray() : null;
+            var select = _versioned.Prepared("SELECT bytes FROM head");
+            var head = _versioned.Step(select) ? sqlite3_column_blob(select, 0).ToArray() : null;
             sqlite3_reset(select);
             return head;
         }
@@ -68,9 +68,9 @@ internal sealed class SqliteRowFile : IRowFile
         }
     }
 
-    public bool Read(int table, KeyRange range, long version, int most, List<Row> page)
+    public bool Read(int table, KeyRange range, long version, int maxRows, List<Row> page)
     {
-        var link = version == IRowFile.Latest ? _machine : _viewer;
+        var link = version == IRowFile.Latest ? _machine : _versioned;
         lock (link.Gate)
         {
             if (link == _machine) BeginReads();
@@ -81,8 +81,8 @@ internal sealed class SqliteRowFile : IRowFile
             {
                 SqliteRows.BindKey(select, 1, table, range.From);
                 SqliteRows.BindKey(select, 2, table, range.To);
-                if (link == _viewer) select.Bind(3, version);
-                return Fill(page, link, select, table, range, most);
+                if (link == _versioned) select.Bind(3, version);
+                return Fill(page, link, select, table, range, maxRows);
             }
             finally
             {
@@ -111,11 +111,11 @@ internal sealed class SqliteRowFile : IRowFile
     public void Dispose()
     {
         _machine.Dispose();
-        _viewer.Dispose();
+        _versioned.Dispose();
         _writer.Dispose();
     }
 
-    bool Fill(List<Row> page, SqliteLink link, SQLitePCL.sqlite3_stmt select, int table, KeyRange range, int most)
+    bool Fill(List<Row> page, SqliteLink link, SQLitePCL.sqlite3_stmt select, int table, KeyRange range, int maxRows)
     {
         for (var bytes = 0L; link.Step(select);)
         {
@@ -124,21 +124,21 @@ internal sealed class SqliteRowFile : IRowFile
                 : SqliteRows.TombstoneOf(select);
             var order = page is [.., var last] ? row.Key.SequenceCompareTo(last.Key) * (range.IsDescending ? -1 : 1)
                 : 1;
-            // A corrupt page can lead to intact rows of another place.
+            // A corrupt page can point to intact rows elsewhere in the file.
             if (!range.Has(row.Key) || order < 0 || (order == 0 && !row.IsTombstone && !page[^1].IsTombstone))
                 throw Misplaced(table);
-            // All versions of a key are in one page.
-            if (order > 0 && (page.Count == most || bytes >= PageBytes)) return true;
+            // A page of results never ends between two versions of a key.
+            if (order > 0 && (page.Count == maxRows || bytes >= PageBytes)) return true;
             if (order > 0) page.Add(row);
             else if (!row.IsTombstone) page[^1] = row;
             bytes += row.Bytes.Length;
-            if (link == _machine && (page.Count == most || bytes >= PageBytes)) return true;
+            if (link == _machine && (page.Count == maxRows || bytes >= PageBytes)) return true;
         }
 
         return false;
     }
 
-    // One transaction for many reads: beginning one takes system calls.
+    // Many reads share one transaction, because beginning one takes system calls.
     void BeginReads()
     {
         if (!_machine.IsInTransaction) _machine.Step(_machine.Prepared("BEGIN"));

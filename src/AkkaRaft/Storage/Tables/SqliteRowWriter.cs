@@ -2,13 +2,13 @@ using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>All that changes a <see cref="SqliteRowFile"/>.</summary>
+/// <summary>The write connection of a <see cref="SqliteRowFile"/>: transactions and garbage collection.</summary>
 internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
 {
-    const int RowsAtOnce = 20_000;
+    const int RowsPerStep = 20_000;
 
     /// <summary>16 MiB.</summary>
-    const int PagesAtOnce = 2048;
+    const int PagesPerStep = 2048;
 
     static readonly string Creation = $"PRAGMA page_size = {PageChecksums.PageBytes}; "
         + $"PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; BEGIN; {SqliteRows.Schema} COMMIT;";
@@ -21,8 +21,8 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
     readonly SqliteLink _link = creates ? new(path, SqliteOpenMode.ReadWriteCreate, Creation + Settings)
         : new(path, SqliteOpenMode.ReadWrite, Settings);
 
-    // Of the table "old". What an earlier process has left there is garbage.
-    long _lastDeath;
+    // Statistics of the SQL table "old", which holds replaced rows. What an earlier process left there is garbage.
+    long _lastVersion;
     long _addedRows = 1;
     long _keptRows;
     long _oldestKept;
@@ -30,7 +30,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
 
     public void Write(long version, IEnumerable<(int Table, Row Row)> rows, Func<byte[]?> head) => Transact(() =>
     {
-        _lastDeath = version;
+        _lastVersion = version;
         foreach (var (table, row) in rows) Write(table, row, version);
         if (head() is not { } bytes) return;
         var replace = _link.Prepared("REPLACE INTO head VALUES (1, ?1)");
@@ -72,7 +72,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         }
     }
 
-    // Every reader's transaction is short, so the WAL can begin anew after each write.
+    // Read transactions are short, so the WAL can restart after each write.
     void Checkpoint(bool truncates)
     {
         try
@@ -117,7 +117,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         var oldest = versions.Min();
         // A long reader keeps many rows. Searching them after each flush would take quadratic time.
         if (_addedRows + _keptRows == 0 || (_addedRows < _keptRows && oldest == _oldestKept)) return;
-        _link.Execute(oldest >= _lastDeath ? "DELETE FROM old" : "DELETE FROM old WHERE " + string.Join(" AND ",
+        _link.Execute(oldest >= _lastVersion ? "DELETE FROM old" : "DELETE FROM old WHERE " + string.Join(" AND ",
             versions.Select(kept =>
                 string.Create(CultureInfo.InvariantCulture, $"(born > {kept} OR died <= {kept})"))));
         (_addedRows, _keptRows, _oldestKept) = (0, _link.Number("SELECT count(*) FROM old"), oldest);
@@ -125,7 +125,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
 
     bool DeleteTables(IReadOnlySet<int> kept)
     {
-        var (from, budget) = (0, RowsAtOnce);
+        var (from, budget) = (0, RowsPerStep);
         foreach (var table in kept.Order())
         {
             var delete = _link.Prepared(
@@ -141,12 +141,12 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         return false;
     }
 
-    // Some free pages stay: the next flush would take them again.
+    // Some free pages are kept, because the next flush would allocate them again.
     bool Shrink()
     {
         var free = _link.Number("PRAGMA freelist_count");
-        _isShrinking = free > (_isShrinking ? 0 : Math.Max(PagesAtOnce, _link.Number("PRAGMA page_count") / 10));
-        if (_isShrinking) _link.Execute($"PRAGMA incremental_vacuum({PagesAtOnce})");
+        _isShrinking = free > (_isShrinking ? 0 : Math.Max(PagesPerStep, _link.Number("PRAGMA page_count") / 10));
+        if (_isShrinking) _link.Execute($"PRAGMA incremental_vacuum({PagesPerStep})");
         return _isShrinking;
     }
 }

@@ -5,7 +5,7 @@ using static SQLitePCL.raw;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>How rows lie in a SQLite file (docs/formats.md). Each has its own checksum.</summary>
+/// <summary>The schema and encoding of rows in a SQLite file (docs/formats.md). Each row has a checksum.</summary>
 internal static class SqliteRows
 {
     // The values are in rowid tables: a table that is ordered by key would read a large value for each comparison.
@@ -22,12 +22,12 @@ internal static class SqliteRows
     const int TableBytes = sizeof(int);
 
     /// <summary>The stored key begins with the number of its table.</summary>
-    public static void BindKey(sqlite3_stmt statement, int place, int table, ReadOnlySpan<byte> key)
+    public static void BindKey(sqlite3_stmt statement, int index, int table, ReadOnlySpan<byte> key)
     {
         Span<byte> stored = stackalloc byte[TableBytes + key.Length];
         BinaryPrimitives.WriteInt32BigEndian(stored, table);
         key.CopyTo(stored[TableBytes..]);
-        statement.Bind(place, stored);
+        statement.Bind(index, stored);
     }
 
     /// <summary>Binds the <see cref="Columns"/>.</summary>
@@ -53,7 +53,7 @@ internal static class SqliteRows
                 : throw new InvalidDataException($"{path} is corrupt: a row of its table {table} has a wrong checksum");
     }
 
-    /// <summary>Only the key of a row.</summary>
+    /// <summary>A tombstone with the key of the current row.</summary>
     public static Row TombstoneOf(sqlite3_stmt statement) =>
         sqlite3_column_blob(statement, 0) is { Length: >= TableBytes and <= ushort.MaxValue } key
             ? Row.Of(key[TableBytes..], Row.Removed, [])

@@ -1,13 +1,13 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Which files of tables a node has found corrupt. It outlives the node's restarts within its process: a start reads
-/// only a few rows, and must know all the same that the file needs a repair.
+/// Records which table files a node has found corrupt. It survives the node's restarts within the process: startup
+/// reads only a few rows, and must still know that the file needs a repair.
 /// </summary>
 internal sealed class TableCorruption(TimeProvider time)
 {
     /// <summary>Read errors that are closer together count as one.</summary>
-    static readonly TimeSpan Apart = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(500);
 
     static readonly TimeSpan ForgottenAfter = TimeSpan.FromMinutes(2);
 
@@ -15,7 +15,7 @@ internal sealed class TableCorruption(TimeProvider time)
     readonly Dictionary<int, (Exception Cause, int Count, long At)> _found = [];
     int _refusedStarts;
 
-    /// <summary>Null while the file counts as intact.</summary>
+    /// <summary>The error that makes the file count as corrupt; null if it counts as intact.</summary>
     public Exception? Of(int file)
     {
         lock (_gate)
@@ -28,8 +28,9 @@ internal sealed class TableCorruption(TimeProvider time)
     }
 
     /// <summary>
-    /// The same for a start. A node that can repair itself does so within <see cref="ReadErrorException.MaxAttempts"/>
-    /// starts. One that asks more often has no other copy, so it tries an unreadable file again.
+    /// Like <see cref="Of"/>, at startup. A node that can repair itself does so within
+    /// <see cref="ReadErrorException.MaxAttempts"/> starts. One that restarts more often has no other copy, so it
+    /// retries an unreadable file.
     /// </summary>
     public Exception? AtStart(int file)
     {
@@ -42,17 +43,17 @@ internal sealed class TableCorruption(TimeProvider time)
     }
 
     /// <summary>
-    /// A read error leads to a repair only when it lasts. A repair discards the file, and an error that all nodes
-    /// have for a moment must not make them all do so.
+    /// A read error leads to a repair only if it persists. A repair discards the file, and a brief error on all nodes
+    /// must not make them all do that.
     /// </summary>
-    public void Note(int file, Exception cause)
+    public void Record(int file, Exception cause)
     {
         if (cause is not (InvalidDataException or ReadErrorException)) return;
         lock (_gate)
         {
             var (_, count, at) = _found.GetValueOrDefault(file);
             var since = count == 0 ? ForgottenAfter : time.GetElapsedTime(at);
-            if (count >= ReadErrorException.MaxAttempts || (cause is ReadErrorException && since < Apart)) return;
+            if (count >= ReadErrorException.MaxAttempts || (cause is ReadErrorException && since < MinInterval)) return;
             _refusedStarts = 0;
             _found[file] = (cause, cause is InvalidDataException ? ReadErrorException.MaxAttempts
                 : since < ForgottenAfter ? count + 1 : 1, time.GetTimestamp());
@@ -60,8 +61,8 @@ internal sealed class TableCorruption(TimeProvider time)
     }
 }
 
-/// <summary>A read error that does not count as corruption yet. Another attempt will tell.</summary>
-internal sealed class DoubtfulReadException(string message) : IOException(message);
+/// <summary>A read error that has not persisted long enough to count as corruption.</summary>
+internal sealed class TransientReadException(string message) : IOException(message);
 
-/// <summary>The state machine could not read its tables, so its state is of no use any more.</summary>
+/// <summary>The state machine could not read its tables, so its state is unusable.</summary>
 internal sealed class TablesUnreadableException(Exception cause) : Exception(cause.Message, cause);

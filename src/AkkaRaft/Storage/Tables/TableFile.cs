@@ -1,10 +1,11 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// A file of tables, which the snapshot store writes and the state machine reads. It knows which versions are in use,
-/// and notes each failure, whichever thread meets it.
+/// A file with tables on disk, which the snapshot store writes and the state machine reads. It tracks the pinned
+/// versions, and records failures on any thread.
 /// </summary>
-internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode, TableCorruption damage) : IDisposable
+internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode, TableCorruption corruption)
+    : IDisposable
 {
     const int MaxPageRows = 1024;
 
@@ -13,18 +14,18 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     volatile Exception? _fault;
     int _lastTable;
 
-    /// <summary>That of the slot for which it was created.</summary>
+    /// <summary>The number of the slot for which it was created.</summary>
     public int Number => number;
 
     public string Path => System.IO.Path.Combine(folder.Path, SnapshotNames.OfTables(number));
 
-    /// <summary>Tells it from other nodes' files of the same number; 0 until its first snapshot is whole.</summary>
+    /// <summary>Distinguishes it from other nodes' files of the same number; 0 until it has a version.</summary>
     public ulong Identity { get; set; }
 
-    /// <summary>Set once it is corrupt, or a read of the state machine has failed, which a handler may hide.</summary>
+    /// <summary>Set if it is corrupt or a state machine's read failed, even if a handler caught the error.</summary>
     public Exception? Fault => _fault;
 
-    public byte[] ReadHead() => damage.AtStart(number) is { } known ? throw known : _rows.ReadHead() ?? [];
+    public byte[] ReadHead() => corruption.AtStart(number) is { } known ? throw known : _rows.ReadHead() ?? [];
 
     public Row Find(int table, ReadOnlySpan<byte> key)
     {
@@ -32,24 +33,24 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         {
             return _rows.Find(table, key);
         }
-        catch (Exception failure) when (Note(failure, isOfMachine: true))
+        catch (Exception failure) when (Record(failure, isMachineRead: true))
         {
             throw;
         }
     }
 
-    /// <summary>In pages that grow, since many scans want only their first row.</summary>
+    /// <summary>Reads in pages of growing size, because many scans need only their first row.</summary>
     public IEnumerable<Row> Scan(int table, KeyRange range, long version = IRowFile.Latest)
     {
         List<Row> page = [];
-        for (var (most, hasMore) = (2, !range.IsEmpty); hasMore; most = Math.Min(4 * most, MaxPageRows))
+        for (var (maxRows, hasMore) = (2, !range.IsEmpty); hasMore; maxRows = Math.Min(4 * maxRows, MaxPageRows))
         {
             page.Clear();
             try
             {
-                hasMore = _rows.Read(table, range, version, most, page);
+                hasMore = _rows.Read(table, range, version, maxRows, page);
             }
-            catch (Exception failure) when (Note(failure, isOfMachine: version == IRowFile.Latest))
+            catch (Exception failure) when (Record(failure, isMachineRead: version == IRowFile.Latest))
             {
                 throw;
             }
@@ -67,7 +68,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException)
         {
-            Note(failure, isOfMachine: true);
+            Record(failure, isMachineRead: true);
         }
     }
 
@@ -79,13 +80,13 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         {
             _rows.Write(version, rows, head, done);
         }
-        catch (Exception failure) when (Note(failure, isOfMachine: false))
+        catch (Exception failure) when (Record(failure, isMachineRead: false))
         {
             throw;
         }
     }
 
-    /// <summary>Keeps these tables of a version, in place of what the holder has kept so far.</summary>
+    /// <summary>Protects these tables of a version from garbage collection; replaces the holder's last pin.</summary>
     public void Pin(object holder, long version, IEnumerable<int> tables)
     {
         lock (_pins) _pins[holder] = (version, [.. tables]);
@@ -115,7 +116,8 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         {
             if (_lastTable == 0) return false;
             versions = [.. _pins.Values.Select(pin => pin.Version)];
-            // Any higher table may be of a flush that is committed, although its end is not known or was a failure.
+            // A table with a higher id may belong to a committed flush whose outcome is unknown, or was reported as
+            // failed.
             tables = [.. _pins.Values.SelectMany(pin => pin.Tables).Where(table => table <= _lastTable)];
         }
 
@@ -123,7 +125,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         {
             return _rows.Tidy(versions, tables);
         }
-        catch (Exception failure) when (Note(failure, isOfMachine: false))
+        catch (Exception failure) when (Record(failure, isMachineRead: false))
         {
             throw;
         }
@@ -133,17 +135,17 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     public InvalidDataException Corrupt(string what)
     {
         var found = new InvalidDataException($"{Path} cannot be used: {what}");
-        Note(found, isOfMachine: false);
+        Record(found, isMachineRead: false);
         return found;
     }
 
     public void Dispose() => _rows.Dispose();
 
-    /// <returns>True.</returns>
-    bool Note(Exception failure, bool isOfMachine)
+    /// <returns>Always true, for use in an exception filter.</returns>
+    bool Record(Exception failure, bool isMachineRead)
     {
-        damage.Note(number, failure);
-        if (isOfMachine || damage.Of(number) is not null) _fault ??= failure;
+        corruption.Record(number, failure);
+        if (isMachineRead || corruption.Of(number) is not null) _fault ??= failure;
         return true;
     }
 }

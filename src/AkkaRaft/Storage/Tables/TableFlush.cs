@@ -2,20 +2,36 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>A snapshot as the changes since the last one. The machine makes it, and the store writes it.</summary>
+/// <summary>An incremental snapshot of tables on disk: the rows that have changed since the last flush.</summary>
 /// <param name="File">Null if the tables have no file yet.</param>
-/// <param name="HeadId">A new table for the messages, with a higher number than any before.</param>
-/// <param name="Messages">All that a snapshot has before its tables.</param>
-/// <param name="Tables">Those with rows, by name.</param>
+/// <param name="HeadId">The id of a new table for <paramref name="Messages"/>, higher than any before.</param>
+/// <param name="Messages">The snapshot's messages that precede the tables.</param>
+/// <param name="Tables">The non-empty tables, ordered by name.</param>
 internal sealed record TableFlush(TableFile? File, int HeadId, IEnumerable<IMessage> Messages,
     IReadOnlyList<(TablePart Part, RowTree.Frozen Changes)> Tables)
 {
     volatile TableFile? _writtenTo;
 
-    /// <summary>Set after the commit. The machine may then drop its frozen buffers.</summary>
-    public TableFile? WrittenTo
+    /// <summary>The store sets it after the commit. The state machine may then drop its frozen buffers.</summary>
+    public TableFile? WrittenTo { get => _writtenTo; set => _writtenTo = value; }
+
+    /// <summary>The parts of the new version; set once <see cref="Rows"/> has been enumerated.</summary>
+    public ImmutableArray<TablePart> Parts { get; private set; }
+
+    public IEnumerable<(int Table, Row Row)> Rows()
     {
-        get => _writtenTo;
-        set => _writtenTo = value;
+        foreach (var (part, changes) in Tables)
+        {
+            foreach (var row in changes.Scan()) yield return (part.Id, row);
+        }
+
+        var head = new TablePart(HeadId, null);
+        foreach (var message in Messages.Select(message => message.ToByteArray()))
+        {
+            yield return (head.Id, head.RowOf(message));
+            head = head.With(message);
+        }
+
+        Parts = [head, .. Tables.Select(table => table.Part)];
     }
 }

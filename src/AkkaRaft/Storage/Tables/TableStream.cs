@@ -3,31 +3,31 @@ using System.Buffers;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The bytes of a snapshot, made from the rows of its version. At the end of each table it verifies their number and
-/// sum, since a corrupt page can hide rows.
+/// Generates a snapshot's bytes from the rows of a table version. At the end of each table it verifies the rows' count
+/// and checksum, because a corrupt page can hide rows.
 /// </summary>
 internal sealed class TableStream(TableVersion version, int blockBytes)
 {
-    /// <summary>Peers, a backup and the scrub may each be at another place.</summary>
+    /// <summary>Peers, a backup and the scrubber may each read at a different offset.</summary>
     const int MaxCursors = 4;
 
-    /// <summary>A reader that goes back begins at a known place, of which there is one in so many blocks.</summary>
-    const int BlocksPerPlace = 16;
+    /// <summary>A reader that seeks backwards resumes at a bookmark. There is one per this many blocks.</summary>
+    const int BlocksPerBookmark = 16;
 
-    readonly List<Place> _places = [new(0, 0, null, default)];
+    readonly List<Bookmark> _bookmarks = [new(0, 0, null, default)];
     readonly List<IEnumerator<Block>> _cursors = [];
 
     /// <summary>All bytes, in order.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Pieces() =>
-        Blocks(_places[0]).Select(block => (ReadOnlyMemory<byte>)block.Bytes);
+        Blocks(_bookmarks[0]).Select(block => (ReadOnlyMemory<byte>)block.Bytes);
 
-    /// <summary>At least one byte from there on; none at the end.</summary>
+    /// <summary>At least one byte from the offset on; none at the end.</summary>
     public ReadOnlyMemory<byte> From(long offset)
     {
         if (offset >= version.Length) return default;
         var cursor = _cursors.Find(known => known.Current.Offset <= offset && offset <= known.Current.End);
         if (cursor is not null) _cursors.Remove(cursor);
-        else (cursor = Blocks(_places.FindLast(place => place.Offset <= offset)).GetEnumerator()).MoveNext();
+        else (cursor = Blocks(_bookmarks.FindLast(known => known.Offset <= offset)).GetEnumerator()).MoveNext();
         while (offset >= cursor.Current.End)
         {
             if (!cursor.MoveNext()) throw version.File.Corrupt("its rows end too early");
@@ -53,14 +53,14 @@ internal sealed class TableStream(TableVersion version, int blockBytes)
         return bytes;
     }
 
-    // A block ends only before a row. So the block with a table's last row is given after that table was verified.
-    IEnumerable<Block> Blocks(Place start)
+    // A block ends only before a row. So the block with a table's last row is returned after that table was verified.
+    IEnumerable<Block> Blocks(Bookmark start)
     {
-        var (offset, place, from, seen) = start;
+        var (offset, index, from, seen) = start;
         var block = new ArrayBufferWriter<byte>();
-        for (; place < version.Parts.Length; (place, from) = (place + 1, null))
+        for (; index < version.Parts.Length; (index, from) = (index + 1, null))
         {
-            var part = version.Parts[place];
+            var part = version.Parts[index];
             if (from is null) seen = new TablePart(part.Id, part.Header);
             if (from is null && part.Header is { } header) SnapshotFrames.Write(block, header);
             foreach (var row in version.File.Scan(part.Id, KeyRange.All with { From = from ?? [] }, version.Index))
@@ -70,11 +70,12 @@ internal sealed class TableStream(TableVersion version, int blockBytes)
                     yield return new Block(offset, block.WrittenSpan.ToArray());
                     offset += block.WrittenCount;
                     block.ResetWrittenCount();
-                    if (offset - _places[^1].Offset >= BlocksPerPlace * blockBytes)
-                        _places.Add(new Place(offset, place, [.. row.Key], seen));
+                    if (offset - _bookmarks[^1].Offset >= BlocksPerBookmark * blockBytes)
+                        _bookmarks.Add(new Bookmark(offset, index, [.. row.Key], seen));
                 }
 
-                // The state machine parses these at once, and would stop at a gap instead of repairing it.
+                // The state machine parses these rows immediately. At a gap it would stop the node, instead of causing
+                // a repair.
                 if (part.Header is null && !row.Key.SequenceEqual(seen.RowOf([]).Key))
                     throw version.File.Corrupt($"row {seen.Count} of its table {part.Id} is missing");
                 SnapshotFrames.Write(block, part.MessageIn(row));
@@ -91,11 +92,11 @@ internal sealed class TableStream(TableVersion version, int blockBytes)
         yield return new Block(offset, block.WrittenSpan.ToArray());
     }
 
-    /// <param name="Offset">In the snapshot.</param>
-    /// <param name="Part">Which part continues there.</param>
+    /// <param name="Offset">The offset in the snapshot.</param>
+    /// <param name="Part">The index of the part that continues there.</param>
     /// <param name="From">The next key; null before the part's header.</param>
     /// <param name="Seen">The part's rows before that key.</param>
-    readonly record struct Place(long Offset, int Part, byte[]? From, TablePart Seen);
+    readonly record struct Bookmark(long Offset, int Part, byte[]? From, TablePart Seen);
 
     readonly record struct Block(long Offset, byte[] Bytes)
     {

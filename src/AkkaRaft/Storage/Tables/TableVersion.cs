@@ -1,26 +1,26 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>A snapshot in a file of tables. Its parts give its length and checksum without reading a row.</summary>
-/// <param name="File">Where it is.</param>
-/// <param name="Index">Its last entry, which is also its version in the file.</param>
+/// <summary>A snapshot stored in a table file. Its parts give its length and checksum without a scan.</summary>
+/// <param name="File">The file that holds it.</param>
+/// <param name="Index">The index of its last entry, which is also its version in the file.</param>
 /// <param name="Parts">The messages before the tables, then each table. No flush uses an id twice.</param>
 internal sealed record TableVersion(TableFile File, long Index, ImmutableArray<TablePart> Parts)
 {
-    public long Length => Parts.Sum(part => part.Bytes + (SnapshotLayout.LengthBytes * part.Count)
-        + (part.Header is { } header ? SnapshotLayout.LengthBytes + header.Length : 0));
+    public long Length => Parts.Sum(part => part.Bytes + (SnapshotFrames.LengthBytes * part.Count)
+        + (part.Header is { } header ? SnapshotFrames.LengthBytes + header.Length : 0));
 
     public ulong Checksum => Parts.Aggregate(0UL,
         (sum, part) => sum + part.Sum + (part.Header is { } header ? SnapshotChecksum.OfMessage(header) : 0));
 
     /// <summary>
-    /// Opens the file of a directory's newest slot. A flush is committed before the directory names it, so the file
-    /// may be ahead; then that is the snapshot. It was taken of durable, committed entries, like any other.
+    /// Opens the file of a directory's newest slot. A flush is committed before the directory lists it, so the file may
+    /// be ahead. Then that flush is the snapshot: like any other, it covers only durable, committed entries.
     /// </summary>
     /// <exception cref="InvalidDataException">The file is missing, corrupt, too old, or another node's.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -38,17 +38,23 @@ internal sealed record TableVersion(TableFile File, long Index, ImmutableArray<T
         return (version.ToSlot(slot.Number, snapshot.Meta), version);
     }
 
-    public SnapshotSlot ToSlot(int number, SnapshotMeta mark) =>
-        new(number, new StoredSnapshot(mark, Length, Checksum), 0, 0) { Tables = (File.Number, File.Identity) };
+    public SnapshotSlot ToSlot(int number, SnapshotMeta meta) =>
+        new(number, new StoredSnapshot(meta, Length, Checksum), 0, 0) { Tables = (File.Number, File.Identity) };
 
-    /// <param name="flushed">Null for a snapshot that came from elsewhere: only the directory knows its mark.</param>
-    public byte[] ToHead(SnapshotMeta? flushed) => CheckedFile.Seal(new Proto.TableFileHead
+    /// <summary>Encodes the file's head, in the write that completes this version.</summary>
+    /// <param name="owner">Identifies the node. The file's first version derives the file's identity from it.</param>
+    /// <param name="flushed">Null for an imported snapshot, whose metadata only the directory has.</param>
+    public byte[] ToHead(string owner, SnapshotMeta? flushed)
     {
-        Version = Formats.Tables,
-        Identity = File.Identity,
-        Flushed = flushed is null ? null : SnapshotFormat.Write(new StoredSnapshot(flushed, Length, Checksum)),
-        Parts = { Parts.Select(Write) },
-    }.ToByteArray());
+        if (File.Identity == 0) File.Identity = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(owner), (long)Checksum) | 1;
+        return CheckedFile.Seal(new Proto.TableFileHead
+        {
+            Version = Formats.Tables,
+            Identity = File.Identity,
+            Flushed = flushed is null ? null : SnapshotFormat.Write(new StoredSnapshot(flushed, Length, Checksum)),
+            Parts = { Parts.Select(Write) },
+        }.ToByteArray());
+    }
 
     static Proto.TablePart Write(TablePart part)
     {
@@ -58,13 +64,13 @@ internal sealed record TableVersion(TableFile File, long Index, ImmutableArray<T
     }
 }
 
-/// <summary>The rows of one table of a file, each of which is a message of the snapshot.</summary>
+/// <summary>Describes one table of a table file. Each of its rows is one message of the snapshot.</summary>
 /// <param name="Id">The table's number in the file.</param>
 /// <param name="Header">Its <c>SavedTable</c>. Null for the part before the tables, whose rows have the messages as
-/// values and their places as keys.</param>
-/// <param name="Count">Of the messages.</param>
-/// <param name="Bytes">Of the messages.</param>
-/// <param name="Sum">Of their checksums.</param>
+/// values and their ordinals as keys.</param>
+/// <param name="Count">The number of messages.</param>
+/// <param name="Bytes">Their total size.</param>
+/// <param name="Sum">The sum of their checksums.</param>
 internal readonly record struct TablePart(int Id, byte[]? Header, long Count = 0, long Bytes = 0, ulong Sum = 0)
 {
     public TablePart With(ReadOnlySpan<byte> message) => this with

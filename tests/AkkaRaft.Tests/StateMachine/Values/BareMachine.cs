@@ -2,7 +2,8 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.StateMachine.Values;
 
-/// <summary>A machine without an actor that has every place for a value, and runs any code as a handler.</summary>
+//  <summary>A machine without an actor that can store a value in every possible way, and runs any code as a handler.</summary>.
+
 internal sealed class BareMachine<T> where T : notnull
 {
     readonly Replica _replica;

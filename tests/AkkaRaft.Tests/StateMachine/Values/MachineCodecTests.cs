@@ -46,7 +46,7 @@ public sealed class MachineCodecTests() : CodecTest(DigitSerializer.Bindings)
         ShouldWaitForAll<IHasOwnSerializer>(new Digit(1), typeof(Digit));
 
     [Fact]
-    public void An_agreement_of_release_0_3_says_nothing_against_such_a_type()
+    public void An_agreement_of_release_0_3_does_not_exclude_such_a_type()
     {
         var machine = new BareMachine<IHasOwnSerializer>(Types.Register<Digit>());
         machine.State.Agree(new Capabilities { Members = Codec.ShapesOf([typeof(IHasOwnSerializer)]) });

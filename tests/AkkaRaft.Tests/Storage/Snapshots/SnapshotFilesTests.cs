@@ -13,18 +13,18 @@ public sealed class SnapshotFilesTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public void What_was_taken_is_there_after_a_restart_and_is_read_in_pieces_of_any_length()
+    public void A_snapshot_survives_a_restart_and_is_read_in_pieces_of_any_length()
     {
         var content = Bytes(10_001);
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered().ShouldBeNull();
-            life.Take(Mark(7), content).Length.ShouldBe(content.Length);
+            run.Recovered().ShouldBeNull();
+            run.Take(Meta(7), content).Length.ShouldBe(content.Length);
         }
 
-        using var next = new Life(_data.Path);
+        using var next = new StoreRun(_data.Path);
         var newest = next.Recovered().ShouldNotBeNull();
-        newest.Meta.ShouldBe(Mark(7));
+        newest.Meta.ShouldBe(Meta(7));
         next.ReadAll(newest).ShouldBe(content);
         // From one group of blocks to the next.
         next.Store.Tell((object)new SendSnapshotChunk(Peer, Install(newest, offset: 4001), 210));
@@ -32,88 +32,88 @@ public sealed class SnapshotFilesTests : IDisposable
     }
 
     [Fact, Trait("RaftBug", "B60")]
-    public void Half_a_snapshot_never_counts_and_goes_with_the_next_start()
+    public void A_partial_snapshot_is_never_visible_and_the_next_start_deletes_it()
     {
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
-            life.Take(Mark(3), Bytes(300));
-            life.Store.Tell((object)new BeginReceiving(First, Stored(9, Bytes(500))));
-            life.Store.Tell((object)new StoreSnapshotChunk(First, 0, Bytes(400)));
-            life.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(400);
+            run.Recovered();
+            run.Take(Meta(3), Bytes(300));
+            run.Store.Tell((object)new BeginReceiving(First, Stored(9, Bytes(500))));
+            run.Store.Tell((object)new StoreSnapshotChunk(First, 0, Bytes(400)));
+            run.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(400);
         }
 
-        using var next = new Life(_data.Path);
-        next.Recovered()!.Meta.ShouldBe(Mark(3));
+        using var next = new StoreRun(_data.Path);
+        next.Recovered()!.Meta.ShouldBe(Meta(3));
         next.AwaitFiles("snapshot-1", "snapshots");
     }
 
     [Fact, Trait("RaftBug", "B59")]
-    public void A_leaders_snapshot_counts_when_it_is_whole_and_has_its_checksum()
+    public void A_leaders_snapshot_is_committed_when_it_is_complete_and_its_checksum_matches()
     {
         var content = Bytes(450);
-        using var life = new Life(_data.Path);
-        life.Recovered();
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
 
-        life.Receive(First, Stored(20, content), [.. content.Reverse()]);
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
-        life.AwaitFiles("snapshots");
+        run.Receive(First, Stored(20, content), [.. content.Reverse()]);
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
+        run.AwaitFiles("snapshots");
 
-        life.Receive(First with { Number = 2 }, Stored(20, content), content);
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
-        life.ReadAll(Stored(20, content)).ShouldBe(content);
+        run.Receive(First with { Number = 2 }, Stored(20, content), content);
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
+        run.ReadAll(Stored(20, content)).ShouldBe(content);
     }
 
     [Fact]
-    public void The_machine_gets_a_snapshot_while_it_comes_and_its_end_after_the_node_knows_it()
+    public void The_machine_reads_a_snapshot_as_it_arrives_and_its_end_after_the_node_is_notified()
     {
         var content = Bytes(450);
         var snapshot = Stored(20, content);
-        using var life = new Life(_data.Path);
-        life.Recovered();
-        life.Store.Tell((object)new BeginReceiving(First, snapshot));
-        life.Store.Tell(new BeginReading(snapshot, life.Machine, First));
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
+        run.Store.Tell((object)new BeginReceiving(First, snapshot));
+        run.Store.Tell(new BeginReading(snapshot, run.Machine, First));
 
-        life.Store.Tell(new ReadPiece(life.Machine, snapshot.Last, 0), life.Machine);
-        life.Store.Tell((object)new StoreSnapshotChunk(First, 0, content.AsMemory(0, 60)));
-        Whole(life.Machine.ExpectMsg<PiecesRead>()).ShouldBe(content[..60]);
-        life.Store.Tell(new ReadPiece(life.Machine, snapshot.Last, 60), life.Machine);
-        life.Store.Tell((object)new StoreSnapshotChunk(First, 60, content.AsMemory(60)));
-        var next = Whole(life.Machine.ExpectMsg<PiecesRead>());
-        var rest = life.ReadOn(snapshot.Last, 60 + next.Length);
+        run.Store.Tell(new ReadPiece(run.Machine, snapshot.Last, 0), run.Machine);
+        run.Store.Tell((object)new StoreSnapshotChunk(First, 0, content.AsMemory(0, 60)));
+        Joined(run.Machine.ExpectMsg<PiecesRead>()).ShouldBe(content[..60]);
+        run.Store.Tell(new ReadPiece(run.Machine, snapshot.Last, 60), run.Machine);
+        run.Store.Tell((object)new StoreSnapshotChunk(First, 60, content.AsMemory(60)));
+        var next = Joined(run.Machine.ExpectMsg<PiecesRead>());
+        var rest = run.ReadOn(snapshot.Last, 60 + next.Length);
 
         content[60..].ShouldBe([.. next, .. rest]);
-        life.Node.HasMessages.ShouldBeTrue();
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
+        run.Node.HasMessages.ShouldBeTrue();
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
     }
 
-    /// <summary>The node gives up a machine whose snapshot does not come, and the machine may still ask.</summary>
+    /// <summary>The node replaces a machine whose transfer fails, and that machine may still send reads.</summary>
     [Fact]
-    public void Who_reads_a_snapshot_that_is_given_up_gets_nothing_and_stops_nobody()
+    public void A_read_of_an_abandoned_snapshot_is_ignored()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
         var snapshot = Stored(20, Bytes(450));
-        life.Store.Tell((object)new BeginReceiving(First, snapshot));
-        life.Store.Tell(new BeginReading(snapshot, life.Machine, First));
-        life.Store.Tell((object)new AbandonReceiving(First));
+        run.Store.Tell((object)new BeginReceiving(First, snapshot));
+        run.Store.Tell(new BeginReading(snapshot, run.Machine, First));
+        run.Store.Tell((object)new AbandonReceiving(First));
 
-        life.Store.Tell(new ReadPiece(life.Machine, snapshot.Last, 0), life.Machine);
-        life.Store.Tell(new EndReading(life.Machine, null));
+        run.Store.Tell(new ReadPiece(run.Machine, snapshot.Last, 0), run.Machine);
+        run.Store.Tell(new EndReading(run.Machine, null));
 
-        life.Take(Mark(5), Bytes(10));
-        life.Machine.HasMessages.ShouldBeFalse();
-        life.AwaitFiles("snapshot-2", "snapshots");
+        run.Take(Meta(5), Bytes(10));
+        run.Machine.HasMessages.ShouldBeFalse();
+        run.AwaitFiles("snapshot-2", "snapshots");
     }
 
     [Theory, InlineData("peer"), InlineData("machine"), InlineData("client")]
-    public void Damage_is_found_by_whoever_reads_it_and_named_with_file_and_place(string reader)
+    public void Every_reader_detects_corruption_and_reports_its_file_and_offset(string reader)
     {
         StoredSnapshot snapshot;
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
-            snapshot = life.Take(Mark(3), Bytes(300));
+            run.Recovered();
+            snapshot = run.Take(Meta(3), Bytes(300));
         }
 
         using (var file = File.Open(Path.Combine(_data.Path, "snapshot-1"), FileMode.Open))
@@ -122,7 +122,7 @@ public sealed class SnapshotFilesTests : IDisposable
             file.WriteByte(0);
         }
 
-        using var next = new Life(_data.Path);
+        using var next = new StoreRun(_data.Path);
         next.Recovered().ShouldBe(snapshot);
         switch (reader)
         {
@@ -138,7 +138,7 @@ public sealed class SnapshotFilesTests : IDisposable
             default:
                 next.Store.Tell(new BeginReading(snapshot, next.Machine));
                 next.Store.Tell(new ReadPiece(next.Machine, snapshot.Last, 0), next.Machine);
-                Whole(next.Machine.ExpectMsg<PiecesRead>()).Length.ShouldBe(100);
+                Joined(next.Machine.ExpectMsg<PiecesRead>()).Length.ShouldBe(100);
                 next.Store.Tell(new ReadPiece(next.Machine, snapshot.Last, 200), next.Machine);
                 break;
         }
@@ -149,110 +149,110 @@ public sealed class SnapshotFilesTests : IDisposable
     }
 
     [Theory, InlineData("snapshot-1"), InlineData("snapshots")]
-    public void A_file_that_is_cut_or_gone_is_damage(string name)
+    public void A_truncated_or_missing_file_is_corruption(string name)
     {
         StoredSnapshot snapshot;
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
-            snapshot = life.Take(Mark(3), Bytes(300));
+            run.Recovered();
+            snapshot = run.Take(Meta(3), Bytes(300));
         }
 
         using (var file = File.OpenWrite(Path.Combine(_data.Path, name))) file.SetLength(40);
-        using (var cut = new Life(_data.Path))
+        using (var truncated = new StoreRun(_data.Path))
         {
-            if (name == "snapshot-1") cut.ReadFirst(snapshot);
-            cut.Node.ExpectMsg<SnapshotUnreadable>().What.ShouldContain(name);
+            if (name == "snapshot-1") truncated.ReadFirst(snapshot);
+            truncated.Node.ExpectMsg<SnapshotUnreadable>().What.ShouldContain(name);
         }
 
         if (name == "snapshots") return;   // without it there is no snapshot, and the log says whether one is missing
         File.Delete(Path.Combine(_data.Path, name));
-        using var gone = new Life(_data.Path);
+        using var gone = new StoreRun(_data.Path);
         gone.ReadFirst(snapshot);
         gone.Node.ExpectMsg<SnapshotUnreadable>().What.ShouldContain(name);
     }
 
     [Fact]
-    public void A_full_disk_costs_the_snapshot_and_gets_its_room_back()
+    public void A_full_disk_fails_the_snapshot_and_its_space_is_freed()
     {
         var disk = new TestDisk(_data.Path);
-        using var life = new Life(disk);
-        life.Recovered();
-        life.Take(Mark(3), Bytes(300));
+        using var run = new StoreRun(disk);
+        run.Recovered();
+        run.Take(Meta(3), Bytes(300));
         disk.Room = 8000;
 
-        life.Store.Tell(new WriteSnapshot(Mark(9), Pieces(Bytes(9000))));
-        life.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("The disk is full.");
-        life.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Mark(9));
-        life.AwaitFiles("snapshot-1", "snapshots");
+        run.Store.Tell(new WriteSnapshot(Meta(9), Pieces(Bytes(9000))));
+        run.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("The disk is full.");
+        run.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Meta(9));
+        run.AwaitFiles("snapshot-1", "snapshots");
 
-        life.Receive(First, Stored(20, Bytes(9000)), Bytes(9000));
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
-        life.AwaitFiles("snapshot-1", "snapshots");
+        run.Receive(First, Stored(20, Bytes(9000)), Bytes(9000));
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
+        run.AwaitFiles("snapshot-1", "snapshots");
         disk.Room = long.MaxValue;
-        life.Take(Mark(12), Bytes(9000));
+        run.Take(Meta(12), Bytes(9000));
     }
 
-    /// <summary>Nobody knows then what the disk has.</summary>
+    /// <summary>The disk's contents are then unknown.</summary>
     [Fact]
-    public void After_a_failed_sync_the_snapshot_does_not_count()
+    public void After_a_failed_sync_the_snapshot_is_not_committed()
     {
         var disk = new TestDisk(_data.Path);
-        using var life = new Life(disk);
-        life.Recovered();
+        using var run = new StoreRun(disk);
+        run.Recovered();
         disk.FailingSyncs = 1;
 
-        life.Receive(First, Stored(20, Bytes(450)), Bytes(450));
+        run.Receive(First, Stored(20, Bytes(450)), Bytes(450));
 
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
-        life.AwaitFiles("snapshots");
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
+        run.AwaitFiles("snapshots");
     }
 
     [Fact, Trait("RaftBug", "B56")]
-    public void A_snapshot_that_is_read_stays_until_its_reader_has_done()
+    public void A_snapshot_is_kept_until_its_reader_has_finished()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
-        var first = life.Take(Mark(3), Bytes(300));
-        life.Store.Tell(new BeginReading(first, life.Machine));
-        life.Take(Mark(9), Bytes(300));
-        life.Store.Tell((object)new RetainSnapshots([Id(9, 1)]));
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
+        var first = run.Take(Meta(3), Bytes(300));
+        run.Store.Tell(new BeginReading(first, run.Machine));
+        run.Take(Meta(9), Bytes(300));
+        run.Store.Tell((object)new RetainSnapshots([Id(9, 1)]));
 
-        life.ReadOn(first.Last, 0).ShouldBe(Bytes(300));
+        run.ReadOn(first.Last, 0).ShouldBe(Bytes(300));
 
-        life.Store.Tell(new EndReading(life.Machine, null));
-        life.Take(Mark(12), Bytes(10));   // the next directory does not name it any more
-        life.AwaitFiles("snapshot-2", "snapshot-3", "snapshots");
+        run.Store.Tell(new EndReading(run.Machine, null));
+        run.Take(Meta(12), Bytes(10));   // the next directory does not list it any more
+        run.AwaitFiles("snapshot-2", "snapshot-3", "snapshots");
     }
 
-    /// <summary>It may read the disk for long, and the leader must not send more than the disk takes.</summary>
+    /// <summary>The leader must not send faster than the disk writes.</summary>
     [Fact]
-    public void No_more_is_acknowledged_than_some_bytes_ahead_of_the_disk()
+    public void Acknowledgements_run_only_a_bounded_amount_ahead_of_the_disk()
     {
         var disk = new TestDisk(_data.Path);
-        using var life = new Life(disk);
-        life.Recovered();
-        var content = new byte[SnapshotStore.AheadOfDisk + 500];
+        using var run = new StoreRun(disk);
+        run.Recovered();
+        var content = new byte[SnapshotReceiver.MaxUnsynced + 500];
         disk.HoldSyncs();
 
-        life.Store.Tell((object)new BeginReceiving(First, Stored(20, content)));
-        life.Store.Tell((object)new StoreSnapshotChunk(First, 0, content.AsMemory(0, SnapshotStore.AheadOfDisk)));
-        life.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(SnapshotStore.AheadOfDisk);
-        life.Store.Tell((object)new StoreSnapshotChunk(First, SnapshotStore.AheadOfDisk, content.AsMemory(0, 400)));
-        life.Node.ExpectNoMsg(Quiet);
+        run.Store.Tell((object)new BeginReceiving(First, Stored(20, content)));
+        run.Store.Tell((object)new StoreSnapshotChunk(First, 0, content.AsMemory(0, SnapshotReceiver.MaxUnsynced)));
+        run.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(SnapshotReceiver.MaxUnsynced);
+        run.Store.Tell((object)new StoreSnapshotChunk(First, SnapshotReceiver.MaxUnsynced, content.AsMemory(0, 400)));
+        run.Node.ExpectNoMsg(Quiet);
 
         disk.LetSyncs();
-        life.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(SnapshotStore.AheadOfDisk + 400);
+        run.Node.ExpectWritten<SnapshotChunkStored>().UpTo.ShouldBe(SnapshotReceiver.MaxUnsynced + 400);
     }
 
     static byte[] Bytes(int count) => [.. Enumerable.Range(0, count).Select(i => (byte)((i * 7) + (i / 256)))];
 
-    static byte[] Whole(PiecesRead read) => [.. read.Pieces.SelectMany(piece => piece.ToArray())];
+    static byte[] Joined(PiecesRead read) => [.. read.Pieces.SelectMany(piece => piece.ToArray())];
 
-    static SnapshotMeta Mark(long index) => new(Id(index, 1), Identity.FirstConfiguration);
+    static SnapshotMeta Meta(long index) => new(Id(index, 1), Identity.FirstConfiguration);
 
     static StoredSnapshot Stored(long index, byte[] content) =>
-        new(Mark(index), content.Length, System.IO.Hashing.XxHash64.HashToUInt64(content));
+        new(Meta(index), content.Length, System.IO.Hashing.XxHash64.HashToUInt64(content));
 
     static InstallSnapshot Install(StoredSnapshot snapshot, long offset) =>
         new(ThisNode, new Term(3), First, snapshot, offset, default);
@@ -266,17 +266,17 @@ public sealed class SnapshotFilesTests : IDisposable
         }
     }
 
-    sealed class Life : IDisposable
+    sealed class StoreRun : IDisposable
     {
         readonly IDiskFolder _folder;
         readonly ActorSystem _system;
         readonly Akka.TestKit.Xunit2.TestKit _kit;
 
-        public Life(string path) : this(new DiskFolder(path))
+        public StoreRun(string path) : this(new DiskFolder(path))
         {
         }
 
-        public Life(IDiskFolder folder)
+        public StoreRun(IDiskFolder folder)
         {
             _folder = folder;
             _system = ActorSystem.Create("snapshots",
@@ -333,7 +333,7 @@ public sealed class SnapshotFilesTests : IDisposable
             while (true)
             {
                 Store.Tell(new ReadPiece(Machine, last, offset + all.Count), Machine);
-                var pieces = Whole(Machine.ExpectMsg<PiecesRead>());
+                var pieces = Joined(Machine.ExpectMsg<PiecesRead>());
                 if (pieces.Length == 0) return [.. all];
                 all.AddRange(pieces);
             }

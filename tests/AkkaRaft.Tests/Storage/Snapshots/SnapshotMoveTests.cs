@@ -18,7 +18,7 @@ public sealed class SnapshotMoveTests : IDisposable
     }
 
     [Theory, InlineData("format-1"), InlineData("format-3")]
-    public void What_a_release_has_stored_is_there_as_a_file_and_the_old_file_is_as_it_was(string format)
+    public void A_released_snapshot_is_copied_to_a_file_and_the_old_file_is_unchanged(string format)
     {
         var file = Released(format);
         var before = File.ReadAllBytes(file);
@@ -35,18 +35,18 @@ public sealed class SnapshotMoveTests : IDisposable
     }
 
     [Fact]
-    public void After_an_interruption_anywhere_it_is_done_by_the_next_call()
+    public void The_next_call_completes_a_copy_that_was_interrupted_anywhere()
     {
         var file = Released("format-3");
-        var whole = 0;
-        for (var errands = 0; whole == 0; errands++)
+        var completedAfter = 0;
+        for (var errands = 0; completedAfter == 0; errands++)
         {
             foreach (var name in Names()) File.Delete(Path.Combine(_new.Path, name));
             var disk = new TestDisk(_new.Path) { Errands = errands };
             try
             {
                 SnapshotMove.Copy(file, Id, disk);
-                whole = errands;
+                completedAfter = errands;
             }
             catch (IOException)
             {
@@ -58,12 +58,12 @@ public sealed class SnapshotMoveTests : IDisposable
             Names().Length.ShouldBe(2);
         }
 
-        whole.ShouldBeGreaterThan(2);
+        completedAfter.ShouldBeGreaterThan(2);
     }
 
-    /// <summary>The node may have gone on with SQLite after an earlier move.</summary>
+    /// <summary>The node may have continued with SQLite after an earlier move.</summary>
     [Fact]
-    public void A_snapshot_of_an_earlier_move_gives_way()
+    public void A_snapshot_of_an_earlier_move_is_replaced()
     {
         SnapshotMove.Copy(Released("format-1"), Id, new DiskFolder(_new.Path));
         var first = Slot().Snapshot;
@@ -89,22 +89,22 @@ public sealed class SnapshotMoveTests : IDisposable
     [InlineData("delete from snapshot where persistence_id like '%/snapshots/%'", "is missing")]
     [InlineData("update snapshot set snapshot = x'08011002220105' where persistence_id like '%/snapshots/%'",
         "is corrupt")]
-    public void A_damaged_row_is_named(string damage, string why)
+    public void A_corrupt_row_is_named(string corruption, string why)
     {
         var file = Released("format-3");
         using (var connection = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={file};Pooling=False"))
         {
             connection.Open();
             using var command = connection.CreateCommand();
-            command.CommandText = damage;
+            command.CommandText = corruption;
             command.ExecuteNonQuery().ShouldBeGreaterThan(0);
         }
 
-        var told = Should.Throw<InvalidDataException>(
+        var message = Should.Throw<InvalidDataException>(
             () => SnapshotMove.Copy(file, Id, new DiskFolder(_new.Path))).Message;
 
-        told.ShouldContain(file);
-        told.ShouldContain(why);
+        message.ShouldContain(file);
+        message.ShouldContain(why);
         Names().ShouldNotContain("snapshots");
     }
 

@@ -22,7 +22,7 @@ public sealed class SnapshotPluginTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void Nothing_is_touched_before_the_process_before_must_be_silent()
+    public void No_request_is_sent_while_the_previous_process_may_still_write()
     {
         _plugin.Load("snapshots", long.MaxValue, (_, _) => { });
         _waits.ShouldHaveSingleItem().ShouldBe(_claim.LookInterval);
@@ -39,7 +39,7 @@ public sealed class SnapshotPluginTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void Who_has_not_seen_its_journals_lately_deletes_nothing()
+    public void A_node_that_has_not_checked_its_journals_recently_deletes_nothing()
     {
         See(JournalKind.Term, JournalKind.Log);
         _time.Advance(2 * Patience);

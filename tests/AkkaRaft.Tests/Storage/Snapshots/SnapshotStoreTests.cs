@@ -14,18 +14,18 @@ public sealed class SnapshotStoreTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public void What_was_taken_is_there_after_a_restart_and_is_read_in_pieces_of_any_length()
+    public void A_snapshot_survives_a_restart_and_is_read_in_pieces_of_any_length()
     {
         var content = Bytes(1000);
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered().ShouldBeNull();
-            life.Take(Mark(7, 2), content).Length.ShouldBe(1000);
+            run.Recovered().ShouldBeNull();
+            run.Take(Meta(7, 2), content).Length.ShouldBe(1000);
         }
 
-        using var next = new Life(_data.Path);
+        using var next = new StoreRun(_data.Path);
         var newest = next.Recovered().ShouldNotBeNull();
-        newest.Meta.ShouldBe(Mark(7, 2));
+        newest.Meta.ShouldBe(Meta(7, 2));
         next.ReadAll(newest).ShouldBe(content);
         // From the middle of one row to the middle of the row after the next.
         next.Store.Tell((object)new SendSnapshotChunk(Peer, Install(newest, offset: 50), 210));
@@ -33,40 +33,41 @@ public sealed class SnapshotStoreTests : IDisposable
     }
 
     [Fact, Trait("RaftBug", "B60")]
-    public void Half_a_snapshot_is_never_visible_and_its_rows_go_with_the_next_start()
+    public void A_partial_snapshot_is_never_visible_and_the_next_start_deletes_its_rows()
     {
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered().ShouldBeNull();
-            life.Take(Mark(3, 1), Bytes(300));
-            life.Store.Tell(new WriteSnapshot(Mark(9, 1), HalfOf(500)));
-            life.AwaitRows(slot: 2, count: 5);
+            run.Recovered().ShouldBeNull();
+            run.Take(Meta(3, 1), Bytes(300));
+            run.Store.Tell(new WriteSnapshot(Meta(9, 1), HalfOf(500)));
+            run.AwaitRows(slot: 2, count: 5);
         }
 
-        using var next = new Life(_data.Path);
-        next.Recovered()!.Meta.ShouldBe(Mark(3, 1));
+        using var next = new StoreRun(_data.Path);
+        next.Recovered()!.Meta.ShouldBe(Meta(3, 1));
         next.AwaitRows(slot: 2, count: 0);
-        next.Take(Mark(9, 1), Bytes(500));
-        next.AwaitRows(slot: 2 + SlotDirectory.SlotsOfALife + 1, count: 5);   // no slot is used twice
+        next.Take(Meta(9, 1), Bytes(500));
+        next.AwaitRows(slot: 2 + SlotDirectory.SlotsPerRun + 1, count: 5);   // no slot is used twice
     }
 
     /// <summary>A killed process may leave such a file.</summary>
     [Fact, Trait("RaftBug", "B60")]
-    public void A_write_ahead_log_torn_anywhere_shows_whole_snapshots_only()
+    public void A_write_ahead_log_torn_anywhere_shows_only_complete_snapshots()
     {
         var contents = new Dictionary<long, byte[]> { [3] = Bytes(700), [9] = Bytes(900), [12] = Bytes(100) };
         using var crashed = new TempFolder();
         var kept = Directory.CreateDirectory(Path.Combine(crashed.Path, "kept")).FullName;
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
+            run.Recovered();
             foreach (var (index, bytes) in contents)
             {
-                life.Take(Mark(index, 1), bytes);
-                life.Store.Tell((object)new RetainSnapshots([Id(index, 1)]));
+                run.Take(Meta(index, 1), bytes);
+                run.Store.Tell((object)new RetainSnapshots([Id(index, 1)]));
             }
 
-            foreach (var file in new[] { "snapshots.db", "snapshots.db-wal" }) File.Copy(Path.Combine(life.Folder, file), Path.Combine(kept, file));
+            foreach (var file in new[] { "snapshots.db", "snapshots.db-wal" })
+                File.Copy(Path.Combine(run.Folder, file), Path.Combine(kept, file));
         }
 
         var wal = new FileInfo(Path.Combine(kept, "snapshots.db-wal")).Length;
@@ -79,10 +80,10 @@ public sealed class SnapshotStoreTests : IDisposable
             foreach (var file in Directory.GetFiles(kept)) File.Copy(file, Path.Combine(group, Path.GetFileName(file)));
             using (var torn = File.OpenWrite(Path.Combine(group, "snapshots.db-wal"))) torn.SetLength(wal * cut / cuts);
 
-            using var life = new Life(folder);
-            var newest = life.Recovered();
+            using var run = new StoreRun(folder);
+            var newest = run.Recovered();
             seen.Add(newest?.Last.Index.Value ?? 0);
-            if (newest is not null) life.ReadAll(newest).ShouldBe(contents[newest.Last.Index.Value]);
+            if (newest is not null) run.ReadAll(newest).ShouldBe(contents[newest.Last.Index.Value]);
         }
 
         seen.ShouldContain(12);
@@ -90,92 +91,95 @@ public sealed class SnapshotStoreTests : IDisposable
     }
 
     [Fact, Trait("RaftBug", "B59")]
-    public void A_leaders_snapshot_counts_when_it_is_whole_and_has_its_checksum()
+    public void A_leaders_snapshot_is_committed_when_it_is_complete_and_its_checksum_matches()
     {
         var content = Bytes(450);
-        using var leader = new Life(Path.Combine(_data.Path, "leader"));
+        using var leader = new StoreRun(Path.Combine(_data.Path, "leader"));
         leader.Recovered();
-        var sent = leader.Take(Mark(20, 3), content);
-        using var life = new Life(Path.Combine(_data.Path, "follower"));
-        life.Recovered();
+        var sent = leader.Take(Meta(20, 3), content);
+        using var run = new StoreRun(Path.Combine(_data.Path, "follower"));
+        run.Recovered();
 
-        var damaged = (byte[])content.Clone();
-        damaged[200]++;
-        life.Receive(new TransferId(new Term(3), 1), sent, damaged);
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived).Input.ShouldBe(new SnapshotNotReceived(new TransferId(new Term(3), 1)));
+        var corrupt = (byte[])content.Clone();
+        corrupt[200]++;
+        run.Receive(new TransferId(new Term(3), 1), sent, corrupt);
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived)
+            .Input.ShouldBe(new SnapshotNotReceived(new TransferId(new Term(3), 1)));
 
-        life.Receive(new TransferId(new Term(3), 2), sent, content);
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived).Input.ShouldBe(new SnapshotReceived(new TransferId(new Term(3), 2), sent));
-        life.ReadAll(sent).ShouldBe(content);
+        run.Receive(new TransferId(new Term(3), 2), sent, content);
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived)
+            .Input.ShouldBe(new SnapshotReceived(new TransferId(new Term(3), 2), sent));
+        run.ReadAll(sent).ShouldBe(content);
     }
 
-    /// <summary>A leader's last chunks may still be on their way to the disk.</summary>
+    /// <summary>A leader's last chunks may still be waiting for the disk.</summary>
     [Fact, Trait("RaftBug", "B59")]
-    public void Of_two_snapshots_of_the_same_entries_a_peer_gets_the_one_whose_length_and_checksum_it_was_told()
+    public void Of_two_snapshots_of_the_same_entries_a_peer_gets_the_one_that_was_announced()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
         byte[] leaders = [.. Bytes(450).Reverse()];
-        var received = new StoredSnapshot(Mark(20, 3), leaders.Length, System.IO.Hashing.XxHash64.HashToUInt64(leaders));
-        life.Receive(new TransferId(new Term(3), 1), received, leaders);
-        life.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
-        var own = life.Take(Mark(20, 3), Bytes(400));
+        var received = new StoredSnapshot(Meta(20, 3), leaders.Length,
+            System.IO.Hashing.XxHash64.HashToUInt64(leaders));
+        run.Receive(new TransferId(new Term(3), 1), received, leaders);
+        run.Node.FishForMessage<Written>(written => written.Input is SnapshotReceived);
+        var own = run.Take(Meta(20, 3), Bytes(400));
 
         foreach (var (snapshot, content) in new[] { (own, Bytes(400)), (received, leaders) })
         {
-            life.Store.Tell((object)new SendSnapshotChunk(Peer, Install(snapshot, offset: 0), 400));
-            life.Node.ExpectMsg<SnapshotChunkRead>().Message.Bytes.ToArray().ShouldBe(content[..400]);
+            run.Store.Tell((object)new SendSnapshotChunk(Peer, Install(snapshot, offset: 0), 400));
+            run.Node.ExpectMsg<SnapshotChunkRead>().Message.Bytes.ToArray().ShouldBe(content[..400]);
         }
     }
 
     [Fact]
     public void An_abandoned_transfer_and_content_that_throws_leave_nothing_and_harm_nothing()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
         var transfer = new TransferId(new Term(3), 1);
-        life.Store.Tell((object)new BeginReceiving(transfer, new StoredSnapshot(Mark(20, 3), 500, 1)));
-        life.Store.Tell((object)new StoreSnapshotChunk(transfer, 0, Bytes(250)));
-        life.Node.ExpectWritten<SnapshotChunkStored>();
-        life.Store.Tell((object)new AbandonReceiving(transfer));
+        run.Store.Tell((object)new BeginReceiving(transfer, new StoredSnapshot(Meta(20, 3), 500, 1)));
+        run.Store.Tell((object)new StoreSnapshotChunk(transfer, 0, Bytes(250)));
+        run.Node.ExpectWritten<SnapshotChunkStored>();
+        run.Store.Tell((object)new AbandonReceiving(transfer));
 
-        life.Store.Tell(new WriteSnapshot(Mark(5, 1), Failing(300)));
-        life.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("no more");
-        life.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Mark(5, 1));
+        run.Store.Tell(new WriteSnapshot(Meta(5, 1), Failing(300)));
+        run.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("no more");
+        run.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Meta(5, 1));
 
-        life.Take(Mark(5, 1), Bytes(100));
-        life.AwaitRows(slot: 1, count: 0);
-        life.AwaitRows(slot: 2, count: 0);
+        run.Take(Meta(5, 1), Bytes(100));
+        run.AwaitRows(slot: 1, count: 0);
+        run.AwaitRows(slot: 2, count: 0);
     }
 
     [Fact, Trait("RaftBug", "B54")]
     public void Snapshots_that_are_not_kept_are_deleted_but_not_one_that_the_node_was_not_told_of()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
-        foreach (var index in new[] { 3, 6, 9 }) life.Take(Mark(index, 1), Bytes(300));
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
+        foreach (var index in new[] { 3, 6, 9 }) run.Take(Meta(index, 1), Bytes(300));
 
-        life.Store.Tell((object)new RetainSnapshots([Id(6, 1)]));
+        run.Store.Tell((object)new RetainSnapshots([Id(6, 1)]));
 
-        life.AwaitRows(slot: 1, count: 0);
-        life.AwaitRows(slot: 2, count: 3);
-        life.AwaitRows(slot: 3, count: 3);
-        life.Store.Tell((object)new SendSnapshotChunk(Peer, Install(new StoredSnapshot(Mark(3, 1), 300, 1), 0), 10));
-        life.Node.ExpectWritten<SnapshotGone>().To.ShouldBe(Peer);
+        run.AwaitRows(slot: 1, count: 0);
+        run.AwaitRows(slot: 2, count: 3);
+        run.AwaitRows(slot: 3, count: 3);
+        run.Store.Tell((object)new SendSnapshotChunk(Peer, Install(new StoredSnapshot(Meta(3, 1), 300, 1), 0), 10));
+        run.Node.ExpectWritten<SnapshotGone>().To.ShouldBe(Peer);
     }
 
     /// <summary>The log is on the same disk.</summary>
     [Fact]
     public void An_old_snapshot_is_deleted_no_faster_than_one_is_written()
     {
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
-            life.Take(Mark(3, 1), Bytes(4000));
-            life.Take(Mark(6, 1), Bytes(300));
+            run.Recovered();
+            run.Take(Meta(3, 1), Bytes(4000));
+            run.Take(Meta(6, 1), Bytes(300));
         }
 
-        using var slow = new Life(_data.Path, writeRate: 1);
+        using var slow = new StoreRun(_data.Path, writeRate: 1);
         slow.Recovered();
         slow.Store.Tell((object)new RetainSnapshots([Id(6, 1)]));
 
@@ -188,10 +192,10 @@ public sealed class SnapshotStoreTests : IDisposable
     [Fact]
     public void A_state_that_comes_all_at_once_is_written_no_faster()
     {
-        using var slow = new Life(_data.Path, writeRate: 1);
+        using var slow = new StoreRun(_data.Path, writeRate: 1);
         slow.Recovered();
 
-        slow.Store.Tell(new WriteSnapshot(Mark(3, 1), Pieces(Bytes(4000), length: 4000)));
+        slow.Store.Tell(new WriteSnapshot(Meta(3, 1), Pieces(Bytes(4000), length: 4000)));
 
         slow.AwaitRows(slot: 1, count: 1);
         slow.Node.ExpectNoMsg(Quiet);
@@ -201,37 +205,38 @@ public sealed class SnapshotStoreTests : IDisposable
     [Fact, Trait("RaftBug", "B56")]
     public void A_snapshot_that_is_being_restored_stays_until_it_is_read()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
-        var first = life.Take(Mark(3, 1), Bytes(300));
-        life.Store.Tell(new BeginReading(first, life.Machine));
-        life.Take(Mark(9, 1), Bytes(300));
-        life.Store.Tell((object)new RetainSnapshots([Id(9, 1)]));
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
+        var first = run.Take(Meta(3, 1), Bytes(300));
+        run.Store.Tell(new BeginReading(first, run.Machine));
+        run.Take(Meta(9, 1), Bytes(300));
+        run.Store.Tell((object)new RetainSnapshots([Id(9, 1)]));
 
-        life.ReadOn(first.Last).ShouldBe(Bytes(300));
+        run.ReadOn(first.Last).ShouldBe(Bytes(300));
 
-        life.Store.Tell(new EndReading(life.Machine, null));
-        life.Store.Tell(new WriteSnapshot(Mark(12, 1), Pieces(Bytes(10))));   // the next directory does not name it any more
-        life.Node.ExpectWritten<SnapshotStored>();
-        life.AwaitRows(slot: 1, count: 0);
+        run.Store.Tell(new EndReading(run.Machine, null));
+        // The next directory does not list it any more.
+        run.Store.Tell(new WriteSnapshot(Meta(12, 1), Pieces(Bytes(10))));
+        run.Node.ExpectWritten<SnapshotStored>();
+        run.AwaitRows(slot: 1, count: 0);
     }
 
     [Fact]
     public void A_snapshot_that_a_client_reads_stays_until_two_others_are_read()
     {
-        using var life = new Life(_data.Path);
-        life.Recovered();
+        using var run = new StoreRun(_data.Path);
+        run.Recovered();
         var lent = new List<StoredSnapshot>();
         foreach (var index in new[] { 3, 6, 9, 12 })
         {
-            lent.Add(life.Take(Mark(index, 1), Bytes(300)));
-            if (index < 12) life.Store.Tell(new LendSnapshot(SnapshotName.Of(lent[^1])));
-            life.Store.Tell((object)new RetainSnapshots([Id(index, 1)]));
+            lent.Add(run.Take(Meta(index, 1), Bytes(300)));
+            if (index < 12) run.Store.Tell(new LendSnapshot(SnapshotName.Of(lent[^1])));
+            run.Store.Tell((object)new RetainSnapshots([Id(index, 1)]));
             if (index == 6) ReadPiece(lent[0], 150, 100).ShouldBe(Bytes(300)[150..250]);
         }
 
-        // The first one was read last, so the second made room for the third.
-        life.AwaitRows(slot: 2, count: 0);
+        // The first one was read last, so the third evicted the second.
+        run.AwaitRows(slot: 2, count: 0);
         ReadPiece(lent[1], 0, 10).ShouldBeNull();
         ReadPiece(lent[0], 290, 10).ShouldBe(Bytes(300)[290..]);
         ReadPiece(lent[2], 0, 300).ShouldBe(Bytes(300));
@@ -239,23 +244,24 @@ public sealed class SnapshotStoreTests : IDisposable
 
         byte[]? ReadPiece(StoredSnapshot snapshot, long offset, int length)
         {
-            life.Store.Tell(new ReadBackupChunk(life.Machine, new BackupChunkRequest(Cluster, Group, 1, SnapshotName.Of(snapshot), offset, length), length));
-            return life.Node.ExpectMsg<BackupChunkRead>().Bytes?.ToArray();
+            run.Store.Tell(new ReadBackupChunk(run.Machine, new BackupChunkRequest(Cluster, Group, 1,
+                SnapshotName.Of(snapshot), offset, length), length));
+            return run.Node.ExpectMsg<BackupChunkRead>().Bytes?.ToArray();
         }
     }
 
     [Theory, InlineData("delete from snapshot"), InlineData("update snapshot set snapshot = x'08011002220105'")]
-    public void A_row_that_is_gone_or_damaged_makes_the_snapshot_unreadable_by_name(string damage)
+    public void A_missing_or_corrupt_row_is_reported_with_its_file_and_slot(string corruption)
     {
         StoredSnapshot snapshot;
-        using (var life = new Life(_data.Path))
+        using (var run = new StoreRun(_data.Path))
         {
-            life.Recovered();
-            snapshot = life.Take(Mark(3, 1), Bytes(300));
+            run.Recovered();
+            snapshot = run.Take(Meta(3, 1), Bytes(300));
         }
 
-        Run($"{damage} where persistence_id like '%/snapshots/1' and sequence_number = 2");
-        using var next = new Life(_data.Path);
+        Run($"{corruption} where persistence_id like '%/snapshots/1' and sequence_number = 2");
+        using var next = new StoreRun(_data.Path);
         next.Recovered().ShouldBe(snapshot);
         next.Store.Tell(new BeginReading(snapshot, next.Machine));
         next.Store.Tell(new ReadPiece(next.Machine, snapshot.Last, 0), next.Machine);
@@ -269,7 +275,8 @@ public sealed class SnapshotStoreTests : IDisposable
 
     void Run(string sql)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(_data.Path, Group.Value, "snapshots.db")};Pooling=False");
+        using var connection = new SqliteConnection(
+            $"Data Source={Path.Combine(_data.Path, Group.Value, "snapshots.db")};Pooling=False");
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = sql;
@@ -278,9 +285,10 @@ public sealed class SnapshotStoreTests : IDisposable
 
     static byte[] Bytes(int count) => [.. Enumerable.Range(0, count).Select(i => (byte)(i * 7))];
 
-    static SnapshotMeta Mark(long index, long term) => new(Id(index, term), Identity.FirstConfiguration);
+    static SnapshotMeta Meta(long index, long term) => new(Id(index, term), Identity.FirstConfiguration);
 
-    static InstallSnapshot Install(StoredSnapshot snapshot, long offset) => new(ThisNode, new Term(3), new TransferId(new Term(3), 1), snapshot, offset, default);
+    static InstallSnapshot Install(StoredSnapshot snapshot, long offset) =>
+        new(ThisNode, new Term(3), new TransferId(new Term(3), 1), snapshot, offset, default);
 
     static async IAsyncEnumerable<ReadOnlyMemory<byte>> Pieces(byte[] bytes, int length = 30)
     {
@@ -291,7 +299,8 @@ public sealed class SnapshotStoreTests : IDisposable
         }
     }
 
-    static async IAsyncEnumerable<ReadOnlyMemory<byte>> HalfOf(int count, [EnumeratorCancellation] CancellationToken cancellation = default)
+    static async IAsyncEnumerable<ReadOnlyMemory<byte>> HalfOf(int count,
+        [EnumeratorCancellation] CancellationToken cancellation = default)
     {
         yield return Bytes(count);
         await Task.Delay(Timeout.Infinite, cancellation);
@@ -304,16 +313,17 @@ public sealed class SnapshotStoreTests : IDisposable
         throw new IOException("no more");
     }
 
-    sealed class Life : IDisposable
+    sealed class StoreRun : IDisposable
     {
         readonly NodeStorage _storage;
         readonly ActorSystem _system;
         readonly Akka.TestKit.Xunit2.TestKit _kit;
 
-        public Life(string folder, long writeRate = 1_000_000_000)
+        public StoreRun(string folder, long writeRate = 1_000_000_000)
         {
             _storage = NodeStorage.Open(folder, Cluster, Group, ThisNode);
-            _system = ActorSystem.Create("snapshots", "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
+            _system = ActorSystem.Create("snapshots",
+                "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
             SerializerRegistration.Register((ExtendedActorSystem)_system);
             _storage.AddTo(_system);
             _kit = new Akka.TestKit.Xunit2.TestKit(_system);
@@ -348,7 +358,8 @@ public sealed class SnapshotStoreTests : IDisposable
         {
             Store.Tell((object)new BeginReceiving(transfer, snapshot));
             for (var from = 0; from < content.Length; from += 60)
-                Store.Tell((object)new StoreSnapshotChunk(transfer, from, content.AsMemory(from, Math.Min(60, content.Length - from))));
+                Store.Tell((object)new StoreSnapshotChunk(transfer, from,
+                    content.AsMemory(from, Math.Min(60, content.Length - from))));
         }
 
         public byte[] ReadAll(StoredSnapshot snapshot)
@@ -371,11 +382,13 @@ public sealed class SnapshotStoreTests : IDisposable
             }
         }
 
-        public void AwaitRows(int slot, long count) => _kit.AwaitAssert(() => RowsOf(slot).ShouldBe(count), TimeSpan.FromSeconds(20));
+        public void AwaitRows(int slot, long count) => _kit.AwaitAssert(() => RowsOf(slot).ShouldBe(count),
+            TimeSpan.FromSeconds(20));
 
         long RowsOf(int slot)
         {
-            using var connection = new SqliteConnection($"Data Source={_storage.SnapshotPath};Pooling=False;Mode=ReadOnly");
+            using var connection = new SqliteConnection(
+                $"Data Source={_storage.SnapshotPath};Pooling=False;Mode=ReadOnly");
             connection.Open();
             using var command = connection.CreateCommand();
             command.CommandText = $"select count(*) from snapshot where persistence_id like '%/snapshots/{slot}'";
@@ -384,7 +397,8 @@ public sealed class SnapshotStoreTests : IDisposable
 
         public void Dispose()
         {
-            if (!_system.Terminate().Wait(TimeSpan.FromSeconds(20))) throw new TimeoutException("The actor system did not end within 20 s.");
+            if (!_system.Terminate().Wait(TimeSpan.FromSeconds(20)))
+                throw new TimeoutException("The actor system did not end within 20 s.");
             _kit.Dispose();
             _storage.Dispose();
         }

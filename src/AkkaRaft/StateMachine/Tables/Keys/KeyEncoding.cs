@@ -5,13 +5,13 @@ using System.Numerics;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// The parts of a key as bytes that sort as the values do, in any culture. Each part starts with a code for its kind,
+/// Encodes the parts of a key as bytes that sort as the values do, in any culture. Each part starts with a type code,
 /// so that a key can be read without its type. The scheme follows FoundationDB's tuple layer (docs/formats.md).
 /// </summary>
 internal static class KeyEncoding
 {
-    /// <summary>Above every code. Inside a string or bytes it follows a zero that is data, not the end.</summary>
-    public const byte AboveAll = 0xFF;
+    /// <summary>Sorts above every code. In a string or bytes it escapes a preceding zero.</summary>
+    const byte AboveAll = Storage.KeyRange.AboveAll;
 
     const byte Null = 0x00;
     const byte Bytes = 0x01;
@@ -32,7 +32,7 @@ internal static class KeyEncoding
     const int DecimalScale = 28;
     const int DecimalBytes = 24;
 
-    // Throws at a lone surrogate, which would else become U+FFFD and make two keys one.
+    // Throws at a lone surrogate, which would otherwise become U+FFFD and make two keys collide.
     static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     static readonly BigInteger DecimalOffset = BigInteger.One << ((8 * DecimalBytes) - 1);
@@ -45,9 +45,9 @@ internal static class KeyEncoding
                 key.Write([Null]);
                 break;
             case string text when !text.Contains('\0', StringComparison.Ordinal):
-                var room = key.GetSpan(Utf8.GetMaxByteCount(text.Length) + 2);
-                var length = Utf8.GetBytes(text, room[1..]);
-                (room[0], room[length + 1]) = (Text, 0);
+                var target = key.GetSpan(Utf8.GetMaxByteCount(text.Length) + 2);
+                var length = Utf8.GetBytes(text, target[1..]);
+                (target[0], target[length + 1]) = (Text, 0);
                 key.Advance(length + 2);
                 break;
             case string text:
@@ -95,7 +95,7 @@ internal static class KeyEncoding
         }
     }
 
-    /// <summary>Reads the first part, and cuts it off. An integer is a long, or a ulong if that does not fit.</summary>
+    /// <summary>Consumes the first part. An integer is a long, or a ulong if that does not fit.</summary>
     public static object? Read(ref ReadOnlySpan<byte> key)
     {
         var code = Take(ref key, 1)[0];

@@ -1,9 +1,9 @@
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Keys have the numbers of enum members, since they sort by them. So a table stores what they mean.</summary>
+/// <summary>Keys store enum members as numbers, so a table records their names to detect renumbering.</summary>
 internal static class KeyEnums
 {
-    /// <summary>For each member the place of its enum in the key, its name and its number: "0:High = 1".</summary>
+    /// <summary>For each member, its enum's position in the key, its name and its number: "0:High = 1".</summary>
     public static ImmutableArray<string> Of(KeyType keys) =>
     [
         .. (from part in keys.Parts.Index()

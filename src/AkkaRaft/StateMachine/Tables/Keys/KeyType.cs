@@ -49,7 +49,7 @@ internal sealed class KeyType
         _members = [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .OrderBy(field => field.MetadataToken).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
         Parts = [.. _members.SelectMany(member => member.Type.Parts)];
-        // With a record's names: two members of one type that change places would else go unnoticed.
+        // Includes a record's member names. Otherwise swapping two members of the same type would go unnoticed.
         Shape = $"({string.Join(", ", _members.Select(member =>
             isTuple ? member.Type.Shape : $"{member.Type.Shape} {member.Field.Name.Split('>')[0].TrimStart('<')}"))})";
     }

@@ -1,0 +1,56 @@
+using System.Runtime.CompilerServices;
+using AkkaRaft.Settings;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The context of the handler that is running. One instance serves all calls of a machine.</summary>
+internal sealed class ApplyScope
+{
+    [ThreadStatic]
+    static ApplyScope? _running;
+
+    ReplicatedState? _state;
+    EntryRandom? _random;
+
+    /// <summary>Null outside of command handlers and upgrade steps.</summary>
+    public EntryContext? Entry { get; private set; }
+
+    public bool IsUpgrade { get; private set; }
+
+    /// <summary>Whether the caller is the handler, and not a task that an earlier one has left behind.</summary>
+    public bool IsRunning => _running == this;
+
+    /// <summary>An error of this node alone. It stops the node even if the handler catches it.</summary>
+    public Exception? Fault { get; private set; }
+
+    public static EntryRandom RandomOf(LogIndex index)
+    {
+        if (_running is not { _state: { } state } scope || scope.Entry!.Value.Index != index)
+            throw new InvalidOperationException("Entry.Random or Entry.NewGuid() was used outside the handler of its "
+                + "entry, where the nodes would not draw alike. Draw in the command handler, and keep the value.");
+        if (state.Format < Formats.Tables)
+            throw new InvalidOperationException($"Entry.Random and Entry.NewGuid() need format {Formats.Tables}, and "
+                + $"this entry has format {state.Format}. Raise {RaftSettings.Section}.{SettingKeys.MaxFormat} and "
+                + "upgrade all members before a handler uses them, or register that handler for a new Version.");
+        return scope._random ??= new EntryRandom(state.Seed, index);
+    }
+
+    // The time is the state's wall clock, not the entry's. A leader with a compacted log may not know the latest time
+    // in it, and may stamp an earlier one.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Begin(LogEntry entry, ReplicatedState state)
+    {
+        Entry = new EntryContext(entry.Index, entry.Term, state.WallClock)
+            { GroupClock = entry.Moment.Clock, Version = state.Version };
+        (_running, _state, _random, IsUpgrade) = (this, state, null, entry is AgreementEntry);
+    }
+
+    public void End() => (_running, Entry) = (null, null);
+
+    /// <returns>The same exception, to throw.</returns>
+    public Exception Poison(Exception fault)
+    {
+        if (IsRunning) Fault ??= fault;
+        return fault;
+    }
+}

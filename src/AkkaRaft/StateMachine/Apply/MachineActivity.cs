@@ -1,0 +1,62 @@
+namespace AkkaRaft.StateMachine;
+
+/// <summary>What a state machine can be running. The <see cref="HandlerMarker"/> stores the numbers.</summary>
+internal enum MachineWork : byte
+{
+    None = 0,
+
+    /// <summary>The part of an entry outside its handler: deserialization, a version step, a state check.</summary>
+    Entry = 1,
+    Command = 2,
+    Query = 3,
+    Snapshot = 4,
+    Restore = 5,
+    Message = 6,
+}
+
+/// <summary>
+/// Tracks which application code a state machine is running. The state machine writes it, and its node reads it on
+/// another thread. It needs no lock: the node uses the details only after <see cref="Steps"/> has not changed for
+/// seconds.
+/// </summary>
+internal sealed class MachineActivity(HandlerMarker? marker = null)
+{
+    volatile int _steps;
+    volatile int _taken;
+    Type? _type;
+
+    /// <summary>Changes whenever the machine makes progress.</summary>
+    public int Steps => _steps;
+
+    /// <summary>How many batches of entries or queries, and requests for a snapshot, it has begun.</summary>
+    public int Taken => _taken;
+
+    public MachineWork Work { get; private set; }
+
+    /// <summary>The entry's index, or the query's read id.</summary>
+    public long Number { get; private set; }
+
+    public static string Describe(MachineWork work, long number, string? type) => work switch
+    {
+        MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
+        MachineWork.Command => $"the handler of command {type} at index {number}",
+        MachineWork.Query => $"the handler of query {type}",
+        MachineWork.Snapshot => $"the function that takes the snapshot at index {number}",
+        MachineWork.Restore => $"the function that restores the snapshot at index {number}",
+        MachineWork.Message => $"OnMessage with a {type}",
+        _ => "code outside its handlers, or a wait for a thread",
+    };
+
+    public void OnTaken() => _taken++;
+
+    public void Begin(MachineWork work, long number, Type? type = null)
+    {
+        (Work, Number, _type) = (work, number, type);
+        marker?.Write(work, number, type);
+        _steps++;
+    }
+
+    public void End() => Begin(MachineWork.None, 0);
+
+    public override string ToString() => Describe(Work, Number, _type?.ToString());
+}

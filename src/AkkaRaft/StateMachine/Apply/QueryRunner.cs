@@ -1,0 +1,49 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Answers queries from the current state.</summary>
+internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState state, IPayloadCodec codec)
+{
+    [SuppressMessage("Design", "CA1031",
+        Justification = "A query changes nothing, so an exception fails only that query.")]
+    public QueryAnswered Answer(RunQuery request)
+    {
+        var query = request.Query;
+        object? answer;
+        try
+        {
+            var handler = machine.Queries.Find(query);
+            if (handler is null)
+                return Failed(request,
+                    $"The query {query.GetType()} has no handler in {machine.Type}. Nothing was changed. Register one "
+                    + $"with Query<{query.GetType().Name}>.");
+
+            answer = handler(query);
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
+                + $"{cause.Message} Nothing was changed.");
+        }
+
+        if (TypedResults.WhyAsync(answer) is { } why)
+            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {why}. Nothing was changed.");
+        if (answer is null) return new QueryAnswered(request.ReadId, state.Applied, null, null);
+
+        try
+        {
+            return new QueryAnswered(request.ReadId, state.Applied, codec.Encode(answer, state.Format), null);
+        }
+        catch (Exception cause)
+        {
+            return Failed(request,
+                $"The query {TypeNames.Of(query.GetType())} was answered with a {answer.GetType()} that cannot be "
+                + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was changed. Register the type "
+                + "with PayloadTypes, or answer with a type that can be serialized.");
+        }
+    }
+
+    QueryAnswered Failed(RunQuery request, string error) => new(request.ReadId, state.Applied, null, error);
+}

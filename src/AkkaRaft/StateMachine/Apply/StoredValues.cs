@@ -1,0 +1,69 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Serializes what a handler puts into the state: rows, cells, timers, outbox messages and changes.</summary>
+/// <remarks>A refusal fails the command, so all replicas must refuse alike, in any release. That is why the format of
+/// the entry selects the rules, and why format 6 takes its types from the group's agreement.</remarks>
+internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, ReplicatedState state)
+{
+    const int AkkaProtobufId = 2;
+
+    bool IsStrict => state.Format >= Formats.Containment;
+
+    IPayloadCodec Codec => IsStrict ? codec.Under(state.Agreed) : codec;
+
+    /// <param name="value">Not null.</param>
+    /// <param name="borrows">See <see cref="IPayloadCodec.EncodeStored"/>.</param>
+    /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
+    public Payload Write(object value, bool borrows)
+    {
+        var format = Math.Max(state.Format, Formats.Tables);
+        try
+        {
+            return Codec.EncodeStored(value, format, borrows);
+        }
+        catch (PayloadUnwritableException refused)
+            when (IsStrict && refused.InnerException is null or UnregisteredTypeException)
+        {
+            var type = (refused.InnerException as UnregisteredTypeException)?.Type ?? refused.PayloadType;
+            StopIfAgreed(type);
+            throw new PayloadUnwritableException(refused.PayloadType, $"The value was not stored: the type {type} is "
+                + $"not registered on all members. {PayloadTypes.HowToRegister("it")}, before the node starts."
+                + (!type.IsAssignableTo(typeof(System.Collections.IEnumerable)) ? ""
+                    : " A sequence also needs an IPayloadConverter, and a member that is declared as its class. Or "
+                    + "store a standard collection, such as its ToList() or ToDictionary()."), refused);
+        }
+    }
+
+    /// <summary>False if the type, or one of Akka's serializers, guarantees that the value reads back.</summary>
+    public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
+        ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
+        : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
+
+    /// <summary>Decodes a value as later readers will. A failure now fails one command; later, all nodes.</summary>
+    /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
+    /// <exception cref="PayloadUnwritableException">It is not of the declared type any more.</exception>
+    public object ReadBack(Payload stored, object value, Type declared)
+    {
+        var read = Codec.Decode(stored);
+        if (!IsStrict) return read;
+        if (read.GetType() != value.GetType()) StopIfAgreed(value.GetType());
+        return declared.IsInstanceOfType(read) ? read : throw ComesBackAs(read, value, declared);
+    }
+
+    public static PayloadUnwritableException ComesBackAs(object read, object value, Type declared) => new(
+        value.GetType(), $"A {value.GetType()} was not stored, because it would come back as a {read.GetType()}, which "
+        + $"is not a {declared}. Use the declared type, keep the elements of a sequence in a member, or register an "
+        + "IPayloadConverter for the type on every node.");
+
+    // If the group has agreed on the type, the other replicas store the value, and may have acknowledged it long ago.
+    // So this node must stop instead of failing the command.
+    void StopIfAgreed(Type type)
+    {
+        if (state.Agreed is not { } agreed || !Codec.Lacks(type, agreed)) return;
+        throw scope.Poison(new IncompatibleStateException($"the group has agreed to store values of {type}, and this "
+            + $"node cannot. {PayloadTypes.HowToRegister("the type or its converter")}, before the node starts"));
+    }
+}

@@ -1,0 +1,38 @@
+using System.IO.Hashing;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The user's state at one index, to compare with other replicas. Any thread may read it.</summary>
+/// <param name="Contracts">A hash of the state's types. Replicas with different ones cannot be compared.</param>
+/// <param name="Count">The number of rows.</param>
+/// <param name="Rows">By table and key. A state in fields is one row.</param>
+internal readonly record struct ComparableState(ulong Contracts, long Count, IEnumerable<ComparedRow> Rows)
+{
+    public static ComparableState OfValue(IPayloadCodec codec, Type type, object value) =>
+        new(ContractsOf(codec, [type], [TypeNames.Of(type)]), 1, [new ComparedRow("", default, () => value)]);
+
+    public static ulong ContractsOf(IPayloadCodec codec, IEnumerable<Type> types, IEnumerable<string> declarations) =>
+        XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(string.Join('\n', declarations.Concat(
+            codec.ShapesOf(types).Select(type => $"{type.Key}: {string.Join(' ', type.Value)}")))));
+}
+
+/// <summary>One row of a comparable state. Its value is decoded lazily: a search skips most rows.</summary>
+internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> Key, Func<object?> Value)
+{
+    /// <summary>Hashes the decoded value, so that it does not matter which build wrote the bytes.</summary>
+    public ulong Hash(IPayloadCodec codec)
+    {
+        var hash = XxHash3.HashToUInt64(System.Runtime.InteropServices.MemoryMarshal.AsBytes(Table.AsSpan()));
+        hash = XxHash3.HashToUInt64(Key.Span, (long)hash);
+        return Value() switch
+        {
+            null => hash,
+            CanonicalBytes serialized => XxHash3.HashToUInt64(serialized.Bytes.Span, (long)hash),
+            var value => XxHash3.HashToUInt64(codec.Canonical(value).Span, (long)hash),
+        };
+    }
+}
+
+/// <summary>A mutable value that was serialized before the next command could change it.</summary>
+internal readonly record struct CanonicalBytes(ReadOnlyMemory<byte> Bytes);

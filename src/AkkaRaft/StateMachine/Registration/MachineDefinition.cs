@@ -1,0 +1,89 @@
+using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>What a state machine's constructor registers. Nothing changes it once the machine has started.</summary>
+internal sealed class MachineDefinition(Type type)
+{
+    // By the first version that uses each.
+    readonly SortedList<int, IUserState> _states = [];
+    bool _isClosed;
+
+    /// <summary>The user's class, for error messages.</summary>
+    public Type Type => type;
+
+    public MachineHandlers Commands { get; } = new("command");
+
+    public MachineHandlers Queries { get; } = new("query");
+
+    public MachineVersions Versions { get; } = new();
+
+    public ActionDeclarations Actions { get; } = new();
+
+    /// <summary>The application's checksum, by which replicas are compared instead of their snapshots.</summary>
+    public Func<long>? Checksum { get; set; }
+
+    /// <summary>The result types that the registrations declare.</summary>
+    public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
+
+    /// <summary>Null if no version has tables.</summary>
+    public TableStore? Tables => _states.Values.OfType<TableStore>().FirstOrDefault();
+
+    /// <summary>Returns this definition; throws if the state machine has already started.</summary>
+    /// <param name="what">The subject of the error's sentence.</param>
+    public MachineDefinition ToRegister(string what) => !_isClosed ? this : throw new InvalidOperationException(
+        $"{what} was registered after the state machine started, so that nodes could differ. Register it in the "
+        + "constructor.");
+
+    public void Add(IUserState state, int since = 1)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(since, 1);
+        if (_states.TryAdd(since, state)) return;
+        throw new ArgumentException(_states[since].Form == Proto.SnapshotForm.Tables
+            ? "A machine with tables takes its snapshots itself. Remove the Snapshot registration, and keep the state "
+            + "in tables. To move from fields to tables, call base(since: N) with the Version that copies them."
+            : "Snapshots are registered twice. Keep one of the two, or give the newer one the version from which it "
+            + "counts, with since.");
+    }
+
+    /// <summary>The form that the state has in a version of the machine; null if it takes no snapshots.</summary>
+    public IUserState? StateAt(int version)
+    {
+        var index = _states.Count - 1;
+        while (index > 0 && _states.GetKeyAtIndex(index) > version) index--;
+        return index < 0 ? null : _states.GetValueAtIndex(index);
+    }
+
+    /// <summary>Ends the registrations, and describes them to the node.</summary>
+    public MachineStarted Close(IPayloadCodec codec)
+    {
+        _isClosed = true;
+        var started = new MachineStarted(Commands.Types, Queries.Types, ResultTypes)
+        {
+            TakesSnapshots = _states.Count > 0,
+            TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
+                .Select(state => (int?)state.Key).FirstOrDefault(),
+            HasChecksum = Checksum is not null,
+            HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
+            StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],
+            Actions = Actions,
+            Since = Commands.Since,
+            Retired = Commands.Retired,
+            Version = Versions.Newest,
+        };
+        List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyFormIsInvalid()];
+        return started with { WhyNoSnapshots = errors.Find(why => why is not null) };
+    }
+
+    string? WhyFormIsInvalid() => _states.Keys switch
+    {
+        [.., var last] when last > Versions.Newest =>
+            $"a form of the state counts since version {last}, which is not declared. Add Version({last}).",
+        // Before that version the fields would be in no snapshot.
+        [> 1, ..] when _states.GetValueAtIndex(0).Form == Proto.SnapshotForm.Tables =>
+            "the state is in tables only since a later version, and the fields before it have no Snapshot "
+            + "registration. Keep the registration. Once the group runs that version, call base() instead.",
+        _ => null,
+    };
+}

@@ -1,0 +1,33 @@
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The declared versions, each with the upgrade from the one before.</summary>
+internal sealed class MachineVersions
+{
+    readonly SortedDictionary<int, Action?> _upgrades = [];
+
+    /// <summary>1 if none is declared.</summary>
+    public int Newest => _upgrades.Count == 0 ? 1 : _upgrades.Keys.Last();
+
+    public void Add(int number, Action? upgrade)
+    {
+        if (number < 2)
+            throw new ArgumentOutOfRangeException(nameof(number), number,
+                "A state machine begins with version 1; the first one to declare is 2.");
+        if (!_upgrades.TryAdd(number, upgrade))
+            throw new ArgumentException($"Version {number} is declared twice. Keep one of the two.");
+    }
+
+    /// <summary>An error, unless this build has the version that the group runs.</summary>
+    public string? WhyTooOld(Capabilities? agreed) => agreed is { Version: var version } && version > Newest
+        ? $"the group runs version {version} of its state machine, and this node has {Newest}: start a release of the "
+        + "application that has it"
+        : null;
+
+    public void Upgrade(int from, int to)
+    {
+        foreach (var (number, upgrade) in _upgrades)
+        {
+            if (number > from && number <= to) upgrade?.Invoke();
+        }
+    }
+}

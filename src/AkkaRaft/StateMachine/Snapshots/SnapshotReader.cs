@@ -1,0 +1,87 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Reads a snapshot sequentially for a restore, and verifies its checksum at the end. <paramref name="readFrom"/>
+/// returns some pieces from an offset on, valid until its next call, or none at the end.
+/// </summary>
+internal sealed class SnapshotReader(
+    StoredSnapshot snapshot, Func<long, Task<IReadOnlyList<ReadOnlyMemory<byte>>>> readFrom)
+{
+    readonly SnapshotChecksum _checksum = new();
+
+    IReadOnlyList<ReadOnlyMemory<byte>> _pieces = [];
+    int _next;
+    ReadOnlyMemory<byte> _piece;
+    long _length;
+    bool _ended;
+
+    /// <summary>The table version, if it can be used on disk. It is known once the header has been read.</summary>
+    public Func<TableVersion?> OnDisk { get; init; } = () => null;
+
+    public async Task RequireEnd()
+    {
+        if (await Fill()) throw Bad($"{_piece.Length} bytes follow its end");
+    }
+
+    /// <summary>Reads to the end, which verifies the checksum.</summary>
+    public async Task SkipRest()
+    {
+        while (await Fill()) _piece = default;
+    }
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRest(
+        [EnumeratorCancellation] CancellationToken cancellation = default)
+    {
+        while (await Fill())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var piece = _piece;
+            _piece = default;
+            yield return piece;
+        }
+    }
+
+    public async ValueTask<byte[]> Read(long length, string what)
+    {
+        if (length < 0 || length > snapshot.Length) throw Bad($"{what} claims {length} bytes of {snapshot.Length}");
+        var bytes = new byte[length];
+        var filled = 0;
+        while (filled < length)
+        {
+            if (!await Fill()) throw Bad($"it ends in {what}");
+            var taken = (int)Math.Min(_piece.Length, length - filled);
+            _piece[..taken].CopyTo(bytes.AsMemory(filled));
+            _piece = _piece[taken..];
+            filled += taken;
+        }
+
+        return bytes;
+    }
+
+    // False at the end.
+    async ValueTask<bool> Fill()
+    {
+        if (!_piece.IsEmpty) return true;
+        if (_ended) return false;
+        if (_next == _pieces.Count) (_pieces, _next) = (await readFrom(_length), 0);
+        if (_next < _pieces.Count)
+        {
+            _piece = _pieces[_next++];
+            _checksum.Append(_piece.Span);
+            _length += _piece.Length;
+            return true;
+        }
+
+        _ended = true;
+        if (_length != snapshot.Length || _checksum.Value != snapshot.Checksum)
+            throw Bad($"its {_length} bytes have the checksum {_checksum.Value:x16}; "
+                + $"{snapshot.Length} bytes with {snapshot.Checksum:x16} were written");
+        return false;
+    }
+
+    static SerializationException Bad(string what) => new(what);
+}

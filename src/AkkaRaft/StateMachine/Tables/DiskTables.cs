@@ -1,0 +1,75 @@
+using AkkaRaft.Storage;
+using Google.Protobuf;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The state machine's side of tables on disk: their file, and the flush in flight.</summary>
+internal sealed class DiskTables(ICollection<StoredTable> tables)
+{
+    /// <summary>Freeing less space is not worth an extra flush.</summary>
+    const long MinShrinkBytes = 16 * 1024 * 1024;
+
+    TableFile? _file;
+    long _flushedBytes;
+    TableFlush? _flush;
+    int _lastId;
+    (LogIndex Entry, UInt128 Leadership) _check;
+
+    /// <summary>The version of the last flush, which may still be in flight.</summary>
+    public long Version { get; private set; }
+
+    /// <inheritdoc cref="TableFile.Fault" />
+    public Exception? Fault => _file?.Fault;
+
+    public long BufferedBytes => tables.Sum(table => table.Rows.BufferedBytes);
+
+    /// <summary>Whether a flush would free a significant amount of disk space.</summary>
+    public bool HasShrunk => _flushedBytes - Bytes >= MinShrinkBytes;
+
+    long Bytes => tables.Sum(table => table.Rows.Bytes);
+
+    /// <summary>Ends the read transaction, and drops a committed flush's buffers. Called between messages.</summary>
+    public void EndReads()
+    {
+        // First: a read transaction that began before the commit would not see the rows of the dropped buffers.
+        _file?.EndReads();
+        if (_flush?.WrittenTo is not { } file) return;
+        (_file, _flush) = (file, null);
+        foreach (var table in tables) table.Rows.EndFlush(file);
+    }
+
+    public TableFlush Flush(ReplicatedState group)
+    {
+        EndReads();
+        if (group.Checks.Status.CheckedAt >= _check.Entry || group.Seed != _check.Leadership) _file?.Unpin(this);
+        (Version, _flushedBytes) = (group.Applied.Value, Bytes);
+        List<(TablePart, RowTree.Frozen)> changed = [];
+        foreach (var table in tables)
+        {
+            // A snapshot has no empty tables, so the file deletes this one entirely.
+            if (table.Rows.Count == 0) table.Rows = new TableRows();
+            else changed.Add(table.Rows.BeginFlush(NextId, TableSnapshots.HeaderOf(table.Freeze()).ToByteArray()));
+        }
+
+        return _flush = new TableFlush(_file, NextId(),
+            SnapshotLayout.Capture(group).Prepend(TableSnapshots.Header(changed.Count)), changed);
+    }
+
+    /// <summary>Keeps the present <see cref="Version"/> readable until the check or its leadership has ended.</summary>
+    public void KeepFor(LogIndex check, ReplicatedState group)
+    {
+        _check = (check, group.Seed);
+        _file?.Pin(this, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
+    }
+
+    /// <summary>Forgets the file and the flush. A check that still reads that file keeps its version.</summary>
+    public void Reset(TableVersion? version)
+    {
+        _file?.EndReads();
+        (_file, _flush, Version) = (version?.File, null, version?.Index ?? 0);
+        _flushedBytes = version?.Parts.Skip(1).Sum(part => part.Bytes) ?? 0;
+        _lastId = version?.Parts.Max(part => part.Id) ?? 0;
+    }
+
+    int NextId() => checked(++_lastId);
+}

@@ -1,0 +1,58 @@
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The encoded rows of a table. It needs none of the application's types.</summary>
+internal sealed class StoredTable(string name, string keyShape)
+{
+    ImmutableArray<ValueForm> _forms = [];
+
+    public string Name => name;
+
+    /// <inheritdoc cref="KeyType.Shape" />
+    public string KeyShape => keyShape;
+
+    /// <summary>The <see cref="KeyEnums"/> of this build.</summary>
+    public ImmutableArray<string> DeclaredEnums { get; init; } = [];
+
+    /// <summary>The enum members that are written to snapshots.</summary>
+    public ImmutableArray<string> SavedEnums { get; set; } = [];
+
+    /// <summary>Null for a table that is in the state, and that the machine does not declare.</summary>
+    public Type? ValueType { get; init; }
+
+    /// <summary>A cell's value while it has no row.</summary>
+    public object? Initial { get; init; }
+
+    public TableRows Rows { get; set; } = new();
+
+    public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
+        : RowOf(key, ValueForm.Of(value), value.Bytes.Span);
+
+    public Row RowOf(ReadOnlySpan<byte> key, ValueForm form, ReadOnlySpan<byte> value)
+    {
+        if (_forms.IndexOf(form) is var index && index < 0) (index, _forms) = (_forms.Length, _forms.Add(form));
+        return Row.Of(key, index + 1, value);
+    }
+
+    public bool HasBytes(Row row) => row.Form != Row.NoValue && _forms[row.Form - 1] == ValueForm.Bytes;
+
+    public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
+
+    /// <summary>Takes over rows with their forms.</summary>
+    public void Replace(TableRows rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
+
+    public void ShareRowsWith(StoredTable other) => other.Replace(Rows, _forms);
+
+    /// <inheritdoc cref="TableRows.Freeze" />
+    public TableImage Freeze(long version = IRowFile.Latest) =>
+        new(name, keyShape, SavedEnums, _forms, Rows.Freeze(version));
+}
+
+/// <summary>A table at one moment; any thread may read it.</summary>
+internal sealed record TableImage(
+    string Name, string KeyShape, ImmutableArray<string> KeyEnums, ImmutableArray<ValueForm> Forms, RowImage Rows)
+{
+    public static Payload? ValueOf(Row row, ImmutableArray<ValueForm> forms) => row.Form == Row.NoValue ? null
+        : new Payload(forms[row.Form - 1].SerializerId, forms[row.Form - 1].Manifest, row.Value);
+}

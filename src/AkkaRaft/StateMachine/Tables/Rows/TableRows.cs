@@ -1,0 +1,166 @@
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// The rows of a table. In memory they are one tree. From the first flush on, they are layered as in an LSM tree: a
+/// write buffer with tombstones, over the buffer that is being flushed, over the file.
+/// </summary>
+/// <remarks>
+/// The file's latest rows are read while another thread commits a flush. That is safe, because the frozen buffer
+/// shadows each key that the flush changes, and is dropped only after the commit.
+/// </remarks>
+internal sealed class TableRows
+{
+    /// <summary>The memory that a row in a tree takes besides its bytes.</summary>
+    const int RowOverhead = 48;
+
+    /// <summary>Skipping fewer tombstones is cheaper than recording an empty range.</summary>
+    const int ManyTombstones = 16;
+
+    RowTree _recent = new();
+    RowTree? _flushing;
+    TableFile? _file;
+    EmptyRanges? _empty;
+
+    // An exclusive upper bound of the keys in the lower layers, so that ascending keys need no lookup there.
+    byte[] _end = [];
+
+    // A handler often writes the key that it has just read.
+    Row _lastRead;
+    long _replacedBytes;
+    int _flushes;
+    int _id;
+    ulong _sum;
+
+    public long Count { get; private set; }
+
+    /// <summary>The total size of the rows.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>
+    /// The memory of the write buffer, plus the size of the rows that it replaces: a flush copies those for the readers
+    /// of older versions.
+    /// </summary>
+    public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
+
+    /// <summary>Its number in the file; 0 before its first flush.</summary>
+    public int Id => _id;
+
+    public static TableRows In(TableFile file, TablePart part) => new()
+    {
+        _file = file, _id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
+        _end = file.Scan(part.Id, KeyRange.All with { IsDescending = true }).Select(row => KeyRange.Successor(row.Key))
+            .FirstOrDefault() ?? throw file.Corrupt($"its table {part.Id} has none of its {part.Count} rows"),
+    };
+
+    /// <returns>The default if there is no such row.</returns>
+    public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
+
+    /// <returns>The row that it replaces, or the default.</returns>
+    public Row Put(Row row)
+    {
+        var old = Overlay(row);
+        if (!old.Exists) _empty?.Fill(row.Key);
+        Account(row, 1);
+        Account(old, -1);
+        return old;
+    }
+
+    /// <returns>The removed row, or the default.</returns>
+    public Row Remove(ReadOnlySpan<byte> key)
+    {
+        var old = MayBeBelow(key) ? Find(key) : _recent.Remove(key);
+        if (old.Exists && MayBeBelow(key)) Overlay(Row.Of(key, Row.Removed, []));
+        Account(old, -1);
+        return old;
+    }
+
+    /// <summary>Enumerates the rows as they were when the enumeration began.</summary>
+    public IEnumerable<Row> Scan(KeyRange range)
+    {
+        var (skipped, hasFound, flushes) = (0, false, _flushes);
+        foreach (var row in Freeze().WithTombstones(_empty?.Narrow(range) ?? range))
+        {
+            if (row.IsTombstone)
+            {
+                skipped++;
+                continue;
+            }
+
+            // Only before the first row: afterwards the caller may have written.
+            if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range.Before(row.Key));
+            hasFound = true;
+            yield return row;
+            if (_flushes != flushes)
+                throw new InvalidOperationException("An enumeration of a table on disk was continued after its handler "
+                    + "had ended, and its rows are no longer kept. Finish it in the handler, or use Page.");
+        }
+
+        if (!hasFound && skipped >= ManyTombstones) (_empty ??= new()).Add(range);
+    }
+
+    /// <param name="version">The last flush's version, if the image is read during later flushes.</param>
+    public RowImage Freeze(long version = IRowFile.Latest)
+    {
+        var (file, id, end) = (_file, _id, _end);
+        return new RowImage(Count, _recent.Freeze(), _flushing?.Freeze(), file is null ? null
+            : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
+    }
+
+    /// <summary>Freezes the write buffer. If the last flush failed, its buffer is merged in.</summary>
+    /// <returns>The table after the flush, and the rows and tombstones to write.</returns>
+    public (TablePart Part, RowTree.Frozen Changes) BeginFlush(Func<int> nextId, byte[] header)
+    {
+        var recent = _recent.Freeze();
+        if (_id == 0)
+        {
+            _id = nextId();
+            foreach (var row in recent.Scan()) _sum += SnapshotChecksum.OfMessage(row.Bytes);
+        }
+
+        if (recent.Scan(from: _end, isDescending: true).FirstOrDefault() is { Exists: true } last)
+            _end = KeyRange.Successor(last.Key);
+        if (_flushing is null) _flushing = _recent;
+        else foreach (var row in recent.Scan()) _flushing.Put(row);
+        (_recent, _lastRead, _replacedBytes, _flushes) = (new RowTree(), default, 0, _flushes + 1);
+        return (new TablePart(_id, header, Count, Bytes, _sum), _flushing.Freeze());
+    }
+
+    public void EndFlush(TableFile file)
+    {
+        if (_flushing is not null) (_file, _flushing) = (file, null);
+    }
+
+    bool MayBeBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_end) < 0;
+
+    Row Overlay(Row row)
+    {
+        var buffered = _recent.Put(row);
+        var old = Visible(buffered, row.Key);
+        if (old.Exists && !buffered.Exists) _replacedBytes += old.Bytes.Length;
+        return old;
+    }
+
+    Row Visible(Row recent, ReadOnlySpan<byte> key)
+    {
+        var row = recent.Exists || !MayBeBelow(key) ? recent : Below(key);
+        return row.IsTombstone ? default : row;
+    }
+
+    Row Below(ReadOnlySpan<byte> key)
+    {
+        if (_lastRead.Exists && _lastRead.Key.SequenceEqual(key)) return _lastRead;
+        var row = _flushing?.Find(key) ?? default;
+        if (!row.Exists && _file is not null) row = _file.Find(_id, key);
+        return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
+    }
+
+    void Account(Row row, int sign)
+    {
+        if (!row.Exists) return;
+        Count += sign;
+        Bytes += sign * (long)row.Bytes.Length;
+        if (_id != 0) _sum += (ulong)sign * SnapshotChecksum.OfMessage(row.Bytes);
+    }
+}

@@ -1,0 +1,320 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The tables of a state machine. Each command is a transaction on them.</summary>
+/// <param name="scope">The context of the running handler.</param>
+/// <param name="state">Its format and agreement determine which values may be stored.</param>
+/// <param name="since">The version of the machine from which its state is in tables.</param>
+internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int since) : IUserState
+{
+    /// <summary>The key shape of a cell, whose only row has an empty key.</summary>
+    const string NoKey = "()";
+
+    readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
+
+    // The running command's undo log. Each item is one replaced row, or all the rows of a cleared table.
+    readonly List<(StoredTable Table, Row Written, Row Old, TableRows? OldRows)> _undo = [];
+
+    IPayloadCodec? _codec;
+    StoredValues? _values;
+
+    /// <summary>Null while the tables are in memory.</summary>
+    public DiskTables? Disk { get; private set; }
+
+    public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
+
+    public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>()
+        .Select(type => type == typeof(ReadOnlyMemory<byte>) ? typeof(byte[]) : type);
+
+    public long? Bytes => Disk?.BufferedBytes ?? _tables.Values.Sum(table => table.Rows.Bytes);
+
+    public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
+
+    IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
+        "A table or cell was used before its state machine started. Use it in a handler.");
+
+    /// <summary>Called before the first command or restore.</summary>
+    public void UseDisk() => Disk = new DiskTables(_tables.Values);
+
+    public StoredTable Declare(string name, KeyType? keys, Type valueType, object? initial)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
+        var table = new StoredTable(name, keys?.Shape ?? NoKey)
+            { ValueType = valueType, Initial = initial, DeclaredEnums = keys is null ? [] : KeyEnums.Of(keys) };
+        return _tables.TryAdd(name, table) ? table : throw new ArgumentException(
+            $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
+    }
+
+    public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
+    {
+        _codec = codec;
+        return null;
+    }
+
+    /// <summary>A new object at each call, except for read-only bytes: nothing changes a row.</summary>
+    public TValue Decode<TValue>(StoredTable table, Row row)
+    {
+        if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
+        try
+        {
+            return TryDecode(table.ValueOf(row), typeof(TValue), out var value) ? (TValue)value!
+                : throw Flattened(table, row);
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+        {
+            // Another build may read the row, so this must never become a command's outcome.
+            throw scope.Poison(Unreadable(table, row, cause));
+        }
+    }
+
+    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value)
+    {
+        RequireWriter(table);
+        // Serializing runs lazy sequences, whose lookups would reuse the key's buffer.
+        Span<byte> ownKey = stackalloc byte[key.Length];
+        key.CopyTo(ownKey);
+        var row = typeof(TValue) == typeof(ReadOnlyMemory<byte>)
+            ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
+            : table.RowOf(ownKey, value is null ? null : Encode(table, value));
+        Remember((table, row, table.Rows.Put(row), null));
+    }
+
+    /// <returns>The removed row, or the default.</returns>
+    public Row Remove(StoredTable table, ReadOnlySpan<byte> key)
+    {
+        RequireWriter(table);
+        var old = table.Rows.Remove(key);
+        if (old.Exists) Remember((table, old, old, null));
+        return old;
+    }
+
+    public void Clear(StoredTable table)
+    {
+        RequireWriter(table);
+        if (table.Rows.Count == 0) return;
+        Remember((table, default, default, table.Rows));
+        table.Rows = new TableRows();
+    }
+
+    /// <summary>Called even for a write that changes nothing, so that the mistake shows immediately.</summary>
+    public void RequireWriter(StoredTable table)
+    {
+        if (!scope.IsRunning)
+            throw new InvalidOperationException($"\"{table.Name}\" was written outside a command handler: in a query, "
+                + "a constructor, OnMessage, or after an await. Only commands and Version steps run on all nodes. "
+                + "Nothing was changed. Propose a command that writes it.");
+        if (scope.Entry!.Value.Version < since)
+            throw new InvalidOperationException($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
+                + $"and the state is in tables since version {since}. Register this handler with since: {since}.");
+    }
+
+    public void Drop(string name)
+    {
+        if (ForUpgrade(name) is { } table) Drop(table);
+    }
+
+    public void Rename(string from, string to)
+    {
+        if (ForUpgrade(from) is not { } old) return;
+        if (_tables.GetValueOrDefault(to) is not { ValueType: not null, Rows.Count: 0 } next
+            || next.KeyShape != old.KeyShape)
+            throw new InvalidOperationException($"\"{from}\" cannot be renamed: \"{to}\" must be declared, be empty, "
+                + $"and have keys of the same type, {old.KeyShape}.");
+        old.ShareRowsWith(next);
+        Drop(old);
+    }
+
+    public bool Commit()
+    {
+        var hasWritten = _undo.Count > 0;
+        _undo.Clear();
+        return hasWritten;
+    }
+
+    public bool TryRollBack()
+    {
+        for (var i = _undo.Count - 1; i >= 0; i--)
+        {
+            var (table, written, old, oldRows) = _undo[i];
+            if (oldRows is not null) table.Rows = oldRows;
+            else if (old.Exists) table.Rows.Put(old);
+            else table.Rows.Remove(written.Key);
+        }
+
+        _undo.Clear();
+        return true;
+    }
+
+    public StateContent Capture(IPayloadCodec codec, ReplicatedState group)
+    {
+        PrepareSnapshot(group);
+        return TableSnapshots.Write(
+            [.. _tables.Values.Where(table => table.Rows.Count > 0).Select(table => table.Freeze())]);
+    }
+
+    public TableFlush? Flush(ReplicatedState group)
+    {
+        PrepareSnapshot(group);
+        return Disk?.Flush(group);
+    }
+
+    public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
+    {
+        // Cleared first, so that the old rows and the new ones are not in memory at once.
+        foreach (var table in _tables.Values.ToList()) Drop(table);
+        Disk?.Reset(reader.OnDisk());
+        if (Disk is not null && reader.OnDisk() is { } version)
+        {
+            foreach (var part in version.Parts.Skip(1)) Attach(version.File, part);
+            return;
+        }
+
+        await foreach (var saved in TableSnapshots.Read(header, reader))
+        {
+            var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape, saved.KeyEnums), new LayoutCheck());
+            table.Replace(new TableRows(), saved.Forms);
+            await foreach (var row in saved.Rows)
+            {
+                table.Rows.Put(row);
+                if (layouts.IsNew(row)) RequireReadable(table, row);
+            }
+        }
+    }
+
+    public ComparableState? Compare(IPayloadCodec codec)
+    {
+        // The rows of a table that is not declared cannot be decoded.
+        List<StoredTable> declared = [.. _tables.Values.Where(table => table.ValueType is not null)];
+        TableImage[] images = [.. declared.Select(table => ToCompare(table, codec))];
+        return new ComparableState(
+            ComparableState.ContractsOf(codec, Types,
+                declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
+            images.Sum(image => image.Rows.Count),
+            images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
+                () => Decode(TableImage.ValueOf(row, image.Forms), codec)))));
+    }
+
+    // A cell's initial value is not stored, but handlers and queries see it, so it is compared too.
+    TableImage ToCompare(StoredTable table, IPayloadCodec codec)
+    {
+        if (table is not { Initial: { } initial, Rows.Count: 0 })
+            return table.Freeze(Disk?.Version ?? IRowFile.Latest);
+        var written = new StoredTable(table.Name, table.KeyShape);
+        written.Rows.Put(initial is ReadOnlyMemory<byte> bytes ? written.RowOf([], ValueForm.Bytes, bytes.Span)
+            : written.RowOf([], codec.Encode(initial, Formats.Tables)));
+        return written.Freeze();
+    }
+
+    void Drop(StoredTable table)
+    {
+        table.Replace(new TableRows(), []);
+        if (table.ValueType is null) _tables.Remove(table.Name);
+    }
+
+    void PrepareSnapshot(ReplicatedState group)
+    {
+        if (group.Format < Formats.Tables)
+            throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
+                + $"format {group.Format}; the leader's status says what the switch waits for");
+        if (group.Format < Formats.Containment) return;
+        foreach (var table in _tables.Values.Where(table => table.ValueType is not null))
+            table.SavedEnums = table.DeclaredEnums;
+    }
+
+    StoredTable ToRestore(string name, string keyShape, ImmutableArray<string> enums)
+    {
+        if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
+        if (KeyEnums.Renumbered(enums, table.DeclaredEnums) is { } member)
+            throw new IncompatibleStateException($"the keys of \"{name}\" are stored with the enum member {member}, "
+                + "which has another number now, so its rows would belong to another member. Give each member its "
+                + "old number");
+        table.SavedEnums = enums;
+        return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
+            $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
+            + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
+    }
+
+    // Reading all rows would make startup too slow, so only both ends of the table are checked.
+    void Attach(TableFile file, TablePart part)
+    {
+        var saved = Parser<Proto.SavedTable>.Read(part.Header);
+        var (table, layouts) = (ToRestore(saved.Name, saved.KeyShape, [.. saved.KeyEnums]), new LayoutCheck());
+        table.Replace(TableRows.In(file, part), TableSnapshots.FormsOf(saved));
+        if (table.ValueType == typeof(ReadOnlyMemory<byte>) || table.ValueType == typeof(byte[])) return;
+        foreach (var row in Sample(KeyRange.All).Concat(Sample(KeyRange.All with { IsDescending = true })))
+        {
+            if (layouts.IsNew(row)) RequireReadable(table, row);
+        }
+
+        IEnumerable<Row> Sample(KeyRange range) => table.Rows.Scan(range).Take(LayoutCheck.MaxRows);
+    }
+
+    void RequireReadable(StoredTable table, Row row)
+    {
+        try
+        {
+            if (table.ValueType is { } type) TryDecode(table.ValueOf(row), type, out _);
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
+        {
+            throw Unreadable(table, row, cause);
+        }
+    }
+
+    Payload Encode(StoredTable table, object value)
+    {
+        var stored = Values.Write(value, borrows: true);
+        if (!Values.MustReadBackRow(stored, value)) return stored;
+        try
+        {
+            Values.ReadBack(stored, value, table.ValueType!);
+            return stored;
+        }
+        catch (PayloadUnreadableException cause)
+        {
+            throw new ArgumentException($"The value for \"{table.Name}\" was not stored, because it could not be read "
+                + $"back: {QuotedError.WithoutOutcome(cause.Message)}", cause);
+        }
+    }
+
+    static object? Decode(Payload? stored, IPayloadCodec codec) => stored is null ? null
+        : ValueForm.Of(stored) == ValueForm.Bytes ? stored.Bytes.ToArray() : codec.Decode(stored);
+
+    /// <returns>False for a value of which format 5 has stored only the elements.</returns>
+    bool TryDecode(Payload? stored, Type type, out object? value)
+    {
+        value = Decode(stored, Codec);
+        if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
+        if (type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type))) return true;
+        value = value is not null && FlattenedValues.Includes(stored!, value, type)
+            ? FlattenedValues.Recover(stored!, type, Codec)
+            : TypedResults.Widened(value, type)
+            ?? throw new InvalidCastException($"it is {value?.GetType().ToString() ?? "null"}, not {type}.");
+        return value is not null;
+    }
+
+    // This may be a command's outcome in any format: no replica can read the row, and release 0.3 stops at it.
+    static InvalidOperationException Flattened(StoredTable table, Row row) => new(
+        $"The value of key {KeyText.Of(row.Key)} in \"{table.Name}\" is not a {table.ValueType}: it was also a "
+        + "sequence, and format 5 stored only its elements. Overwrite or remove the row without reading it.");
+
+    static IncompatibleStateException Unreadable(StoredTable table, Row row, Exception cause) => new(
+        $"the value of key {KeyText.Of(row.Key)} in \"{table.Name}\" cannot be read: "
+        + $"{QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
+        + "(docs/changing-types.md)", cause);
+
+    // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
+    void Remember((StoredTable, Row, Row, TableRows?) change)
+    {
+        if (!scope.IsUpgrade) _undo.Add(change);
+    }
+
+    StoredTable? ForUpgrade(string name) => scope is { IsRunning: true, IsUpgrade: true }
+        ? _tables.GetValueOrDefault(name)
+        : throw new InvalidOperationException($"\"{name}\" can be dropped or renamed only in a Version step, which "
+            + "runs when all nodes have the build that expects it. Nothing was changed.");
+}
