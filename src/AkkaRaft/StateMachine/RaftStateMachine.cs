@@ -158,8 +158,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// A piece is valid until the next one is requested. It may await nothing but the pieces. If it throws, the node
     /// stops. No handler runs meanwhile, so release a large state before reading the new one, or both are in memory at
     /// once.</param>
-    /// <exception cref="ArgumentException">Snapshots are registered already.</exception>
-    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    /// <inheritdoc cref="Snapshot{T}(Func{T}, Action{T})" path="/exception" />
     protected void Snapshot(Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take,
         Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore) => Snapshot(take, restore, since: 1);
 

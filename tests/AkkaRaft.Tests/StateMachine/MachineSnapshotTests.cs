@@ -12,7 +12,9 @@ public sealed class MachineSnapshotTests : TestKit
     readonly TestProbe _node;
     readonly TestProbe _store;
 
-    public MachineSnapshotTests() : base("akka.loglevel = ERROR\nakka.stdout-loglevel = OFF\nakka.test.single-expect-default = 20s") => (_node, _store) = (CreateTestProbe(), CreateTestProbe());
+    public MachineSnapshotTests()
+        : base("akka.loglevel = ERROR\nakka.stdout-loglevel = OFF\nakka.test.single-expect-default = 20s") =>
+        (_node, _store) = (CreateTestProbe(), CreateTestProbe());
 
     public sealed record Note(string Text);
 

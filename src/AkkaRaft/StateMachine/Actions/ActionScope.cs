@@ -23,7 +23,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void SetTimer(string name, object command, bool isHeld, TimeSpan delay = default, bool repeats = false,
         DateTimeOffset? at = null)
     {
-        var entry = RunningEntry("A timer was set");
+        var entry = Running("A timer was set");
         ArgumentNullException.ThrowIfNull(command);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, MaxDelay);
         if (machine.Commands.Find(command, state.Version) is null)
@@ -44,14 +44,14 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public void CancelTimer(string name)
     {
-        RunningEntry("A timer was canceled");
+        Running("A timer was canceled");
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
         _staged.Add(() => state.Timers.Set(key, null));
     }
 
     public string Send(object message, string? key)
     {
-        var entry = RunningEntryInFormat("An outbox message was sent");
+        var entry = RunningInFormat("An outbox message was sent");
         var ordinal = new ActionOrdinal(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
@@ -66,7 +66,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     public void Publish(string feed, object change)
     {
-        var entry = RunningEntryInFormat("A change was published");
+        var entry = RunningInFormat("A change was published");
         var row = ActionRows.Of(new ActionOrdinal(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
             // The row copies it at once.
@@ -123,13 +123,13 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         }
     }
 
-    EntryContext RunningEntry(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
+    EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
         + "changed. Do it in a command handler or a Version step.");
 
     // Timers need no such check: they wait in the state until the group has the format.
-    EntryContext RunningEntryInFormat(string what) =>
-        RunningEntry(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
+    EntryContext RunningInFormat(string what) =>
+        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 

@@ -14,8 +14,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         object? answer;
         try
         {
-            var handler = machine.Queries.Find(query);
-            if (handler is null)
+            if (machine.Queries.Find(query) is not { } handler)
                 return Failed(request,
                     $"The query {query.GetType()} has no handler in {machine.Type}. Nothing was changed. Register one "
                     + $"with Query<{query.GetType().Name}>.");

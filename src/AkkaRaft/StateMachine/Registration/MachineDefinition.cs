@@ -72,11 +72,11 @@ internal sealed class MachineDefinition(Type type)
             Retired = Commands.Retired,
             Version = Versions.Newest,
         };
-        List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyFormIsInvalid()];
+        List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyInvalidForm()];
         return started with { WhyNoSnapshots = errors.Find(why => why is not null) };
     }
 
-    string? WhyFormIsInvalid() => _states.Keys switch
+    string? WhyInvalidForm() => _states.Keys switch
     {
         [.., var last] when last > Versions.Newest =>
             $"a form of the state counts since version {last}, which is not declared. Add Version({last}).",

@@ -24,7 +24,7 @@ internal sealed class SnapshotReader(
 
     public async Task RequireEnd()
     {
-        if (await Fill()) throw Bad($"{_piece.Length} bytes follow its end");
+        if (await Fill()) throw new SerializationException($"{_piece.Length} bytes follow its end");
     }
 
     /// <summary>Reads to the end, which verifies the checksum.</summary>
@@ -47,12 +47,13 @@ internal sealed class SnapshotReader(
 
     public async ValueTask<byte[]> Read(long length, string what)
     {
-        if (length < 0 || length > snapshot.Length) throw Bad($"{what} claims {length} bytes of {snapshot.Length}");
+        if (length < 0 || length > snapshot.Length)
+            throw new SerializationException($"{what} claims {length} bytes of {snapshot.Length}");
         var bytes = new byte[length];
         var filled = 0;
         while (filled < length)
         {
-            if (!await Fill()) throw Bad($"it ends in {what}");
+            if (!await Fill()) throw new SerializationException($"it ends in {what}");
             var taken = (int)Math.Min(_piece.Length, length - filled);
             _piece[..taken].CopyTo(bytes.AsMemory(filled));
             _piece = _piece[taken..];
@@ -78,10 +79,8 @@ internal sealed class SnapshotReader(
 
         _ended = true;
         if (_length != snapshot.Length || _checksum.Value != snapshot.Checksum)
-            throw Bad($"its {_length} bytes have the checksum {_checksum.Value:x16}; "
+            throw new SerializationException($"its {_length} bytes have the checksum {_checksum.Value:x16}; "
                 + $"{snapshot.Length} bytes with {snapshot.Checksum:x16} were written");
         return false;
     }
-
-    static SerializationException Bad(string what) => new(what);
 }

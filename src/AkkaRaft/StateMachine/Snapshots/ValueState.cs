@@ -31,13 +31,9 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
             _hasComparers = Comparers.AreNeeded(codec.EncodeState(state, Formats.Newest, null).Bytes.Span);
             return null;
         }
-        catch (PayloadUnwritableException unwritable)
+        catch (Exception cause)
         {
-            return unwritable.Message;
-        }
-        catch (Exception)
-        {
-            return null;
+            return (cause as PayloadUnwritableException)?.Message;
         }
     }
 

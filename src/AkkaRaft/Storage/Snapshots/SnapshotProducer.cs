@@ -37,7 +37,7 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Self.Tell(Next.Instance);
+    protected override void PreStart() => Self.Tell(new Next());
 
     protected override void PostStop()
     {
@@ -108,22 +108,16 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
             + TimeSpan.FromSeconds((double)_written / _options.WriteRate);
         var wait = _nextAt - now;
         // Akka's timers are no finer than 10 ms.
-        if (wait > TimeSpan.FromMilliseconds(5)) Timers.StartSingleTimer(Next.Instance, Next.Instance, wait);
-        else Self.Tell(Next.Instance);
+        if (wait > TimeSpan.FromMilliseconds(5)) Timers.StartSingleTimer(nameof(Next), new Next(), wait);
+        else Self.Tell(new Next());
     }
 
     /// <summary>Producer to store; the last piece may be empty.</summary>
     internal sealed record Piece(ReadOnlyMemory<byte> Bytes, bool IsLast) : INoSerializationVerificationNeeded;
 
-    internal sealed record PieceTaken : INoSerializationVerificationNeeded
-    {
-        public static readonly PieceTaken Instance = new();
-    }
+    internal sealed record PieceTaken : INoSerializationVerificationNeeded;
 
     internal sealed record ContentFailed(Exception Cause) : INoSerializationVerificationNeeded;
 
-    sealed record Next : INoSerializationVerificationNeeded
-    {
-        public static readonly Next Instance = new();
-    }
+    sealed record Next : INoSerializationVerificationNeeded;
 }

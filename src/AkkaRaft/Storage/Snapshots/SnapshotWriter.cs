@@ -36,7 +36,7 @@ internal sealed class SnapshotWriter(
         _writer!.Add(piece.Bytes, piece.IsLast, failure =>
         {
             if (failure is not null) Abort("a part of it could not be stored", failure);
-            else if (!piece.IsLast) sender.Tell(SnapshotProducer.PieceTaken.Instance, context.Self);
+            else if (!piece.IsLast) sender.Tell(new SnapshotProducer.PieceTaken(), context.Self);
             else if (_writer.Length == 0) Abort("it has no bytes", null);
             else Commit(_writer.ToSlot(_slot, _at!));
         });

@@ -74,17 +74,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
 
     /// <inheritdoc cref="IRowFile.Write" />
     public void Write(long version, IEnumerable<(int Table, Row Row)> rows, Func<byte[]?> head,
-        Action<Exception?> done)
-    {
-        try
-        {
-            _rows.Write(version, rows, head, done);
-        }
-        catch (Exception failure) when (Record(failure, isMachineRead: false))
-        {
-            throw;
-        }
-    }
+        Action<Exception?> done) => Modify(() => _rows.Write(version, rows, head, done));
 
     /// <summary>Protects these tables of a version from garbage collection; replaces the holder's last pin.</summary>
     public void Pin(object holder, long version, IEnumerable<int> tables)
@@ -121,14 +111,9 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
             tables = [.. _pins.Values.SelectMany(pin => pin.Tables).Where(table => table <= _lastTable)];
         }
 
-        try
-        {
-            return _rows.Tidy(versions, tables);
-        }
-        catch (Exception failure) when (Record(failure, isMachineRead: false))
-        {
-            throw;
-        }
+        var hasMore = false;
+        Modify(() => hasMore = _rows.Tidy(versions, tables));
+        return hasMore;
     }
 
     /// <returns>The exception to throw.</returns>
@@ -140,6 +125,18 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     }
 
     public void Dispose() => _rows.Dispose();
+
+    void Modify(Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (Exception failure) when (Record(failure, isMachineRead: false))
+        {
+            throw;
+        }
+    }
 
     /// <returns>Always true, for use in an exception filter.</returns>
     bool Record(Exception failure, bool isMachineRead)

@@ -30,7 +30,6 @@ internal sealed class TableRows
     Row _lastRead;
     long _replacedBytes;
     int _flushes;
-    int _id;
     ulong _sum;
 
     public long Count { get; private set; }
@@ -45,11 +44,11 @@ internal sealed class TableRows
     public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
 
     /// <summary>Its number in the file; 0 before its first flush.</summary>
-    public int Id => _id;
+    public int Id { get; private set; }
 
     public static TableRows In(TableFile file, TablePart part) => new()
     {
-        _file = file, _id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
+        _file = file, Id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
         _end = file.Scan(part.Id, KeyRange.All with { IsDescending = true }).Select(row => KeyRange.Successor(row.Key))
             .FirstOrDefault() ?? throw file.Corrupt($"its table {part.Id} has none of its {part.Count} rows"),
     };
@@ -103,7 +102,7 @@ internal sealed class TableRows
     /// <param name="version">The last flush's version, if the image is read during later flushes.</param>
     public RowImage Freeze(long version = IRowFile.Latest)
     {
-        var (file, id, end) = (_file, _id, _end);
+        var (file, id, end) = (_file, Id, _end);
         return new RowImage(Count, _recent.Freeze(), _flushing?.Freeze(), file is null ? null
             : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
     }
@@ -113,9 +112,9 @@ internal sealed class TableRows
     public (TablePart Part, RowTree.Frozen Changes) BeginFlush(Func<int> nextId, byte[] header)
     {
         var recent = _recent.Freeze();
-        if (_id == 0)
+        if (Id == 0)
         {
-            _id = nextId();
+            Id = nextId();
             foreach (var row in recent.Scan()) _sum += SnapshotChecksum.OfMessage(row.Bytes);
         }
 
@@ -124,7 +123,7 @@ internal sealed class TableRows
         if (_flushing is null) _flushing = _recent;
         else foreach (var row in recent.Scan()) _flushing.Put(row);
         (_recent, _lastRead, _replacedBytes, _flushes) = (new RowTree(), default, 0, _flushes + 1);
-        return (new TablePart(_id, header, Count, Bytes, _sum), _flushing.Freeze());
+        return (new TablePart(Id, header, Count, Bytes, _sum), _flushing.Freeze());
     }
 
     public void EndFlush(TableFile file)
@@ -152,7 +151,7 @@ internal sealed class TableRows
     {
         if (_lastRead.Exists && _lastRead.Key.SequenceEqual(key)) return _lastRead;
         var row = _flushing?.Find(key) ?? default;
-        if (!row.Exists && _file is not null) row = _file.Find(_id, key);
+        if (!row.Exists && _file is not null) row = _file.Find(Id, key);
         return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
     }
 
@@ -161,6 +160,6 @@ internal sealed class TableRows
         if (!row.Exists) return;
         Count += sign;
         Bytes += sign * (long)row.Bytes.Length;
-        if (_id != 0) _sum += (ulong)sign * SnapshotChecksum.OfMessage(row.Bytes);
+        if (Id != 0) _sum += (ulong)sign * SnapshotChecksum.OfMessage(row.Bytes);
     }
 }

@@ -77,29 +77,29 @@ internal static class SnapshotMove
         }
     }
 
-    static SnapshotDirectory? Directory(SqliteConnection rows, string file, string persistenceId)
-    {
-        using var command = rows.CreateCommand();
+    static SnapshotDirectory? Directory(SqliteConnection rows, string file, string id) =>
         // The file of a node with another snapshot store has no such table.
-        command.CommandText = "SELECT 1 FROM sqlite_master WHERE name = 'snapshot'";
-        if (command.ExecuteScalar() is null) return null;
-        command.CommandText = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id = $id";
-        command.Parameters.AddWithValue("$id", persistenceId);
-        return command.ExecuteScalar() is long number
-            ? Read(rows, file, persistenceId, number,
+        Query(rows, "SELECT 1 FROM sqlite_master WHERE name = 'snapshot'", id) is not null
+        && Query(rows, "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id = $id", id) is long number
+            ? Read(rows, file, id, number,
                 bytes => SnapshotFormat.Read(Parser<Serialization.Proto.SnapshotDirectory>.Read(bytes)))
             : null;
+
+    static object? Query(SqliteConnection rows, string sql, string id, long number = 0)
+    {
+        using var command = rows.CreateCommand();
+        command.CommandText = sql;
+        command.Parameters.AddWithValue("$id", id);
+        command.Parameters.AddWithValue("$number", number);
+        return command.ExecuteScalar();
     }
 
     static T Read<T>(SqliteConnection rows, string file, string id, long number, Func<byte[], T> parse)
     {
-        using var command = rows.CreateCommand();
-        command.CommandText = "SELECT snapshot FROM snapshot WHERE persistence_id = $id AND sequence_number = $number";
-        command.Parameters.AddWithValue("$id", id);
-        command.Parameters.AddWithValue("$number", number);
+        const string select = "SELECT snapshot FROM snapshot WHERE persistence_id = $id AND sequence_number = $number";
         try
         {
-            return command.ExecuteScalar() is byte[] bytes
+            return Query(rows, select, id, number) is byte[] bytes
                 ? parse(bytes)
                 : throw new InvalidDataException($"Row {number} of {id} in {file} is missing.");
         }
