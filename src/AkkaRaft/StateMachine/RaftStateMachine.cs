@@ -363,8 +363,8 @@ public abstract partial class RaftStateMachine : UntypedActor
         catch (IncompatibleStateException cause)
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                $"The snapshot at {last} in {restore.Place} cannot be restored: {cause.Message}. Nothing was changed.",
-                cause);
+                $"The snapshot at {last} in {restore.Place} cannot be restored: {cause.Message}. "
+                + "Nothing was changed.", cause);
         }
         catch (Exception cause) when (cause is not (RaftInvariantException or RaftNodeException))
         {

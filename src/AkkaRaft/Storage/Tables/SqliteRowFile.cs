@@ -106,7 +106,8 @@ internal sealed class SqliteRowFile : IRowFile
         done(null);
     }
 
-    public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables) => _writer.Tidy(versions, tables);
+    public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables) =>
+        _writer.Tidy(versions, tables);
 
     public void Dispose()
     {

@@ -45,8 +45,8 @@ internal sealed class SnapshotFile(IDiskFile file, string path, SnapshotSlot slo
             {
                 var block = part[at..Math.Min(part.Length, at + slot.ChunkBytes)];
                 if (!_blocks.IsIntact(_page, offset + at, block))
-                    throw new InvalidDataException($"the {block.Length} bytes from {_blocks.PlaceOf(offset + at)} on "
-                        + $"in {path} are not those that were written");
+                    throw new InvalidDataException($"the {block.Length} bytes from {_blocks.PlaceOf(offset + at)} "
+                        + $"on in {path} are not those that were written");
             }
 
             offset += part.Length;
