@@ -24,7 +24,7 @@ internal interface IRowFile : IDisposable
     /// included as tombstones, which bounds the duration of a call.
     /// </summary>
     /// <returns>False if no more rows follow.</returns>
-    bool Read(int table, KeyRange range, long version, int maxRows, List<Row> page);
+    bool Read(int table, KeyRange range, long version, int most, List<Row> page);
 
     /// <summary>Ends the read transaction, in which reads of the latest rows may miss later writes.</summary>
     void EndReads();

@@ -68,7 +68,7 @@ internal sealed class SqliteRowFile : IRowFile
         }
     }
 
-    public bool Read(int table, KeyRange range, long version, int maxRows, List<Row> page)
+    public bool Read(int table, KeyRange range, long version, int most, List<Row> page)
     {
         var link = version == IRowFile.Latest ? _machine : _versioned;
         lock (link.Gate)
@@ -82,7 +82,7 @@ internal sealed class SqliteRowFile : IRowFile
                 SqliteRows.BindKey(select, 1, table, range.From);
                 SqliteRows.BindKey(select, 2, table, range.To);
                 if (link == _versioned) select.Bind(3, version);
-                return Fill(page, link, select, table, range, maxRows);
+                return Fill(page, link, select, table, range, most);
             }
             finally
             {
@@ -116,7 +116,7 @@ internal sealed class SqliteRowFile : IRowFile
         _writer.Dispose();
     }
 
-    bool Fill(List<Row> page, SqliteLink link, SQLitePCL.sqlite3_stmt select, int table, KeyRange range, int maxRows)
+    bool Fill(List<Row> page, SqliteLink link, SQLitePCL.sqlite3_stmt select, int table, KeyRange range, int most)
     {
         for (var bytes = 0L; link.Step(select);)
         {
@@ -129,11 +129,11 @@ internal sealed class SqliteRowFile : IRowFile
             if (!range.Has(row.Key) || order < 0 || (order == 0 && !row.IsTombstone && !page[^1].IsTombstone))
                 throw Misplaced(table);
             // A page of results never ends between two versions of a key.
-            if (order > 0 && (page.Count == maxRows || bytes >= PageBytes)) return true;
+            if (order > 0 && (page.Count == most || bytes >= PageBytes)) return true;
             if (order > 0) page.Add(row);
             else if (!row.IsTombstone) page[^1] = row;
             bytes += row.Bytes.Length;
-            if (link == _machine && (page.Count == maxRows || bytes >= PageBytes)) return true;
+            if (link == _machine && (page.Count == most || bytes >= PageBytes)) return true;
         }
 
         return false;

@@ -141,7 +141,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     /// <returns>Always true, for use in an exception filter.</returns>
     bool Record(Exception failure, bool isMachineRead)
     {
-        corruption.Record(number, failure);
+        corruption.Note(number, failure);
         if (isMachineRead || corruption.Of(number) is not null) _fault ??= failure;
         return true;
     }
