@@ -2,8 +2,7 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.StateMachine.Values;
 
-//  <summary>A machine without an actor that can store a value in every possible way, and runs any code as a handler.</summary>.
-
+/// <summary>A machine without an actor that stores values in every way, and runs any code as a handler.</summary>
 internal sealed class BareMachine<T> where T : notnull
 {
     readonly Replica _replica;
