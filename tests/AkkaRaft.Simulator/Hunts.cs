@@ -54,7 +54,8 @@ public static class Hunts
             ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
             : InMemory(machine, faults);
 
-    static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere).PlusMachineFaults(MachineFaults.All);
+    static Faults WithOptIns(Faults faults) =>
+        faults.Plus(Everywhere).Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses);
 
     static void MoveToDisk(Scenario cluster)
     {

@@ -134,6 +134,13 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Observer?.Resumed(world.NodeAt(node));
     }
 
+    public void KeepBusy(TimeSpan duration)
+    {
+        SimulatedWorld.RequireDuration(duration);
+        world.Note("", $"all processes are busy for {duration.TotalSeconds:0.###} s");
+        if (world.Now + duration > world.Kernel.Load.BusyUntil) world.Kernel.Load.BusyUntil = world.Now + duration;
+    }
+
     public void RestartClient(int client)
     {
         var restarted = world.ClientAt(client);
@@ -269,6 +276,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Observer?.FaultsEnded();
         world.Network.HealAll();
         world.Network.EndStalls();
+        world.Kernel.Load.BusyUntil = TimeSpan.Zero;
         world.Network.Faults = NetworkFaults.None;
         foreach (var client in world.Clients) client.Node = null;
         foreach (var node in world.Nodes)

@@ -256,6 +256,13 @@ public sealed class SimulatedCluster : IDisposable
     /// <param name="node">Its number.</param>
     public void Resume(int node) => _faults.Resume(node);
 
+    /// <summary>
+    /// Makes all processes short of CPU: they send messages in bundles, batch log writes, and skip ticks. Of two
+    /// periods, the later end counts.
+    /// </summary>
+    /// <param name="duration">How long.</param>
+    public void KeepBusy(TimeSpan duration) => _faults.KeepBusy(duration);
+
     /// <summary>Restarts a client: its operation ends as unknown, and it knows only the contact points.</summary>
     /// <param name="client">Its number, from 1.</param>
     public void RestartClient(int client) => _faults.RestartClient(client);

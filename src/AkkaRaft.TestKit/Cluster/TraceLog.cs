@@ -61,6 +61,7 @@ internal static class MessageText
         string text => text,
         LogEvent line => $"{line.LogLevel()}: {line.Message}",
         PeerMessage peer => Of(peer.Message),
+        MessageBundle bundle => $"Bundle [{string.Join("; ", bundle.Messages.Select(one => Of(one.Message)))}]",
         Handshake handshake => handshake.IsReply ? "Greeting (reply)" : "Greeting",
         AppendEntries m => string.Create(CultureInfo.InvariantCulture,
             $"AppendEntries t{m.Term} of {m.From} round {m.Round} prev {m.Previous} +{m.Entries.Count}{Ends(m)} "

@@ -42,7 +42,7 @@ public sealed record Faults
 
     /// <summary>
     /// <see cref="Network"/>, <see cref="Disk"/>, <see cref="Crashes"/> and <see cref="Transfers"/>. Add other kinds
-    /// with <see cref="Plus"/>.
+    /// with <see cref="Plus(FaultKinds)"/>.
     /// </summary>
     public static Faults All { get; } =
         new(FaultKinds.Network | FaultKinds.Disk | FaultKinds.Crashes | FaultKinds.Transfers);
@@ -58,12 +58,18 @@ public sealed record Faults
     /// <param name="kinds">The additional faults.</param>
     public Faults Plus(FaultKinds kinds) => With(Kinds | kinds);
 
-    /// <summary>The faults of state machines that a run may have.</summary>
-    public MachineFaults Machines { get; private init; }
-
-    /// <summary>A copy with further faults of state machines.</summary>
+    /// <summary>A copy with further faults.</summary>
     /// <param name="faults">The additional faults.</param>
-    public Faults PlusMachineFaults(MachineFaults faults) => this with { Machines = Machines | faults };
+    public Faults Plus(params Fault[] faults) =>
+        this with { Added = [.. Added.Union(faults).OrderBy(fault => fault.Name, StringComparer.Ordinal)] };
+
+    internal Fault[] Added { get; private init; } = [];
+
+    /// <inheritdoc />
+    public bool Equals(Faults? other) => Kinds == other?.Kinds && Added.SequenceEqual(other.Added);
+
+    /// <inheritdoc />
+    public override int GetHashCode() => HashCode.Combine(Kinds, Added.Length);
 }
 
 /// <summary>Kinds of faults.</summary>

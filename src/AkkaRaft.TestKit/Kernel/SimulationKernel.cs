@@ -21,6 +21,7 @@ internal sealed class SimulationKernel
     {
         Seed = seed;
         _choice = new SimulationRandom(seed, "interleaving");
+        Load = new CpuLoad(this);
     }
 
     public ulong Seed { get; }
@@ -37,7 +38,7 @@ internal sealed class SimulationKernel
     /// <summary>Equal only for runs with the same steps and times.</summary>
     public ulong TraceHash { get; private set; } = 0x5EED;
 
-    public long Steps { get; private set; }
+    public CpuLoad Load { get; }
 
     /// <summary>Messages that actors have handled.</summary>
     public long Delivered { get; private set; }
@@ -147,16 +148,18 @@ internal sealed class SimulationKernel
     public void RunAs(SimulatedHost host, Action run)
     {
         var before = Running;
-        Running = host;
+        SwitchTo(host);
         try
         {
             host.Tasks.Run(run);
         }
         finally
         {
-            Running = before;
+            SwitchTo(before);
         }
     }
+
+    void SwitchTo(SimulatedHost? host) => Running = host;
 
     Job TakeReady()
     {
@@ -184,7 +187,6 @@ internal sealed class SimulationKernel
 
     void Run(Job job)
     {
-        Steps++;
         Budget = 1;
         Run(job.Host, job.Run);
     }

@@ -104,8 +104,9 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
             ? null
             : sender.Path.ToSerializationFormatWithAddress(from.Address);
         var link = LinkOf(from.Name, to.Address.Host!);
+        // The wait for a bundle counts as transit: the receiver cannot measure either.
         var parcel = new Parcel(++_parcels, link, senderPath is null ? null : sender!.Path, to, message, bytes,
-            kernel.Now);
+            kernel.Load.DeferredAt ?? kernel.Now);
         Counters.Sent++;
         Observer?.Sent(parcel);
 
@@ -118,9 +119,11 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
 
         var deliver = () => Deliver(parcel, from, to, serializer.Identifier, manifest, senderPath);
         Dispatch(link, deliver);
-        // Without a session two copies would be two commands; Akka.Remote sends one at most.
-        if (!link.Random.Chance(Faults.Duplication) || message is ProposeBatch { Session: null, Call: null }) return;
-        if (message is ProposeBatch batch) OnDoubled?.Invoke(batch);
+        if (!link.Random.Chance(Faults.Duplication)) return;
+        var contents = message is MessageBundle bundle ? bundle.Messages.Select(one => (object)one.Message) : [message];
+        // Without a session, two copies would be two commands. Akka.Remote delivers at most once.
+        if (contents.Any(one => one is ProposeBatch { Session: null, Call: null })) return;
+        foreach (var batch in contents.OfType<ProposeBatch>()) OnDoubled?.Invoke(batch);
         Counters.Duplicated++;
         parcel.Copies++;
         Observer?.Doubled(parcel);

@@ -1,10 +1,10 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>What the application in a node's process does: it calls the group, and its handlers fail.</summary>
+/// <summary>Plans what the application in a node's process does: local calls, failing handlers and CPU load.</summary>
 internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int clients, TimeSpan duration)
     : Planner(random, nodes, duration)
 {
-    /// <summary>The swarm draws each kind for half of the seeds.</summary>
+    /// <summary>Each kind occurs in half of the seeds.</summary>
     public IEnumerable<IReadOnlyList<PlannedAction>> Plan(FaultKinds kinds)
     {
         if (Random.Chance(0.5) && (kinds & FaultKinds.LocalClients) != 0)
@@ -18,34 +18,22 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
         }
     }
 
-    /// <inheritdoc cref="Plan(FaultKinds)" />
-    public IEnumerable<IReadOnlyList<PlannedAction>> Plan(MachineFaults faults)
-    {
-        if (Random.Chance(0.5) && faults.HasFlag(MachineFaults.HandlerThrowsOnce))
-        {
-            foreach (var at in Times(300.Milliseconds(), 4.Seconds()))
-                yield return [AtAnyNode(at, nameof(SimulatedCluster.FailNextHandler), of => of.FailNextHandler)];
-        }
+    public IEnumerable<PlannedAction> HandlerFailures() => Times(300.Milliseconds(), 4.Seconds())
+        .Select(at => AtAnyNode(at, nameof(SimulatedCluster.FailNextHandler), of => of.FailNextHandler));
 
-        if (Random.Chance(0.5) && faults.HasFlag(MachineFaults.Hang))
-        {
-            foreach (var at in Times(1.Seconds(), 15.Seconds()))
-                yield return [AtAnyNode(at, nameof(SimulatedCluster.HangStateMachine), of => of.HangStateMachine)];
-        }
-    }
+    public IEnumerable<PlannedAction> Hangs() => Times(1.Seconds(), 15.Seconds())
+        .Select(at => AtAnyNode(at, nameof(SimulatedCluster.HangStateMachine), of => of.HangStateMachine));
 
-    /// <summary>With the default timeout, few hangs would be noticed while other faults are still on.</summary>
-    public static IEnumerable<PlannedSetting> Settings(ulong seed, MachineFaults faults) =>
-        faults.HasFlag(MachineFaults.Hang) && new SimulationRandom(seed, "stall settings").Chance(0.7)
-            ? [new("WithStallTimeout(500.Milliseconds())", s => s.WithStallTimeout(500.Milliseconds()))]
-            : [];
+    public IEnumerable<PlannedAction> BusyPeriods() =>
+        from at in Times(100.Milliseconds(), 3.Seconds())
+        let time = Milliseconds(100, 4000)
+        select Of(at, $"KeepBusy({CodeText.Of(time)})", cluster => cluster.KeepBusy(time));
 
     PlannedAction AtAnyNode(TimeSpan at, string method, Func<SimulatedCluster, Action<int>> fault)
     {
-        var node = Random.Between(1, Nodes);
+        var node = AnyNode();
         return Random.Chance(0.4)
-            ? new PlannedAction(at, $"cluster.{method}(cluster.Leader ?? 1);",
-                cluster => fault(cluster)(cluster.Leader ?? 1))
+            ? Of(at, $"{method}(cluster.Leader ?? 1)", cluster => fault(cluster)(cluster.Leader ?? 1))
             : Of(at, $"{method}({node})", cluster => fault(cluster)(node), node);
     }
 
@@ -63,10 +51,9 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
     // Around the clients' retry interval of one second.
     PlannedAction Stall(TimeSpan at)
     {
-        var (node, time) = (Random.Between(1, Nodes), Random.Between(300, 3000).Milliseconds());
+        var (node, time) = (AnyNode(), Milliseconds(300, 3000));
         return Random.Chance(0.6)
-            ? new PlannedAction(at, $"cluster.StallLeaderStateMachine({CodeText.Of(time)});",
-                cluster => cluster.StallLeaderStateMachine(time))
+            ? Of(at, $"StallLeaderStateMachine({CodeText.Of(time)})", cluster => cluster.StallLeaderStateMachine(time))
             : Of(at, $"StallStateMachine({node}, {CodeText.Of(time)})",
                 cluster => cluster.StallStateMachine(node, time), node);
     }

@@ -28,10 +28,15 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         if (Has(FaultKinds.Recovery))
             AddEpisodes(new RecoveryPlanner(Random.For("recoveries"), Nodes, Duration).Plan());
         if (Has(FaultKinds.Upgrades)) AddEpisodes(new UpgradePlanner(Random.For("upgrades"), Nodes, Duration).Plan());
-        var application = new ApplicationPlanner(Random.For("application"), Nodes, clients, Duration);
-        AddEpisodes(application.Plan(_kinds));
+        AddEpisodes(new ApplicationPlanner(Random.For("application"), Nodes, clients, Duration).Plan(_kinds));
         AddEpisodes(new CorruptionPlanner(Random.For("corruption"), Nodes, Duration).Plan(_kinds));
-        AddEpisodes(application.Plan(faults.Machines));
+        foreach (var fault in faults.Added)
+        {
+            var own = Random.For(fault.Name);
+            if (!own.Chance(0.5)) continue;
+            AddEpisodes(fault.Plan(new ApplicationPlanner(own, Nodes, clients, Duration)).Select(one => new[] { one }));
+        }
+
         return _actions;
     }
 
@@ -63,13 +68,10 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         const FaultKinds OfMessages = FaultKinds.Delay | FaultKinds.Loss | FaultKinds.Duplication
             | FaultKinds.Reordering | FaultKinds.Stragglers;
         if ((_kinds & OfMessages) == 0) return;
-        var at = TimeSpan.Zero;
-        while (at < Duration)
+        for (var at = TimeSpan.Zero; at < Duration; at += LogUniform(1.Seconds(), 8.Seconds()))
         {
-            var faults = DrawNetwork();
             _episodes++;
-            Add(PlannedAction.Network(at, faults));
-            at += LogUniform(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8));
+            Add(PlannedAction.Network(at, DrawNetwork()));
         }
     }
 
@@ -184,8 +186,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         var arguments =
             $"{CodeText.Of(hang)}{(direction == LinkDirection.Both ? "" : $", {nameof(LinkDirection)}.{direction}")}";
         if (node is { } known)
-            Add(at, $"StallLinks({known}, {arguments})", cluster => cluster.StallLinks(known, hang, direction),
-                known);
+            Add(at, $"StallLinks({known}, {arguments})", cluster => cluster.StallLinks(known, hang, direction), known);
         else Add(at, $"StallLeaderLinks({arguments})", cluster => cluster.StallLeaderLinks(hang, direction));
     }
 
@@ -219,8 +220,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
                 // A power failure.
                 var all = Enumerable.Range(1, Nodes).ToArray();
                 foreach (var each in all) Add(Crash(at, each));
-                foreach (var each in all)
-                    Add(Restart(back + LogUniform(TimeSpan.Zero, 500.Milliseconds()), each));
+                foreach (var each in all) Add(Restart(back + LogUniform(TimeSpan.Zero, 500.Milliseconds()), each));
                 break;
             case 1 or 2 or 3:
                 Add(at, "CrashLeader()", cluster => cluster.CrashLeader());
@@ -229,8 +229,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             case 4 or 5 or 6:
                 // In the middle of its work.
                 var (busy, steps) = (AnyNode(), Random.Between(1, 60));
-                Add(at, $"CrashAfter({busy}, messages: {steps})", cluster => cluster.CrashAfter(busy, steps),
-                    busy);
+                Add(at, $"CrashAfter({busy}, messages: {steps})", cluster => cluster.CrashAfter(busy, steps), busy);
                 Add(Restart(back, busy));
                 break;
             default:
@@ -260,8 +259,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             _episodes++;
             var (node, skew) = (AnyNode(),
                 Random.Pick(-3600.Seconds(), -1.Seconds(), TimeSpan.Zero, 1.Seconds(), 3600.Seconds()));
-            Add(at, $"SetClockSkew({node}, {CodeText.Of(skew)})", cluster => cluster.SetClockSkew(node, skew),
-                node);
+            Add(at, $"SetClockSkew({node}, {CodeText.Of(skew)})", cluster => cluster.SetClockSkew(node, skew), node);
         }
     }
 
@@ -282,8 +280,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             if (Has(FaultKinds.StalledDisk) && Random.Chance(0.3))
             {
                 var hang = LogUniform(50.Milliseconds(), 6.Seconds());
-                Add(at, $"StallDisk({node}, {CodeText.Of(hang)})", cluster => cluster.StallDisk(node, hang),
-                    node);
+                Add(at, $"StallDisk({node}, {CodeText.Of(hang)})", cluster => cluster.StallDisk(node, hang), node);
                 continue;
             }
 

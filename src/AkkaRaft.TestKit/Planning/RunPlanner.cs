@@ -33,7 +33,8 @@ internal static class RunPlanner
             LastOperations = PlanLastOperations(scenario, seed),
             Settings = [.. SettingsPlanner.Plan(seed, mayHoldFormat: hasOldFormats && !upgrades),
                 .. scenario.HasAutoJoin ? JoinPlanner.Settings(seed) : [],
-                .. ApplicationPlanner.Settings(seed, scenario.FaultProfile.Machines)],
+                .. scenario.FaultProfile.Added.Where(fault => random.For($"setting of {fault}").Chance(0.7))
+                    .Select(fault => fault.Setting).OfType<PlannedSetting>()],
             AutoJoin = scenario.HasAutoJoin,
             UpgradesLibrary = hasOldFormats && upgrades,
             Upgrades = upgrades,

@@ -22,6 +22,27 @@ public sealed class OptInFaultsTests
     }
 
     [Fact]
+    public void An_added_fault_leaves_the_other_faults_of_a_seed_as_they_are()
+    {
+        var profile = Faults.All.Plus(Fault.StateMachineHang);
+
+        var (without, with) = (Steps(profile), Steps(profile.Plus(Fault.BusyProcesses, Fault.HandlerThrowsOnce)));
+
+        without.Except(with).ShouldBeEmpty();
+        with.Except(without).Select(step => step.Code.Split('.', '(')[1]).Distinct().Order()
+            .ShouldBe(["FailNextHandler", "KeepBusy"]);
+    }
+
+    [Fact]
+    public void Profiles_with_the_same_faults_are_equal()
+    {
+        var profile = Faults.All.Plus(Fault.StateMachineHang, Fault.BusyProcesses);
+
+        profile.ShouldBe(Faults.All.Plus(Fault.BusyProcesses, Fault.BusyProcesses).Plus(Fault.StateMachineHang));
+        profile.ShouldNotBe(Faults.All.Plus(Fault.BusyProcesses));
+    }
+
+    [Fact]
     public void Idle_periods_reach_hours_and_are_short_on_average()
     {
         var added = Enumerable.Range(1, 5000).Select(seed => Gap((ulong)seed, FaultKinds.IdlePeriods).Duration)

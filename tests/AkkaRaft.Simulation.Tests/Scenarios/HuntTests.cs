@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.Simulation.Tests.Scenarios;
 
-/// <summary>Fresh seeds, and those that once failed. The environment variables are for mutants.</summary>
+/// <summary>Randomized runs with this commit's seeds. The AKKARAFT_HUNT_* variables are for mutants.</summary>
 [Trait("Category", "Hunt")]
 public sealed class HuntTests(ITestOutputHelper output)
 {
@@ -73,35 +73,6 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
     }
 
-    [Theory, MemberData(nameof(OnceFailed))]
-    public void Seeds_that_once_failed_do_not_fail_again(string machine, string faults, ulong seed)
-    {
-        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is null) RunnerOf(machine, faults).Run(seed, 1);
-    }
-
-    /// <summary>1: doubled client messages without sessions. 1645: a stop between two deletions of the log. Then: a
-    /// node that went back to a release without a handler for its log was taken for broken.</summary>
-    public static TheoryData<string, string, ulong> OnceFailed { get; } = new()
-    {
-        { "map", nameof(Faults.All), 1 },
-        { "map", nameof(Faults.All), 1645 },
-        { "map", nameof(Faults.Upgrades), 30658557000011 },
-        // A feed reader stayed on a removed node.
-        { "actions", nameof(Faults.Members), 1094 },
-        { "actions", nameof(Faults.Members), 1103 },
-        // A read from a named node was answered in format 1; a claim lost its result.
-        { "coordination", nameof(Faults.All), 12 },
-        { "coordination", nameof(Faults.All), 13 },
-    };
-
-    [Fact]
-    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met() =>
-        ShouldPass("coordination", Faults.Members, 402874);
-
-    [Fact]
-    public void A_start_deletes_no_version_that_the_directory_still_names() =>
-        ShouldPass("coordination-on-disk", Faults.All, 800744);
-
     /// <summary>What a hunt must have met, and has not.</summary>
     static List<string> Missing(RunCounters total)
     {
@@ -128,13 +99,6 @@ public sealed class HuntTests(ITestOutputHelper output)
             ("reconfigurations beyond the founders' storages", total.Reconfigurations > total.Runs),
         ];
         return [.. events.Where(one => !one.IsMet).Select(one => one.What)];
-    }
-
-    static void ShouldPass(string machine, Faults faults, uint seed)
-    {
-        var scenario = Hunts.Of(machine, faults) + (cluster => cluster.For(2.Seconds()));
-
-        new SeedRunner(Simulate.Defined(scenario), "hunt").RunOne(seed).Failure.ShouldBeNull();
     }
 
     static void HuntFixedSeeds(long count)

@@ -17,6 +17,10 @@ internal static class CoordinationHunt
         .Clients(3, Input, operationsPerSecond: 20).Check(history => Linearizability.Of(history, new Model()))
         .Application = cluster => new Coordinators(cluster);
 
+    /// <summary>Options that keep timers and continuations in the simulation.</summary>
+    public static CoordinationOptions OptionsOf(TestKit.Kernel.SimulatedHost host) =>
+        new() { TimeProvider = host.Time, Scheduler = host.Tasks };
+
     static object Input(SimulationRandom random)
     {
         if (random.Chance(0.3)) return new GetKey(Key());

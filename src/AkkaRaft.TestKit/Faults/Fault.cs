@@ -1,0 +1,35 @@
+using AkkaRaft.TestKit.Planning;
+
+namespace AkkaRaft.TestKit;
+
+/// <summary>
+/// A fault that no profile includes; add it with <see cref="Faults.Plus(Fault[])"/>. It occurs in half of the seeds.
+/// </summary>
+public sealed class Fault
+{
+    // FaultKinds has no bit left, so each new fault is a property here. Its name selects its random stream.
+    Fault(string name, Func<ApplicationPlanner, IEnumerable<PlannedAction>> plan) => (Name, Plan) = (name, plan);
+
+    /// <summary>A handler of a machine with tables throws once, on one replica, after it has made its writes.</summary>
+    public static Fault HandlerThrowsOnce { get; } = new(nameof(HandlerThrowsOnce), plan => plan.HandlerFailures());
+
+    /// <summary>A state machine hangs until its process is restarted.</summary>
+    public static Fault StateMachineHang { get; } = new(nameof(StateMachineHang), plan => plan.Hangs())
+    {
+        // With the default timeout, few hangs would be detected while other faults are still active.
+        Setting = new("WithStallTimeout(500.Milliseconds())", s => s.WithStallTimeout(500.Milliseconds())),
+    };
+
+    /// <summary>Processes are short of CPU, so they bundle messages and skip ticks.</summary>
+    public static Fault BusyProcesses { get; } = new(nameof(BusyProcesses), plan => plan.BusyPeriods());
+
+    internal string Name { get; }
+
+    internal Func<ApplicationPlanner, IEnumerable<PlannedAction>> Plan { get; }
+
+    /// <summary>A setting that makes the fault more effective. Most seeds have it.</summary>
+    internal PlannedSetting? Setting { get; private init; }
+
+    /// <summary>The fault's name.</summary>
+    public override string ToString() => Name;
+}

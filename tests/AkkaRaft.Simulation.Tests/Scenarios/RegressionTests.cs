@@ -1,0 +1,157 @@
+using AkkaRaft.Coordination;
+using AkkaRaft.Simulator;
+using AkkaRaft.TestKit.Reports;
+using static AkkaRaft.TestKit.Conditions;
+
+namespace AkkaRaft.Simulation.Tests.Scenarios;
+
+/// <summary>
+/// Bugs that random seeds found, as scripts. A seed loses its scenario when timing changes, so each script asserts that
+/// it reaches the situation.
+/// </summary>
+public sealed class RegressionTests
+{
+    [Fact]
+    public void The_network_duplicates_no_command_without_a_session()
+    {
+        using var cluster = Started(new ClusterOptions { StateMachine = () => new CounterMachine() });
+        var (world, host) = (cluster.World, cluster.World.ClientHosts[0]);
+        world.History.View.Clients.IsOfApplication = _ => true;
+        var settings = RaftClientSettings.Create(host.System!).WithClusterId(world.Settings.ClusterId)
+            .WithContactPoints(world.Settings.Members).WithSessions(false);
+        cluster.NetworkFaults = new NetworkFaults { Duplication = 1 };
+
+        world.Kernel.RunAs(host, () => _ = RaftClient.Create(host.System!, settings).Propose(new Increase(1)));
+        cluster.RunFor(1.Seconds());
+
+        cluster.Counters.MessagesDuplicated.ShouldBeGreaterThan(0);
+        LeadersCommands(cluster).ShouldHaveSingleItem().Stamp.ShouldBeNull("it was sent without a session");
+    }
+
+    [Fact]
+    public async Task A_node_that_is_rolled_back_to_a_release_without_a_handler_for_its_log_counts_as_too_old()
+    {
+        // Format 1 records no agreement, so only the command itself shows that the release is too old.
+        using var cluster = Started(new ClusterOptions
+        {
+            StateMachine = () => new MapMachine(),
+            NextStateMachine = () => new MapInCents(),
+            PayloadTypes = [typeof(Take)],
+            Settings = settings => settings.WithMaxFormat(1),
+        });
+        cluster.UpgradeAll();
+        cluster.SendUntilDone(new Put("a", 5));
+        cluster.SendUntilDone(new Take("a")).Result!.Output.ShouldBe(5);
+        cluster.RunUntil(Converged);
+
+        cluster.RollBack(1);
+        var stopped = cluster.AllNodes[0].Group!.WhenStopped;
+        cluster.RunUntil(new Condition("node 1 has stopped", _ => cluster.Counters.TooOld == 1));
+
+        (await stopped).Cause!.ToString().ShouldContain("has no handler");
+    }
+
+    [Fact]
+    public void A_feed_reader_leaves_a_node_that_was_removed()
+    {
+        using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Reminders() });
+        var record = new RunRecorder(cluster, "").Record;
+        cluster.Start();
+        cluster.RunUntil(LeaderElected);
+        cluster.SendUntilDone(new Charge(null, 1));
+        cluster.RunFor(5.Seconds());
+        var removed = ReadersNode();
+        cluster.TransferLeadership(to: (removed % 3) + 1);
+        cluster.RunFor(2.Seconds());
+        ReadersNode().ShouldBe(removed);
+        var changes = cluster.Counters.ChangesRead;
+
+        cluster.RemoveMember(removed);
+        cluster.RunFor(5.Seconds());
+        cluster.SendUntilDone(new Charge(null, 2));
+
+        cluster.AllNodes[cluster.Leader!.Value - 1].View.State!.Configuration.Voters.Count().ShouldBe(2);
+        cluster.AllNodes[removed - 1].View.State!.Leader.ShouldNotBeNull("it still runs, and names its last leader");
+        cluster.RunUntil(new Condition("the reader has a change", _ => cluster.Counters.ChangesRead > changes));
+        ReadersNode().ShouldNotBe(removed);
+
+        int ReadersNode() => record.Messages.ToArray().Last(row => row.Kind == nameof(ChangesRequest)).To.Value + 1;
+    }
+
+    [Fact]
+    public void A_lock_is_claimed_again_if_the_session_has_dropped_the_result_of_the_claim()
+    {
+        using var cluster = Started(new ClusterOptions
+        {
+            StateMachine = () => new CoordinationMachine(),
+            Settings = settings => settings.WithMaxSessionResultBytes(1),
+        });
+        cluster.World.History.View.Clients.IsOfApplication = _ => true;
+        var (client, leader) = (cluster.World.ClientAt(1), cluster.AllNodes[cluster.Leader!.Value - 1]);
+        var options = Simulator.Coordinating.CoordinationHunt.OptionsOf(client.Host);
+        Task<RaftLock> acquire = null!;
+        client.Run(raft => acquire = new RaftLocks(raft, options).Acquire("lock"));
+        cluster.RunUntil(new Condition("the claim is appended", _ => Claims() == 1));
+
+        cluster.World.Network.SetCut(leader.Name, client.Host.Name, isCut: true);
+        cluster.RunFor(500.Milliseconds());
+        cluster.Heal();
+        cluster.RunUntil(new Condition("the call has ended", _ => acquire.IsCompleted));
+
+        acquire.Exception.ShouldBeNull();
+        Claims().ShouldBe(2, "the retry in the session got no result, so a new claim followed");
+
+        int Claims() => LeadersCommands(cluster)
+            .Where(entry => entry.Command.Manifest.Contains("ClaimLock", StringComparison.Ordinal))
+            .DistinctBy(entry => entry.Stamp?.Sequence).Count();
+    }
+
+    [Fact]
+    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met()
+    {
+        using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new CounterMachine() });
+        cluster.Start();
+        cluster.Crash(3);
+        cluster.RunUntil(LeaderElected);
+        var leader = cluster.Leader!.Value;
+        cluster.StatusOf(leader)!.CommitIndex.ShouldBe(LogIndex.Zero, "so even an empty disk lacks no committed entry");
+
+        cluster.WipeDisk(3 - leader);
+
+        cluster.Counters.DisksWiped.ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_start_deletes_no_version_that_the_directory_still_names()
+    {
+        using var cluster = Started(new ClusterOptions
+        {
+            StateMachine = () => new Ledger(),
+            Settings = settings => settings.WithTableStore(RaftTableStore.Disk).WithSnapshotEntries(3),
+        });
+        var snapshots = cluster.AllNodes[0].View.Disk.Snapshots;
+        for (var value = 0; value < 50; value++) cluster.Propose(new Put("a", value));
+        cluster.RunUntil(new Condition("two slots share a file", _ => SharesFile()));
+
+        cluster.Crash(1);
+        SharesFile().ShouldBeTrue();
+        cluster.Restart(1);
+
+        cluster.RunUntil(OperationsEnded);
+        cluster.RunUntil(Converged);
+
+        bool SharesFile() => snapshots.Slots is [{ Tables: { } one }, { Tables: { } other }] && one.File == other.File;
+    }
+
+    static SimulatedCluster Started(ClusterOptions options)
+    {
+        var cluster = new SimulatedCluster(1, options);
+        cluster.Start();
+        cluster.RunUntil(LeaderElected);
+        cluster.RunFor(1.Seconds());
+        return cluster;
+    }
+
+    static IEnumerable<CommandEntry> LeadersCommands(SimulatedCluster cluster) =>
+        cluster.AllNodes[cluster.Leader!.Value - 1].View.Disk.Log.OfType<CommandEntry>();
+}
