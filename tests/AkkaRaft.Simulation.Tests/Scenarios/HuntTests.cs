@@ -34,7 +34,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             return;
         }
 
-        var (total, seed) = (new RunCounters(), Hunt.FreshSeed());
+        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
         for (var round = 1; round <= MostRounds && (PropertyHunt.IsLong || Missing(total).Count > 0); round++)
         {
             foreach (var (machine, faults) in Hunted)

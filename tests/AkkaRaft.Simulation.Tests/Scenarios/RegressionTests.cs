@@ -137,6 +137,11 @@ public sealed class RegressionTests
         SharesFile().ShouldBeTrue();
         cluster.Restart(1);
 
+        cluster.RunUntil(new Condition("the older slot is deleted", _ =>
+        {
+            foreach (var slot in snapshots.Slots) snapshots.WhyNotWhole(slot).ShouldBeNull();
+            return !SharesFile();
+        }));
         cluster.RunUntil(OperationsEnded);
         cluster.RunUntil(Converged);
 

@@ -9,7 +9,7 @@ public sealed class PowerCutTests(ITestOutputHelper output)
     public void The_log_loses_nothing_that_was_acknowledged_wherever_the_power_is_cut()
     {
         var (cuts, events) = PowerCuts.Run(firstSeed: 1, cuts: 2000, threads: 1, output.WriteLine);
-        var (fresh, _) = PowerCuts.Run(Hunt.FreshSeed(), cuts: 2000, threads: 1, output.WriteLine);
+        var (fresh, _) = PowerCuts.Run(CommitSeeds.First(output), cuts: 2000, threads: 1, output.WriteLine);
 
         (cuts + fresh).ShouldBeGreaterThanOrEqualTo(4000);
         events.ShouldBeGreaterThan(10_000, "the logs were not empty");
