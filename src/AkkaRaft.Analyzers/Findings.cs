@@ -5,14 +5,15 @@ namespace AkkaRaft.Analyzers;
 /// <summary>Collects diagnostics, each once, and decides their severity.</summary>
 internal sealed class Findings(bool strict)
 {
-    const int LongestQuote = 60;
+    const int MaxQuoteLength = 60;
 
-    // By start, so that a chain such as Task.Run(..).Wait() is one finding, as is code that several handlers call.
+    // Keyed by start position, so that a chain such as Task.Run(..).Wait() is one finding, as is code that several
+    // handlers call.
     readonly Dictionary<(string Rule, SyntaxTree Tree, int Start), Diagnostic> _found = [];
 
     public IEnumerable<Diagnostic> All => _found.Values;
 
-    /// <summary>Reports the operation of a site. What is not certain is at most a warning.</summary>
+    /// <summary>Reports the operation of a site. An uncertain finding is at most a warning.</summary>
     public void Add(DiagnosticDescriptor rule, Site site, string? subject = null, Fix? fix = null,
         bool certain = true) =>
         Add(rule, site.Handler, site.Operation.Syntax, subject, fix, certain && site.Reach == Reach.Direct);
@@ -40,6 +41,6 @@ internal sealed class Findings(bool strict)
     static string Quote(string code)
     {
         var line = string.Join(" ", code.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        return line.Length <= LongestQuote ? line : line.Substring(0, LongestQuote) + "...";
+        return line.Length <= MaxQuoteLength ? line : line.Substring(0, MaxQuoteLength) + "...";
     }
 }

@@ -29,7 +29,9 @@ internal static class Library
         return table?.Type.IsTableOrCell() == true ? table : null;
     }
 
-    /// <summary>The result types that a message declares by <see cref="TypedCommand"/> or its like.</summary>
+    /// <summary>
+    /// The result types that a message declares with <see cref="TypedCommand"/> or <see cref="TypedQuery"/>.
+    /// </summary>
     public static IReadOnlyList<ITypeSymbol> DeclaredResults(this ITypeSymbol message, string marker) =>
     [
         .. message.Supertypes().OfType<INamedTypeSymbol>()

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>Questions about single operations.</summary>
+/// <summary>Extension methods that inspect a single operation.</summary>
 internal static class Operations
 {
     public static IOperation Unconverted(this IOperation operation) =>
@@ -40,7 +40,7 @@ internal static class Operations
         _ => [],
     };
 
-    /// <summary>What stands before the dot, also for an extension method.</summary>
+    /// <summary>The expression before the dot, also for an extension method.</summary>
     public static IOperation? Receiver(this IOperation operation) => (operation switch
     {
         IInvocationOperation { TargetMethod.IsExtensionMethod: true, Instance: null } call =>

@@ -46,7 +46,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         var culture = new CultureChecks(logging, findings);
         var order = new HashOrderChecks(code, logging, findings);
         var tables = new TableChecks(code, mutations, findings);
-        // Code that many handlers share is checked once for each way in which it is judged.
+        // Code that several handlers share is checked once for each combination that affects the verdict.
         var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool)>();
 
         foreach (var handler in Handler.AllIn(code))

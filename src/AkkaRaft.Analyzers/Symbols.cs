@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>Questions about symbols.</summary>
+/// <summary>Extension methods that inspect symbols.</summary>
 internal static class Symbols
 {
     /// <summary>The dotted name without type arguments, as the analyzer's tables spell it.</summary>

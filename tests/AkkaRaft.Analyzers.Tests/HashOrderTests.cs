@@ -53,6 +53,7 @@ public sealed class HashOrderTests
     public Task The_order_does_not_matter(string body) => Snippet.ShouldReport("", Machines.Handling(body, State));
 
     [Fact]
-    public Task Loops_that_fill_each_other_end_the_search() => Snippet.ShouldReport("", Machines.Handling(
+    public Task Analysis_terminates_for_loops_that_fill_each_others_lists() =>
+        Snippet.ShouldReport("", Machines.Handling(
         "var a = _map.Keys.ToList(); List<int> b = []; foreach (var k in a) b.Add(k); a = b;", State));
 }

@@ -11,7 +11,7 @@ public sealed class MistakesTests
             Command((long n) => { var a = table[1]; var b = table[2]; a.Balance--; [|b.Balance|]++; table[1] = a; });
             """));
 
-    /// <summary>The tenth, ThrowsHalfway, is correct: its command is rolled back.</summary>
+    /// <summary>The tenth mistake, ThrowsHalfway, is not reported, because its command is rolled back.</summary>
     [Fact]
     public async Task The_compiler_reports_the_typical_mistakes()
     {

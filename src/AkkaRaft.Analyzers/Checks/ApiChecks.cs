@@ -35,7 +35,7 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
             : null;
     }
 
-    // Even with a seed: a replica that restores a snapshot starts the sequence again.
+    // This applies even to a seeded Random, because a replica that restores a snapshot restarts the sequence.
     bool IsLongLivedRandom(Site site) =>
         site.Operation.Type.Inherits("System.Random") && !site.Operation.IsOnlyWritten()
         && mutations.OriginsOf(site.Operation).ToList() is var origins

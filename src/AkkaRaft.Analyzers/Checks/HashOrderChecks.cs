@@ -37,7 +37,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
             findings.Add(Rules.HashOrder, site);
     }
 
-    // The expressions that carry the order on; null if the order matters here.
+    // The expressions that the order propagates to, or null if the order matters here.
     IEnumerable<IOperation>? Successors(IOperation value, bool isCollection)
     {
         while (value.Parent is IConversionOperation or ITranslatedQueryOperation) value = value.Parent;
@@ -88,7 +88,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
             || operations.Any(operation => Appends(operation, loop) || Overwrites(operation, loop, operations));
     }
 
-    // A search that answers with a constant, such as "return true", finds it in any order.
+    // A search that returns a constant, such as "return true", has the same result in any order.
     static bool Leaves(IOperation operation, IForEachLoopOperation loop) => operation switch
     {
         IBranchOperation branch => branch.Target.Is(loop.ExitLabel),
@@ -105,7 +105,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
             || !(target.Type.IsIn("System.Collections") || target.Type.IsIn("System.Text")) || IsKeyed(target.Type)
             || !IsShared(target, loop)) return false;
 
-        // A local list, such as of keys to remove, carries the order on to its own uses.
+        // A local list, such as one of keys to remove, propagates the order to its own uses.
         return target is not ILocalReferenceOperation { Local: var list } || target.Type.IsIn("System.Text")
             || IsConsumedInOrder(list, loop);
     }
@@ -118,7 +118,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
                 .Any(use => Successors(use, false) is null && !logging.IsOnlyLogged(use));
     }
 
-    // The last element wins, or an element sees what the ones before it have left. A plain total does neither.
+    // The last element wins, or an iteration reads what earlier ones wrote. A plain sum does neither.
     bool Overwrites(IOperation target, IForEachLoopOperation loop, List<IOperation> operations)
     {
         if (!target.IsWritten() || target.Variable() is not { } variable || !IsShared(target, loop)
@@ -138,8 +138,8 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
         ILocalReferenceOperation or IParameterReferenceOperation => target.Variable() is { } variable
             && (variable.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor }
                 || loop.Owner().AndEnclosingMethods().Any(variable.ContainingSymbol.Is))
-            && !variable.Locations.Any(place =>
-                place.SourceTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.SourceSpan)),
+            && !variable.Locations.Any(location =>
+                location.SourceTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(location.SourceSpan)),
         IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } =>
             target.Type.Is(loop.Owner()?.ContainingType),
         _ => target.Variable() is not null && (target.Receiver() is not { } receiver || IsShared(receiver, loop)),
@@ -158,7 +158,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
     static bool IsHashed(ITypeSymbol? type) =>
         type is not null && Hashed.Contains((type.ContainingType ?? type).Name) && type.IsIn("System.Collections");
 
-    // Such a collection forgets the order in which it was filled.
+    // The contents of such a collection do not depend on the insertion order.
     static bool IsKeyed(ITypeSymbol? type) => type.IsIn("System.Collections")
         && (IsHashed(type) || type.FullName() is var name
             && (name.Contains("Sorted") || name.EndsWith("Set", StringComparison.Ordinal)

@@ -81,14 +81,14 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
         }
     }
 
-    // The library converts a handler's number if nothing is lost, which C#'s implicit conversions make sure of.
+    // The library converts a numeric result if that is lossless, which C#'s implicit conversions guarantee.
     bool Widens(ITypeSymbol actual, IOperation? value, ITypeSymbol declared) =>
         actual.IsNumber() && declared.IsNumber()
         && (code.Compilation.ClassifyConversion(actual, declared).IsImplicit
             || value?.Syntax is ExpressionSyntax expression
             && value.SemanticModel.ClassifyConversion(expression, declared).IsImplicit);
 
-    // A number, a text or one row is a plausible result: "add => _total += add.Amount".
+    // A number, a string or one row is a plausible result: "add => _total += add.Amount".
     void CheckAssignment(Handler handler, IArgumentOperation argument)
     {
         if (argument.Value is not IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda }

@@ -55,7 +55,7 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
     bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
     {
         var change = site.Operation;
-        // A method that changes the value and returns it leaves the rest to its caller.
+        // If a method changes the value and returns it, writing it back is up to the caller.
         if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
             && change.Type.Is(origins[0].Type) && PassesOn(change, site.Handler)) return true;
 
@@ -66,7 +66,8 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
         if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
             return true;
 
-        // Any later use of the whole value may store it. Of its parts, only a write to that table does.
+        // Any later use of the whole value may store it. A use of one of its parts counts only in a write to that
+        // table.
         return origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
             .SelectMany(origin => code.UsesOf(origin.Local))
             .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner

@@ -3,7 +3,7 @@ namespace AkkaRaft.Analyzers.Flow;
 /// <summary>Traversal without recursion: calls and assignments form cycles and long chains.</summary>
 internal static class Graph
 {
-    /// <summary>The starts and all that they lead to, each once, breadth first.</summary>
+    /// <summary>The start nodes and all nodes reachable from them, each once, breadth first.</summary>
     public static IEnumerable<T> Reachable<T>(IEnumerable<T> starts, Func<T, IEnumerable<T>> next)
     {
         var seen = new HashSet<T>();

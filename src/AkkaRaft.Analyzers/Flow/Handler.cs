@@ -9,7 +9,7 @@ internal enum HandlerKind
 }
 
 /// <summary>Code that the library calls in a state machine.</summary>
-/// <param name="Name">How a message refers to it.</param>
+/// <param name="Name">How a diagnostic refers to the handler.</param>
 /// <param name="Targets">The methods or lambdas that it may be.</param>
 internal sealed record Handler(
     HandlerKind Kind, string Name, INamedTypeSymbol Machine, IReadOnlyList<IMethodSymbol> Targets)
@@ -27,7 +27,9 @@ internal sealed record Handler(
 
     public bool HasTables { get; } = Machine.Inherits(Library.TableMachine);
 
-    /// <summary>No program for release 0.2 has such a handler, so an error in it breaks no existing build.</summary>
+    /// <summary>
+    /// A program written for release 0.2 has no such handler, so an error in it breaks no existing build.
+    /// </summary>
     public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
 
     public static IEnumerable<Handler> AllIn(SourceCode code)
@@ -58,7 +60,7 @@ internal sealed record Handler(
                 is not { } argument)
             return null;
 
-        // An outbox message is no command: onFailure has no result, whatever the message declares.
+        // An outbox message is not a command: onFailure has no result, whatever the message declares.
         var isOutbox = method.Name == "Outbox";
         var message = isOutbox ? null : method.TypeArguments.FirstOrDefault();
         var name = isOutbox ? "an outbox's onFailure"

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Analyzers.Flow;
 
 /// <summary>A change of an object or a variable.</summary>
-/// <param name="Subject">What a message quotes.</param>
+/// <param name="Subject">The code that a diagnostic quotes.</param>
 /// <param name="Object">The expression whose object is changed; null if <c>Subject</c> is a plain variable.</param>
 internal sealed record Mutation(IOperation Subject, IOperation? Object);
 
@@ -62,7 +62,9 @@ internal sealed class Mutations(SourceCode code)
         method.MethodKind != MethodKind.Constructor && !method.ContainingType.IsMachine()
         && Changes(method, method.OriginalDefinition);
 
-    /// <summary>The expression, and those whose object it is or is a part of. The trail ends at a table.</summary>
+    /// <summary>
+    /// The expression, and those that yield the same object or one that contains it. The search stops at a table.
+    /// </summary>
     public IEnumerable<IOperation> OriginsOf(IOperation expression) =>
         Graph.Reachable([(Value: expression, IsPart: false)], step => Back(step.Value, step.IsPart))
             .Select(step => step.Value);
@@ -110,7 +112,7 @@ internal sealed class Mutations(SourceCode code)
                 ? !isCopy && origin.Variable().Is(subject)
                 : IsThis(origin)));
 
-    // Only the origins that mean something to the caller.
+    // Only the origins that are visible to the caller.
     IReadOnlyList<IOperation> ReturnedBy(IMethodSymbol method) => Once(_returned, method.OriginalDefinition, [], () =>
     [
         .. code.ReturnsOf(method).SelectMany(OriginsOf)
@@ -121,7 +123,7 @@ internal sealed class Mutations(SourceCode code)
         operation is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance }
         || operation.Variable()?.IsPrimaryConstructorParameter() == true;
 
-    // A recursive method meets the provisional answer, which ends the recursion.
+    // A recursive call gets the provisional result, which ends the recursion.
     static T Once<T>(Dictionary<ISymbol, T> answers, ISymbol key, T provisional, Func<T> compute)
     {
         if (answers.TryGetValue(key, out var known)) return known;

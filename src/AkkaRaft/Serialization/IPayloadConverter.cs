@@ -1,6 +1,8 @@
 namespace AkkaRaft;
 
-/// <summary>Stores the values of a type as those of another, wherever they are in a command, result or state.</summary>
+/// <summary>
+/// Stores the values of one type as values of another, wherever they occur in a command, result or state.
+/// </summary>
 /// <remarks>
 /// <para>Register the converter's class like a payload type, on every node and client, before the node starts:
 /// <c>PayloadTypes.Get(system).Register&lt;AddressConverter&gt;()</c>. It needs a public constructor without

@@ -1,10 +1,9 @@
 using System.Runtime.Serialization;
 using AkkaRaft.Serialization;
-using AkkaRaft.Serialization.Contracts;
-using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft;
 
@@ -112,7 +111,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     /// <summary>Registers types because a client or a state machine uses them.</summary>
     internal void Admit(IEnumerable<Type> types)
     {
-        lock (_registering) Take(_registered.With(types, IsBoundByUser));
+        lock (_registering) Install(_registered.With(types, IsBoundByUser));
     }
 
     /// <summary>An independent registry of what the application itself has registered until now.</summary>
@@ -138,11 +137,11 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         ArgumentNullException.ThrowIfNull(type);
         ArgumentNullException.ThrowIfNull(changes);
-        lock (_registering) Take(_registered.With(Contracts.With(type, member, changes)));
+        lock (_registering) Install(_registered.With(Contracts.With(type, member, changes)));
         return this;
     }
 
-    void Take(RegisteredTypes registered)
+    void Install(RegisteredTypes registered)
     {
         var (before, contracts) = (Data.Types, registered.Contracts);
         _registered = registered;
@@ -172,7 +171,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}. A command or query is registered by "
             + "its handler in the state machine's constructor");
 
-    /// <summary>Why AkkaRaft's own serializers do not write a type that is not <see cref="Compatible"/>.</summary>
+    /// <summary>
+    /// The error for writing a type that is not <see cref="Compatible"/> with AkkaRaft's own serializers.
+    /// </summary>
     internal SerializationException Refusal(Type type)
     {
         if (Data.Admits(type)) return TooEarly(type);
@@ -186,11 +187,14 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     SerializationException IAdmittedTypes.Refusal(Type type) =>
         StandIn.ExistsFor(type, this) ? TooEarly(type) : Refusal(type);
 
-    /// <summary>For a type that needs format 5. One that only derives from a registered type need not wait.</summary>
+    /// <summary>
+    /// The error for a type that needs <see cref="ExtendedJson"/>. For a subtype of a registered type, it advises
+    /// registering the subtype, which works in any format.
+    /// </summary>
     internal SerializationException TooEarly(Type type) =>
         Data.Types.Contains(type) && Contracts.Converters.Find(type) is null
-            ? new($"{NotRegistered(TypeNames.Of(type)).Message}; from format {ExtendedJson.Format} on its base type is "
-                + "enough")
+            ? new($"{NotRegistered(TypeNames.Of(type)).Message}; from format {PayloadFormat.FirstExtended.Number} on "
+                + "its base type is enough")
             : ExtendedJson.TooEarly(type);
 
     internal static string HowToRegister(string type) =>
@@ -210,7 +214,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         + "assembly beside the application.");
 }
 
-/// <summary>Makes each actor system's <see cref="PayloadTypes"/>.</summary>
+/// <summary>Creates the <see cref="PayloadTypes"/> of each actor system.</summary>
 public sealed class PayloadTypesProvider : ExtensionIdProvider<PayloadTypes>
 {
     /// <inheritdoc />

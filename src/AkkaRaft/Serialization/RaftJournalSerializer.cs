@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace AkkaRaft.Serialization;
 
 /// <summary>Writes and reads the events of the journals (raft.proto).</summary>
-/// <remarks>It throws at every unreadable event: a recovery that skips one would make the node forget a
-/// promise.</remarks>
+/// <remarks>Throws for every unreadable event. If recovery skipped one, the node could forget a vote or an acknowledged
+/// entry.</remarks>
 internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Id = 7461;
@@ -55,7 +55,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         }
     }
 
-    /// <summary>In two parts, which are read as one message: what changes, and what does not.</summary>
+    /// <summary>Writes the mutable and the constant part separately. Concatenated, they parse as one message.</summary>
     public static (byte[] State, byte[] Identity) Write(VoteCopy copy) => (
         new Proto.VoteCopy { Version = Formats.SelfRepair, State = (Proto.TermChanged)Write(copy.State) }.ToByteArray(),
         new Proto.VoteCopy
@@ -102,7 +102,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
                 if (changed.VotedFor is { } votedFor) written.VotedFor = WireChecks.Node(votedFor.Value).Value;
                 written.Attempts.Add((changed.Attempts ?? []).Select(EntryFormat.Write));
                 if (changed.Basis is not { } basis) return written;
-                // Release 0.2 must refuse it: it would ignore the floor, and not update the second copy.
+                // Release 0.2 must reject this event: it would ignore the vote floor, and not update the second copy.
                 written.Version = Formats.SelfRepair;
                 written.Revision = changed.Revision;
                 (written.History, written.IsOnlyVoter) = basis;

@@ -6,9 +6,10 @@ using Akka.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Adds the serializers of reference.conf to a running system, in two ways.</summary>
-/// <remarks>An injected fallback makes Akka rebuild its Serialization, without what AddSerializer added. But only
-/// AddSerializer reaches the old one, which a journal plug-in may keep. The serializers must have no state.</remarks>
+/// <summary>Adds the serializers of reference.conf to a running actor system.</summary>
+/// <remarks>This takes two steps. Injecting a fallback makes Akka rebuild its Serialization, which drops whatever
+/// AddSerializer added. But a journal plug-in may hold on to the old instance, and only AddSerializer reaches that. The
+/// serializers must therefore be stateless.</remarks>
 internal static class SerializerRegistration
 {
     const string Serializers = "akka.actor.serializers";
@@ -16,8 +17,8 @@ internal static class SerializerRegistration
     const string Identifiers = "akka.actor.serialization-identifiers";
 
     /// <summary>Injects the fallback and adds its serializers; a second call changes nothing.</summary>
-    /// <remarks>Call it before the system sees one of our messages: Akka remembers a type's first serializer. A message
-    /// that arrives during the call may be dropped.</remarks>
+    /// <remarks>Call it before the system sees one of our messages, because Akka caches the first serializer that it
+    /// finds for a type. A message that arrives during the call may be dropped.</remarks>
     /// <exception cref="RaftSettingsException">The application gives one of our names or ids to another
     /// serializer.</exception>
     public static void Register(ExtendedActorSystem system) => Register(system, RaftSettings.ReferenceConfig);
@@ -32,9 +33,9 @@ internal static class SerializerRegistration
                 + "Nothing was started.", errors);
         }
 
-        var handedOut = system.Serialization;
+        var previous = system.Serialization;
         system.Settings.InjectTopLevelFallback(reference);
-        AddTo(handedOut, system, reference);
+        AddTo(previous, system, reference);
     }
 
     static void AddTo(Akka.Serialization.Serialization serialization, ExtendedActorSystem system, Config reference)

@@ -5,12 +5,12 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A kind of message between nodes and clients. Its manifest never changes.</summary>
-/// <remarks>For a <see cref="PeerMessage"/> the type is that of the message inside.</remarks>
+/// <summary>One type of message between nodes and clients. Its manifest never changes.</summary>
+/// <remarks>For a <see cref="PeerMessage"/>, the type is that of the wrapped Raft message.</remarks>
 internal sealed record WireMessage(string Manifest, Type Type, Func<object, byte[]> Write,
     Func<byte[], IRaftWireMessage> Read);
 
-/// <summary>All kinds of messages: a new message is a new row.</summary>
+/// <summary>The table of all message types, with the manifest, writer and reader of each.</summary>
 internal static class WireMessages
 {
     public static readonly IReadOnlyList<WireMessage> All =
@@ -82,7 +82,7 @@ internal static class WireMessages
         ?? throw new SerializationException($"raft.proto has no message for a {message.GetType().FullName}. This is a "
         + "bug in AkkaRaft.");
 
-    /// <summary>Never throws: any exception would cost the connection.</summary>
+    /// <summary>Never throws, because Akka.Remote would close the connection.</summary>
     public static IRaftWireMessage Read(string manifest, byte[] bytes)
     {
         try

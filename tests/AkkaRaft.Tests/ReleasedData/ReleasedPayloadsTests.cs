@@ -31,11 +31,11 @@ public sealed class ReleasedPayloadsTests : IDisposable
     public void Renamed_property_is_found_under_its_former_name() => Read<Renamed>().ShouldBe(new(Total: 100, Fee: 1));
 
     [Fact]
-    public void Property_that_may_be_renamed_is_refused_until_somebody_says_so() =>
+    public void Possibly_renamed_property_is_refused_until_the_change_is_declared() =>
         Refused<RenamedUnsaid>().ShouldContain("[Formerly(\"Amount\")]");
 
     [Fact]
-    public void Registration_says_it_for_a_type_whose_source_cannot_be_changed()
+    public void Changes_can_be_registered_for_a_type_whose_source_cannot_be_edited()
     {
         Refused<RenamedUnsaid>();
 
@@ -65,7 +65,8 @@ public sealed class ReleasedPayloadsTests : IDisposable
     public void Wider_type_takes_the_value() => Read<Wider>().ShouldBe(new(100, 1, 2, 2.5));
 
     [Fact]
-    public void Narrower_type_refuses_what_it_has_no_room_for() => Refused<Narrower>().ShouldContain("Narrower.Amount");
+    public void Narrower_type_refuses_a_value_out_of_its_range() =>
+        Refused<Narrower>().ShouldContain("Narrower.Amount");
 
     [Fact]
     public void Collection_may_have_become_another_with_wider_elements()
@@ -99,7 +100,7 @@ public sealed class ReleasedPayloadsTests : IDisposable
     }
 
     [Fact]
-    public void Many_objects_of_changed_types_in_one()
+    public void Payload_with_many_objects_of_changed_types_is_read()
     {
         var order = Read<PlaceOrder>();
 
@@ -122,7 +123,7 @@ public sealed class ReleasedPayloadsTests : IDisposable
     }
 
     [Fact]
-    public void Everyday_types_come_back()
+    public void Everyday_types_round_trip()
     {
         PayloadTypes.Get(_system).Register<Circle>();
 
@@ -149,7 +150,7 @@ public sealed class ReleasedPayloadsTests : IDisposable
     }
 
     [Fact]
-    public void Type_that_is_not_registered_is_named_with_both_ways_out()
+    public void Error_names_an_unregistered_type_and_both_remedies()
     {
         PayloadTypes.Get(_system).Register<Everyday>();
         var written = Written["Store.Everyday, Store"];
@@ -163,7 +164,7 @@ public sealed class ReleasedPayloadsTests : IDisposable
     }
 
     [Fact]
-    public void Removed_member_that_is_nested_without_end_is_an_error()
+    public void Removed_member_with_unbounded_nesting_is_an_error()
     {
         PayloadTypes.Get(_system).Register<Removed>();
         byte[] gone = [251, .. Text("Gone, Store"), 1, .. Text("Inner")];

@@ -44,7 +44,7 @@ public sealed class ReleasedStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Machine_that_cannot_read_its_snapshot_is_to_be_changed_and_not_the_data()
+    public async Task Error_for_an_unreadable_snapshot_advises_changing_the_machine_not_the_data()
     {
         await Unpack();
 
@@ -78,7 +78,7 @@ public sealed class ReleasedStoreTests : IDisposable
         }
     }
 
-    // The data names the founders; the node may listen elsewhere by now.
+    // The data has the addresses of the initial members, but the node may listen elsewhere now.
     Config Configuration(string cluster) => ConfigurationFactory.ParseString($$"""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}} }

@@ -67,7 +67,7 @@ public sealed class ReleasedTheatreTests : IDisposable
                 if (number == InSnapshot) await client.Backup(Released($"{store}.backup"));
             }
 
-            // While the node runs: a clean stop would put all entries into a snapshot.
+            // Do this while the node runs, because a clean stop would put all entries into a snapshot.
             using var tar =
                 Process.Start("tar", ["-C", _folder.FullName, "-czf", Released($"{store}.tar.gz"), "theatre"]);
             await tar.WaitForExitAsync();
@@ -91,7 +91,7 @@ public sealed class ReleasedTheatreTests : IDisposable
         }
     }
 
-    // The data names the founder's address, but the node may listen elsewhere.
+    // The data has the address of the initial member, but the node may listen elsewhere.
     Config Configuration(string cluster, string store) => ConfigurationFactory.ParseString($$"""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{(IsWriting ? 4731 : _port)}} }

@@ -13,7 +13,8 @@ public sealed class FieldOrderTests : IDisposable
 
     static readonly Dictionary<string, MessageParser> Parsers = new()
     {
-        ["AE"] = Proto.AppendEntries.Parser, ["PB"] = Proto.ClientRequestBatch.Parser, ["QB"] = Proto.ClientRequestBatch.Parser, ["CR"] = Proto.ClientReplyBatch.Parser,
+        ["AE"] = Proto.AppendEntries.Parser, ["PB"] = Proto.ClientRequestBatch.Parser,
+        ["QB"] = Proto.ClientRequestBatch.Parser, ["CR"] = Proto.ClientReplyBatch.Parser,
         ["IS"] = Proto.InstallSnapshot.Parser, ["EA"] = Proto.EntriesAppended.Parser, ["SC"] = Proto.StoredRow.Parser,
     };
 
@@ -30,7 +31,7 @@ public sealed class FieldOrderTests : IDisposable
     public void Dispose() => TestSystems.Stop(_system);
 
     [Fact]
-    public void Message_whose_fields_are_written_in_another_way_is_read_alike()
+    public void Reordered_message_is_read_as_the_generated_code_reads_it()
     {
         var others = 0;
         Gen.Select(MessageGen.Wire, Gen.Int).Sample(
@@ -42,14 +43,15 @@ public sealed class FieldOrderTests : IDisposable
                 var other = Rewritten(bytes, DescriptorOf(parser), new Random(seed));
                 if (!other.AsSpan().SequenceEqual(bytes)) Interlocked.Increment(ref others);
 
-                _wire.FromBinary(other, manifest).ShouldBeTheSameAs(_wire.FromBinary(parser.ParseFrom(other).ToByteArray(), manifest));
+                _wire.FromBinary(other, manifest)
+                    .ShouldBeTheSameAs(_wire.FromBinary(parser.ParseFrom(other).ToByteArray(), manifest));
             },
             iter: 5_000);
         others.ShouldBeGreaterThan(100);
     }
 
     [Fact]
-    public void Journal_event_whose_fields_are_written_in_another_way_is_read_alike()
+    public void Reordered_journal_event_is_read_as_the_generated_code_reads_it()
     {
         var others = 0;
         Gen.Select(MessageGen.Journal, Gen.Int).Sample(
@@ -70,12 +72,13 @@ public sealed class FieldOrderTests : IDisposable
     [Theory]
     [InlineData("entries-appended")]
     [InlineData("snapshot-chunk")]
-    public void Bytes_that_end_too_early_are_read_alike(string name)
+    public void Truncated_bytes_are_read_as_the_generated_code_reads_them(string name)
     {
         var stored = Messages.Journal[name];
         var bytes = _journal.ToBinary(stored);
 
-        for (var length = bytes.Length - 1; length > 0; length--) ReadAsGenerated(bytes[..length], _journal.Manifest(stored));
+        for (var length = bytes.Length - 1; length > 0; length--) ReadAsGenerated(bytes[..length],
+            _journal.Manifest(stored));
     }
 
     void ReadAsGenerated(byte[] stored, string manifest)
@@ -94,11 +97,12 @@ public sealed class FieldOrderTests : IDisposable
         read.ShouldBeTheSameAs(ThroughGenerated(stored, manifest));
     }
 
-    object ThroughGenerated(byte[] stored, string manifest) => _journal.FromBinary(Parsers[manifest].ParseFrom(stored).ToByteArray(), manifest);
+    object ThroughGenerated(byte[] stored, string manifest) =>
+        _journal.FromBinary(Parsers[manifest].ParseFrom(stored).ToByteArray(), manifest);
 
     static MessageDescriptor DescriptorOf(MessageParser parser) => parser.ParseFrom(ByteString.Empty).Descriptor;
 
-    // The same message in other bytes; of repeated fields the generated code's choice counts.
+    // Encodes the same message differently. If a field is repeated, the generated parser decides which value wins.
     static byte[] Rewritten(byte[] message, MessageDescriptor type, Random random)
     {
         var fields = FieldsOf(message, type, random);
@@ -106,8 +110,9 @@ public sealed class FieldOrderTests : IDisposable
         if (random.Next(3) == 0 && fields.Count > 0) fields.Add(fields[random.Next(fields.Count)]);
         if (random.Next(2) == 0)
         {
-            var places = fields.Select(field => field.Number).Distinct().ToDictionary(number => number, _ => random.Next());
-            fields = [.. fields.OrderBy(field => places[field.Number])];
+            var order = fields.Select(field => field.Number).Distinct()
+                .ToDictionary(number => number, _ => random.Next());
+            fields = [.. fields.OrderBy(field => order[field.Number])];
         }
 
         return [.. fields.SelectMany(field => field.Bytes)];
@@ -125,7 +130,8 @@ public sealed class FieldOrderTests : IDisposable
             if (type.FindFieldByNumber(number) is { FieldType: FieldType.Message } field)
             {
                 var inner = Rewritten(input.ReadBytes().ToByteArray(), field.MessageType, random);
-                fields.Add((number, [.. TagOf(number, WireFormat.WireType.LengthDelimited), .. Varint((ulong)inner.Length), .. inner]));
+                fields.Add((number, [.. TagOf(number, WireFormat.WireType.LengthDelimited),
+                    .. Varint((ulong)inner.Length), .. inner]));
             }
             else
             {

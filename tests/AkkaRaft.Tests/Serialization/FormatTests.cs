@@ -40,7 +40,8 @@ public sealed class FormatTests : IDisposable
     {
         var written = Messages.Journal[name];
 
-        var (manifest, bytes) = GoldenFile.Check("journal-" + name, _journal.Manifest(written), _journal.ToBinary(written));
+        var (manifest, bytes) = GoldenFile.Check("journal-" + name, _journal.Manifest(written),
+            _journal.ToBinary(written));
 
         _journal.FromBinary(bytes, manifest).ShouldBeTheSameAs(written);
     }
@@ -61,7 +62,8 @@ public sealed class FormatTests : IDisposable
             "LQ leader-request", "LR leader-reply", "MB message-bundle", "MQ membership-request",
             "MR membership-reply", "NX identity-refused",
             "OQ actions-request", "OR actions-reply", "PB propose-batch", "PU pulse",
-            "QB query-batch", "RQ read-index-request", "RY read-index-reply", "SQ status-request", "SR status-reply", "TN timeout-now",
+            "QB query-batch", "RQ read-index-request", "RY read-index-reply", "SQ status-request", "SR status-reply",
+            "TN timeout-now",
             "TQ transfer-request", "TR transfer-reply", "UQ clock-request", "UR clock-reply",
             "VQ vote-request", "VR vote-reply", "WQ outcome-request", "WR outcome-reply",
             "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
@@ -69,11 +71,13 @@ public sealed class FormatTests : IDisposable
         ]);
         Manifests(Messages.Journal, _journal).ShouldBe(
         [
-            "EA entries-appended", "IR identity-recorded", "LC log-compacted", "LN log-restarted", "LS log-started", "SC snapshot-chunk",
+            "EA entries-appended", "IR identity-recorded", "LC log-compacted", "LN log-restarted", "LS log-started",
+            "SC snapshot-chunk",
             "SD snapshot-directory", "TC term-changed",
         ]);
 
-        static IEnumerable<string> Manifests<T>(IReadOnlyDictionary<string, T> samples, SerializerWithStringManifest serializer) where T : notnull =>
+        static IEnumerable<string> Manifests<T>(IReadOnlyDictionary<string, T> samples,
+            SerializerWithStringManifest serializer) where T : notnull =>
             samples.GroupBy(sample => serializer.Manifest(sample.Value), sample => sample.Key)
                 .Select(same => $"{same.Key} {same.Min(StringComparer.Ordinal)}").Order(StringComparer.Ordinal);
     }
@@ -82,14 +86,16 @@ public sealed class FormatTests : IDisposable
     public void Every_message_and_event_has_a_golden_file()
     {
         Type[] kinds = [typeof(IRaftWireMessage), typeof(RaftMessage), typeof(JournalEvent)];
-        var all = typeof(PeerMessage).Assembly.GetTypes().Where(t => !t.IsAbstract && t != typeof(PeerMessage) && kinds.Any(k => k.IsAssignableFrom(t)));
+        var all = typeof(PeerMessage).Assembly.GetTypes()
+            .Where(t => !t.IsAbstract && t != typeof(PeerMessage) && kinds.Any(k => k.IsAssignableFrom(t)));
         var wire = Messages.Wire.Values.Select(m => m is PeerMessage p ? p.Message.GetType() : m.GetType());
         var journal = Messages.Journal.Values.Select(e => e.GetType());
 
         all.Except(wire).Except(journal).ShouldBeEmpty();
         string[] others = ["payload-", "snapshot-", "backup-"];
         GoldenFile.Names.Where(n => !others.Any(other => n.StartsWith(other, StringComparison.Ordinal)))
-            .ShouldBe(Messages.Wire.Keys.Select(k => "wire-" + k).Concat(Messages.Journal.Keys.Select(k => "journal-" + k)).Order(StringComparer.Ordinal));
+            .ShouldBe(Messages.Wire.Keys.Select(k => "wire-" + k)
+                .Concat(Messages.Journal.Keys.Select(k => "journal-" + k)).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -106,7 +112,8 @@ public sealed class FormatTests : IDisposable
     public void Command_bytes_are_not_copied_on_the_way_in()
     {
         var written = Messages.Peer(new AppendEntries(Messages.Header.From, new Term(7), 1, EntryId.Zero,
-            [new CommandEntry(Messages.Id(1, 1), Messages.Time, new Payload(7462, "T", new byte[1_000_000]))], LogIndex.Zero));
+            [new CommandEntry(Messages.Id(1, 1), Messages.Time, new Payload(7462, "T", new byte[1_000_000]))],
+            LogIndex.Zero));
         var bytes = _wire.ToBinary(written);
         _wire.FromBinary(bytes, "AE");
 
@@ -114,7 +121,8 @@ public sealed class FormatTests : IDisposable
         var read = (PeerMessage)_wire.FromBinary(bytes, "AE");
 
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(1_100_000);
-        ((AppendEntries)read.Message).Entries[0].ShouldBeOfType<CommandEntry>().Command.Bytes.Length.ShouldBe(1_000_000);
+        ((AppendEntries)read.Message).Entries[0].ShouldBeOfType<CommandEntry>()
+            .Command.Bytes.Length.ShouldBe(1_000_000);
     }
 
     /// <summary>A copy of a row takes a megabyte.</summary>
@@ -122,8 +130,10 @@ public sealed class FormatTests : IDisposable
     public void Snapshot_bytes_are_copied_neither_on_the_way_in_nor_to_and_from_the_store()
     {
         const int length = 1_000_000;
-        var snapshot = new StoredSnapshot(new SnapshotMeta(Messages.Id(5, 2), new Configuration([new Member(NodeId.Parse("1"), "h:1")])), length, 1);
-        var piece = _wire.ToBinary(Messages.Peer(new InstallSnapshot(Messages.Header.From, new Term(7), new TransferId(new Term(7), 1), snapshot, 0, new byte[length])));
+        var snapshot = new StoredSnapshot(
+            new SnapshotMeta(Messages.Id(5, 2), new Configuration([new Member(NodeId.Parse("1"), "h:1")])), length, 1);
+        var piece = _wire.ToBinary(Messages.Peer(new InstallSnapshot(Messages.Header.From, new Term(7),
+            new TransferId(new Term(7), 1), snapshot, 0, new byte[length])));
         var row = new SnapshotRow(1, length).Finish(length);
         var stored = _journal.ToBinary(row);
 
@@ -152,17 +162,22 @@ public sealed class FormatTests : IDisposable
         [
             new NoOpEntry(id, DateTimeOffset.MaxValue),
             new CommandEntry(id, DateTimeOffset.MinValue, new Payload(int.MinValue, "", ReadOnlyMemory<byte>.Empty)),
-            new CommandEntry(id, DateTimeOffset.MaxValue, new Payload(int.MinValue, new string('é', 2000), new byte[3_000_000])),
-            new CommandEntry(id, DateTimeOffset.MinValue, new Payload(int.MinValue, new string('é', 2000), new byte[3_000_000]))
+            new CommandEntry(id, DateTimeOffset.MaxValue,
+                new Payload(int.MinValue, new string('é', 2000), new byte[3_000_000])),
+            new CommandEntry(id, DateTimeOffset.MinValue,
+                new Payload(int.MinValue, new string('é', 2000), new byte[3_000_000]))
             {
                 Stamp = new SessionStamp(id.Index, (1L << 56) - 1, (1L << 56) - 1),
             },
-            new OpenSessionEntry(id, DateTimeOffset.MaxValue, new SessionLimits(TimeSpan.FromDays(365), int.MaxValue, int.MaxValue, int.MaxValue)),
+            new OpenSessionEntry(id, DateTimeOffset.MaxValue,
+                new SessionLimits(TimeSpan.FromDays(365), int.MaxValue, int.MaxValue, int.MaxValue)),
             new KeepSessionEntry(id, DateTimeOffset.MaxValue, id.Index, (1L << 56) - 1, Closes: true),
             new ConfigurationEntry(id, DateTimeOffset.MaxValue, new Configuration([
-                new Member(NodeId.Parse(long64), new string('h', 256) + ":65535"), new Member(NodeId.Parse("b"), "h:1")])),
+                new Member(NodeId.Parse(long64), new string('h', 256) + ":65535"),
+                new Member(NodeId.Parse("b"), "h:1")])),
             new ConfigurationEntry(id, DateTimeOffset.MaxValue, new Configuration(
-                [Largest("1")], [Largest("2") with { PromoteWhenCaughtUp = true }], [Largest("3")], [Largest("1").Id, Largest("3").Id]) { StaysJoint = true }),
+                [Largest("1")], [Largest("2") with { PromoteWhenCaughtUp = true }], [Largest("3")],
+                [Largest("1").Id, Largest("3").Id]) { StaysJoint = true }),
         ];
 
         foreach (var entry in entries)
@@ -172,21 +187,24 @@ public sealed class FormatTests : IDisposable
         }
     }
 
-    /// <summary>Hand-written code writes commands.</summary>
+    /// <summary>Commands are written by hand-written code, which must match the generated code.</summary>
     [Fact]
-    public void Entries_are_written_byte_for_byte_as_the_generated_code_writes_them() => MessageGen.Journal.Sample(stored =>
+    public void Entries_are_written_byte_for_byte_as_the_generated_code_writes_them() =>
+        MessageGen.Journal.Sample(stored =>
     {
         if (stored is not EntriesAppended appended) return;
         var generated = new Proto.EntriesAppended
         {
-            Version = EntryFormat.VersionOf(appended.Entries), Previous = EntryFormat.Write(appended.Previous), Entries = { appended.Entries.Select(Made) },
+            Version = EntryFormat.VersionOf(appended.Entries), Previous = EntryFormat.Write(appended.Previous),
+            Entries = { appended.Entries.Select(Made) },
         };
 
         _journal.ToBinary(appended).ShouldBe(generated.ToByteArray());
     });
 
     [Fact]
-    public void Requests_and_replies_are_written_byte_for_byte_as_the_generated_code_writes_them() => MessageGen.Wire.Sample(sent =>
+    public void Requests_and_replies_are_written_byte_for_byte_as_the_generated_code_writes_them() =>
+        MessageGen.Wire.Sample(sent =>
     {
         var written = _wire.ToBinary(sent);
         IMessage? generated = sent switch
@@ -202,10 +220,12 @@ public sealed class FormatTests : IDisposable
     static Proto.Entry Made(LogEntry entry)
     {
         if (entry is not CommandEntry command) return EntryFormat.Write(entry);
-        var made = new Proto.Entry { Index = entry.Index.Value, Term = entry.Term.Value, TimeMs = entry.Time.ToUnixTimeMilliseconds() };
+        var made = new Proto.Entry { Index = entry.Index.Value, Term = entry.Term.Value,
+            TimeMs = entry.Time.ToUnixTimeMilliseconds() };
         var payload = EntryFormat.Write(command.Command);
         if (command.Stamp is { } stamp)
-            made.SessionCommand = new Proto.SessionCommand { Session = stamp.Session.Value, Sequence = stamp.Sequence, LowestUnanswered = stamp.LowestUnanswered, Command = payload };
+            made.SessionCommand = new Proto.SessionCommand { Session = stamp.Session.Value, Sequence = stamp.Sequence,
+                LowestUnanswered = stamp.LowestUnanswered, Command = payload };
         else made.Command = payload;
         if (entry.Moment.Format > 1) (made.Format, made.Clock) = ((uint)entry.Moment.Format, entry.Moment.Clock.Ticks);
         return made;
@@ -229,7 +249,8 @@ public sealed class FormatTests : IDisposable
 
             var stored = row.Finish(filled);
 
-            stored.ShouldBeTheSameAs(StoredRow.Of(number, content.AsMemory(0, filled)) with { Written = stored.Written });
+            stored.ShouldBeTheSameAs(StoredRow.Of(number, content.AsMemory(0, filled)) with
+                { Written = stored.Written });
             _journal.ToBinary(stored).ShouldBe(_journal.ToBinary(StoredRow.Of(number, content.AsMemory(0, filled))));
         }
     }
@@ -238,17 +259,19 @@ public sealed class FormatTests : IDisposable
         new(NodeId.Parse(name + new string('x', 63)), new string('h', 256) + ":65535") { Storage = Messages.Storage };
 
     [Fact]
-    public void What_could_not_be_read_again_is_not_written()
+    public void Values_that_could_not_be_read_back_are_not_written()
     {
         Should.Throw<SerializationException>(() => _journal.ToBinary(new TermChanged(new Term(-1), null)));
         Should.Throw<SerializationException>(() => _journal.ToBinary(new LogStarted(new StorageId("x"))));
-        Should.Throw<SerializationException>(() => _journal.ToBinary(new EntriesAppended(Messages.Id(4, 2), Messages.Entries)));
+        Should.Throw<SerializationException>(() =>
+            _journal.ToBinary(new EntriesAppended(Messages.Id(4, 2), Messages.Entries)));
         Should.Throw<SerializationException>(() => _wire.ToBinary(new PeerMessage(
-            Messages.Header with { From = NodeId.Parse("9") }, new VoteReply(NodeId.Parse("1"), new Term(1), ElectionKind.Vote, 1, VoteRefusal.None))));
+            Messages.Header with { From = NodeId.Parse("9") },
+            new VoteReply(NodeId.Parse("1"), new Term(1), ElectionKind.Vote, 1, VoteRefusal.None))));
     }
 
     [Fact]
-    public void Journal_event_of_a_newer_version_fails_the_recovery_by_name()
+    public void Journal_event_of_a_newer_version_fails_the_recovery_with_its_manifest()
     {
         var newer = new Proto.TermChanged { Version = Formats.Newest + 1, Term = 7 }.ToByteArray();
 
@@ -259,18 +282,21 @@ public sealed class FormatTests : IDisposable
     }
 
     [Fact]
-    public void Journal_event_that_is_cut_or_unknown_fails_the_recovery_by_name()
+    public void Truncated_or_unknown_journal_event_fails_the_recovery_with_its_manifest()
     {
         var bytes = _journal.ToBinary(Messages.Journal["entries-appended"]);
 
-        Should.Throw<SerializationException>(() => _journal.FromBinary(bytes[..^1], "EA")).Message.ShouldContain("\"EA\"");
-        Should.Throw<SerializationException>(() => _journal.FromBinary([], "TC")).Message.ShouldContain("no format version");
-        Should.Throw<SerializationException>(() => _journal.FromBinary(bytes, "ZZ")).Message.ShouldContain("no such kind");
+        Should.Throw<SerializationException>(() => _journal.FromBinary(bytes[..^1], "EA"))
+            .Message.ShouldContain("\"EA\"");
+        Should.Throw<SerializationException>(() => _journal.FromBinary([], "TC"))
+            .Message.ShouldContain("no format version");
+        Should.Throw<SerializationException>(() => _journal.FromBinary(bytes, "ZZ"))
+            .Message.ShouldContain("no such kind");
         Should.Throw<SerializationException>(() => _journal.FromBinary(null!, "EA")).Message.ShouldContain("\"EA\"");
     }
 
     [Fact]
-    public void Field_that_a_later_version_added_is_passed_over()
+    public void Field_that_a_later_version_added_is_skipped()
     {
         var bytes = _wire.ToBinary(Messages.Wire["vote-request"]);
 
@@ -313,7 +339,7 @@ public sealed class FormatTests : IDisposable
         { "sequence without session", "PB", "no session" },
         { "sequence 0 in a session", "PB", "sequence 0" },
         { "lowest above sequence", "PB", "above its sequence" },
-        { "open with a session", "PB", "opens the session that it has" },
+        { "open with a session", "PB", "opens a session while in one" },
         { "unknown session act", "PB", "no session act 9" },
         { "entry of session 0", "AE", "session is 0" },
         { "entry's lowest above its sequence", "AE", "above its sequence" },
@@ -335,7 +361,8 @@ public sealed class FormatTests : IDisposable
     {
         var vote = Proto.VoteRequest.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["vote-request"]));
         var append = Proto.AppendEntries.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["append-entries"]));
-        var inSession = Proto.ClientRequestBatch.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["propose-batch-in-session"]));
+        var inSession = Proto.ClientRequestBatch.Parser.ParseFrom(
+            _wire.ToBinary(Messages.Wire["propose-batch-in-session"]));
         var sessions = Proto.AppendEntries.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["append-entries-session"]));
         switch (what)
         {
@@ -362,14 +389,17 @@ public sealed class FormatTests : IDisposable
             case "time beyond time": append.Entries[0].TimeMs = long.MaxValue; return append;
             case "member twice": append.Entries[2].Configuration.Voters[1].Id = "1"; return append;
             case "member with a bad storage": append.Entries[2].Configuration.Voters[1].Storage = "00"; return append;
-            case "voter that is a learner too": append.Entries[2].Configuration.Learners.Add(append.Entries[2].Configuration.Voters[1]); return append;
+            case "voter that is a learner too":
+                append.Entries[2].Configuration.Learners.Add(append.Entries[2].Configuration.Voters[1]);
+                return append;
             case "outgoing voter that is no member": append.Entries[2].Configuration.Outgoing.Add("9"); return append;
             case "request without body":
                 var batch = Proto.ClientRequestBatch.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["propose-batch"]));
                 batch.Requests[0].Body = null;
                 return batch;
             case "unknown outcome":
-                var replies = Proto.ClientReplyBatch.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["client-reply-batch"]));
+                var replies = Proto.ClientReplyBatch.Parser.ParseFrom(
+                    _wire.ToBinary(Messages.Wire["client-reply-batch"]));
                 replies.Replies[0].Outcome = (Proto.ClientOutcome)99;
                 return replies;
             case "session in a batch of version 1": inSession.Version = 1; return inSession;
@@ -380,7 +410,9 @@ public sealed class FormatTests : IDisposable
             case "open with a session": inSession.SessionCall.Act = Proto.SessionAct.Open; return inSession;
             case "unknown session act": inSession.SessionCall.Act = (Proto.SessionAct)9; return inSession;
             case "entry of session 0": sessions.Entries[1].SessionCommand.Session = 0; return sessions;
-            case "entry's lowest above its sequence": sessions.Entries[1].SessionCommand.LowestUnanswered = 301; return sessions;
+            case "entry's lowest above its sequence":
+                sessions.Entries[1].SessionCommand.LowestUnanswered = 301;
+                return sessions;
             case "session without limits": sessions.Entries[0].OpenSession.MaxResults = 0; return sessions;
             case "session that never ends": sessions.Entries[0].OpenSession.TimeoutMs = long.MaxValue; return sessions;
             case "unknown kind": return vote;

@@ -25,7 +25,7 @@ public sealed class FuzzTests : IDisposable
     public void Dispose() => TestSystems.Stop(_system);
 
     [Fact]
-    public void Any_message_comes_back() => MessageGen.Wire.Sample(
+    public void Any_message_round_trips() => MessageGen.Wire.Sample(
         message =>
         {
             var bytes = _wire.ToBinary(message);
@@ -36,7 +36,7 @@ public sealed class FuzzTests : IDisposable
         iter: PropertyHunt.Iterations(500));
 
     [Fact]
-    public void Any_journal_event_comes_back() => MessageGen.Journal.Sample(
+    public void Any_journal_event_round_trips() => MessageGen.Journal.Sample(
         written =>
         {
             var bytes = _journal.ToBinary(written);
@@ -47,7 +47,7 @@ public sealed class FuzzTests : IDisposable
         iter: PropertyHunt.Iterations(300));
 
     [Fact]
-    public void No_bytes_off_the_wire_throw_or_allocate_wildly()
+    public void Arbitrary_wire_bytes_cause_no_exception_or_large_allocation()
     {
         var inputs = 0;
         var readable = 0;
@@ -58,7 +58,7 @@ public sealed class FuzzTests : IDisposable
             {
                 var before = GC.GetAllocatedBytesForCurrentThread();
                 var read = _wire.FromBinary(input.Bytes, input.Manifest).ShouldBeAssignableTo<IRaftWireMessage>();
-                foreach (var payload in PayloadsOf(read!)) DecodesOrSaysWhyNot(payload);
+                foreach (var payload in PayloadsOf(read!)) DecodesOrThrowsUnreadable(payload);
                 var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
 
                 allocated.ShouldBeLessThan(MaxAllocation);
@@ -69,21 +69,24 @@ public sealed class FuzzTests : IDisposable
             iter: Inputs);
 
         inputs.ShouldBeGreaterThanOrEqualTo(Inputs);
-        readable.ShouldBeInRange(1, inputs - (inputs / 2), "the inputs must be of both kinds, or the test tests nothing");
+        readable.ShouldBeInRange(1, inputs - (inputs / 2),
+            "the inputs must be of both kinds, or the test tests nothing");
         worst.ShouldBeGreaterThan(0);
     }
 
     [Fact]
-    public void No_damaged_payload_throws_anything_else_or_allocates_wildly()
+    public void Corrupt_payloads_cause_no_unexpected_exception_or_large_allocation()
     {
         Payload[] valid =
         [
-            _codec.Encode(PayloadSamples.Order), _codec.Encode(new Chain(1, new Chain(2, null))), _codec.Encode("text"), _codec.Encode(7L),
+            _codec.Encode(PayloadSamples.Order), _codec.Encode(new Chain(1, new Chain(2, null))), _codec.Encode("text"),
+            _codec.Encode(7L),
             _codec.Encode(new byte[] { 1, 2, 3 }), _codec.Encode(new List<Price> { new(1) }),
         ];
-        var damaged = Gen.Select(Gen.OneOf(valid), Gen.OneOf(valid), Gen.Int[0, 3], Gen.Int[0, 10_000], Gen.Byte, (one, other, how, at, value) => how switch
+        var corrupt = Gen.Select(Gen.OneOf(valid), Gen.OneOf(valid), Gen.Int[0, 3], Gen.Int[0, 10_000], Gen.Byte,
+            (one, other, how, at, value) => how switch
         {
-            // Damaged bytes with the original checksum.
+            // Corrupt bytes with the original checksum.
             0 => new Payload(one.SerializerId, one.Manifest, one.Bytes[..(at % one.Bytes.Length)], one.Checksum),
             1 => new Payload(one.SerializerId, one.Manifest, Changed(one.Bytes, at, value), one.Checksum),
             // Intact bytes with another manifest or serializer.
@@ -92,11 +95,11 @@ public sealed class FuzzTests : IDisposable
         });
         foreach (var payload in valid) _codec.Decode(payload);
 
-        damaged.Sample(
+        corrupt.Sample(
             payload =>
             {
                 var before = GC.GetAllocatedBytesForCurrentThread();
-                DecodesOrSaysWhyNot(payload);
+                DecodesOrThrowsUnreadable(payload);
                 (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(MaxAllocation);
             },
             iter: PropertyHunt.Iterations(2_000));
@@ -113,7 +116,8 @@ public sealed class FuzzTests : IDisposable
             var bytes = good.Bytes.ToArray();
             BitConverter.TryWriteBytes(bytes.AsSpan(at), int.MaxValue - 64).ShouldBeTrue();
             var patched = new Payload(good.SerializerId, good.Manifest, bytes, good.Checksum);
-            var message = _wire.ToBinary(new ProposeBatch(Messages.Header.Cluster, Messages.Header.Group, [new ClientRequest(1, patched)]));
+            var message = _wire.ToBinary(new ProposeBatch(Messages.Header.Cluster, Messages.Header.Group,
+                [new ClientRequest(1, patched)]));
 
             var before = GC.GetAllocatedBytesForCurrentThread();
             var read = _wire.FromBinary(message, "PB");
@@ -127,18 +131,21 @@ public sealed class FuzzTests : IDisposable
     (string Manifest, byte[] Bytes)[] ValidMessages()
     {
         var payload = _codec.Encode(PayloadSamples.Order);
-        var real = new ProposeBatch(Messages.Header.Cluster, Messages.Header.Group, [new ClientRequest(1, payload), new ClientRequest(2, _codec.Encode("x"))]);
+        var real = new ProposeBatch(Messages.Header.Cluster, Messages.Header.Group,
+            [new ClientRequest(1, payload), new ClientRequest(2, _codec.Encode("x"))]);
         return [.. Messages.Wire.Values.Append(real).Select(m => (_wire.Manifest(m), _wire.ToBinary(m)))];
     }
 
     static Gen<(string Manifest, byte[] Bytes)> WireInput((string Manifest, byte[] Bytes)[] valid)
     {
         var message = Gen.OneOf(valid);
-        var manifest = Gen.OneOf((string[])[.. valid.Select(v => v.Manifest).Distinct(), "", "ZZ", "VQ\n", new string('x', 5_000)]);
+        var manifest = Gen.OneOf((string[])[.. valid.Select(v => v.Manifest).Distinct(), "", "ZZ", "VQ\n",
+            new string('x', 5_000)]);
         return Gen.OneOf(
             Gen.Select(manifest, Gen.Byte.Array[0, 300], (m, bytes) => (m, bytes)),
             Gen.Select(message, Gen.Int[0, 10_000], (m, at) => (m.Manifest, m.Bytes[..(at % m.Bytes.Length)])),
-            Gen.Select(message, Gen.Select(Gen.Int[0, 10_000], Gen.Int[0, 7], (at, bit) => (at, bit)).Array[1, 8], (m, flips) =>
+            Gen.Select(message, Gen.Select(Gen.Int[0, 10_000], Gen.Int[0, 7], (at, bit) => (at, bit)).Array[1, 8],
+                (m, flips) =>
             {
                 var bytes = m.Bytes.ToArray();
                 foreach (var (at, bit) in flips) bytes[at % bytes.Length] ^= (byte)(1 << bit);
@@ -148,10 +155,13 @@ public sealed class FuzzTests : IDisposable
                 (a.Manifest, (byte[])[.. a.Bytes[..(i % a.Bytes.Length)], .. b.Bytes[(j % b.Bytes.Length)..]])),
             // Another message's bytes; nested groups; a length of two billion; many empty parts.
             Gen.Select(manifest, message, (m, other) => (m, other.Bytes)),
-            Gen.Select(manifest, Gen.Int[1, 400], Gen.Byte, (m, depth, tag) => (m, Enumerable.Repeat((byte)((tag & 0xf8) | 3), depth).ToArray())),
-            Gen.Select(message, Gen.Int[1, 15], (m, field) => (m.Manifest, (byte[])[.. m.Bytes, (byte)((field << 3) | 2), 0xff, 0xff, 0xff, 0xff, 0x07, 1, 2])),
+            Gen.Select(manifest, Gen.Int[1, 400], Gen.Byte, (m, depth, tag) =>
+                (m, Enumerable.Repeat((byte)((tag & 0xf8) | 3), depth).ToArray())),
+            Gen.Select(message, Gen.Int[1, 15], (m, field) =>
+                (m.Manifest, (byte[])[.. m.Bytes, (byte)((field << 3) | 2), 0xff, 0xff, 0xff, 0xff, 0x07, 1, 2])),
             Gen.Select(message, Gen.Int[1, 15], Gen.Int[1, 200], (m, field, n) =>
-                (m.Manifest, (byte[])[.. m.Bytes, .. Enumerable.Repeat(new byte[] { (byte)((field << 3) | 2), 0 }, n).SelectMany(x => x)])));
+                (m.Manifest, (byte[])[.. m.Bytes,
+                    .. Enumerable.Repeat(new byte[] { (byte)((field << 3) | 2), 0 }, n).SelectMany(x => x)])));
     }
 
     static IEnumerable<Payload> PayloadsOf(IRaftWireMessage message) => message switch
@@ -163,7 +173,7 @@ public sealed class FuzzTests : IDisposable
         _ => [],
     };
 
-    void DecodesOrSaysWhyNot(Payload payload)
+    void DecodesOrThrowsUnreadable(Payload payload)
     {
         try
         {
@@ -184,6 +194,7 @@ public sealed class FuzzTests : IDisposable
 
     static void InterlockedMax(ref long max, long value)
     {
-        for (var seen = Volatile.Read(ref max); value > seen; seen = Volatile.Read(ref max)) Interlocked.CompareExchange(ref max, value, seen);
+        for (var seen = Volatile.Read(ref max); value > seen; seen = Volatile.Read(
+            ref max)) Interlocked.CompareExchange(ref max, value, seen);
     }
 }

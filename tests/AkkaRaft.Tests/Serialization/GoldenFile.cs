@@ -8,16 +8,19 @@ internal static class GoldenFile
     static readonly string Folder = RepositoryRoot.PathOf("tests", "AkkaRaft.Tests", "Serialization", "golden");
 
     public static IEnumerable<string> Names =>
-        Directory.GetFiles(Folder, "*.hex").Select(f => Path.GetFileNameWithoutExtension(f)).Order(StringComparer.Ordinal);
+        Directory.GetFiles(Folder, "*.hex").Select(f => Path.GetFileNameWithoutExtension(f))
+            .Order(StringComparer.Ordinal);
 
     public static (string Manifest, byte[] Bytes) Check(string name, string manifest, byte[] bytes)
     {
         var path = Path.Combine(Folder, name + ".hex");
         var text = Text(manifest, bytes);
         if (Environment.GetEnvironmentVariable("AKKARAFT_REWRITE_GOLDEN") == "1") File.WriteAllText(path, text);
-        File.Exists(path).ShouldBeTrue($"{path} is missing. If the message is new, run this test once with AKKARAFT_REWRITE_GOLDEN=1.");
+        File.Exists(path).ShouldBeTrue(
+            $"{path} is missing. If the message is new, run this test once with AKKARAFT_REWRITE_GOLDEN=1.");
         var golden = File.ReadAllText(path);
-        text.ShouldBe(golden, $"The bytes of {name} are not those of {path}: nodes and journals of other versions could not read them.");
+        text.ShouldBe(golden,
+            $"The bytes of {name} are not those of {path}: nodes and journals of other versions could not read them.");
         return Parse(golden);
     }
 

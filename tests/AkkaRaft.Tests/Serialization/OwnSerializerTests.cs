@@ -20,7 +20,8 @@ public sealed class OwnSerializerTests
         await using var cluster = new LocalCluster(1, more: OftenSnapshots + Bindings);
         var group = cluster.Start<ShelfMachine>(1);
         for (var i = 1; i <= 20; i++) (await group.Propose<int>(new Put("bolt", i), Patience)).ShouldBe(i);
-        await Eventually.Holds("a snapshot", async () => (await group.GetStatus(Patience)).Snapshot.Last is not null, Patience);
+        await Eventually.Holds("a snapshot", async () =>
+            (await group.GetStatus(Patience)).Snapshot.Last is not null, Patience);
         await group.Propose<int>(new Put("nut", 7), Patience);
 
         await cluster.Stop(1);
@@ -43,7 +44,8 @@ public sealed class OwnSerializerTests
         cluster.Start<ShelfMachine>(1);
         await cluster.Groups[1].TransferLeadership(new NodeId("1"), Patience);
 
-        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() => cluster.Groups[1].Propose<int>(new Put("bolt", 2), Patience));
+        var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
+            cluster.Groups[1].Propose<int>(new Put("bolt", 2), Patience));
 
         refused.Message.ShouldContain("not bound to serializer 1001 everywhere");
         refused.Message.ShouldContain("node 2");
@@ -64,15 +66,17 @@ public sealed class OwnSerializerTests
     }
 
     [Fact]
-    public async Task A_type_that_is_stored_without_it_cannot_be_bound_and_the_node_says_so()
+    public async Task Binding_a_type_that_was_stored_without_the_serializer_is_reported()
     {
         await using var cluster = new LocalCluster(1);
         await cluster.Start<ShelfMachine>(1).Propose<int>(new Put("bolt", 1), Patience);
         await cluster.Stop(1);
         cluster.Configure(Bindings);
 
-        var refused = await Should.ThrowAsync<RaftNodeException>(() => cluster.Start<ShelfMachine>(1).WhenReady.WaitAsync(Patience));
+        var refused = await Should.ThrowAsync<RaftNodeException>(() =>
+            cluster.Start<ShelfMachine>(1).WhenReady.WaitAsync(Patience));
 
-        refused.Message.ShouldContain("\"Put, AkkaRaft.Tests\" has a serializer of its own now, and this data was written without it");
+        refused.Message.ShouldContain(
+            "\"Put, AkkaRaft.Tests\" has a serializer of its own now, and this data was written without it");
     }
 }

@@ -33,7 +33,8 @@ public sealed class PayloadTests : IDisposable
     {
         _types.Register<Order>();
 
-        foreach (var type in new[] { typeof(Order), typeof(Customer), typeof(Line), typeof(Price), typeof(Colour), typeof(List<Order>), typeof(Line[]) })
+        foreach (var type in new[] { typeof(Order), typeof(Customer), typeof(Line), typeof(Price), typeof(Colour),
+            typeof(List<Order>), typeof(Line[]) })
             _types.Admits(type).ShouldBeTrue(type.Name);
         _types.Admits(typeof(Stranger)).ShouldBeFalse();
         _types.Admits(typeof(List<Stranger>)).ShouldBeFalse();
@@ -70,7 +71,8 @@ public sealed class PayloadTests : IDisposable
     [Fact]
     public void Types_can_be_named_in_the_configuration()
     {
-        var system = TestSystems.Start("""akka.raft.payload-types = ["AkkaRaft.Tests.Serialization.Order, AkkaRaft.Tests"]""");
+        var system = TestSystems.Start(
+            """akka.raft.payload-types = ["AkkaRaft.Tests.Serialization.Order, AkkaRaft.Tests"]""");
 
         PayloadTypes.Get(system).Admits(typeof(Line)).ShouldBeTrue();
 
@@ -92,7 +94,7 @@ public sealed class PayloadTests : IDisposable
     }
 
     [Fact]
-    public void Record_with_everything_inside_comes_back()
+    public void Record_with_everything_inside_round_trips()
     {
         _types.Register(typeof(Order), typeof(Everything), typeof(Page<Line>));
 
@@ -108,7 +110,7 @@ public sealed class PayloadTests : IDisposable
     }
 
     [Fact]
-    public void Each_collection_comes_back_in_order()
+    public void Each_collection_round_trips_in_order()
     {
         _types.Register<Order>();
 
@@ -116,12 +118,13 @@ public sealed class PayloadTests : IDisposable
         {
             var read = RoundTrip(collection);
             read.GetType().ShouldBe(collection.GetType());
-            ((IEnumerable)read).Cast<object>().ShouldBe(((IEnumerable)collection).Cast<object>(), collection.GetType().ToString());
+            ((IEnumerable)read).Cast<object>()
+                .ShouldBe(((IEnumerable)collection).Cast<object>(), collection.GetType().ToString());
         }
     }
 
     [Fact]
-    public void Class_with_a_dictionary_comes_back()
+    public void Class_with_a_dictionary_round_trips()
     {
         _types.Register<Tagged>();
 
@@ -210,33 +213,44 @@ public sealed class PayloadTests : IDisposable
     [Fact]
     public void Type_with_a_serializer_of_its_own_may_hold_anything_but_not_be_inside_another()
     {
-        var system = TestSystems.Start("""akka.actor.serialization-bindings { "AkkaRaft.Tests.Serialization.HoldsObject, AkkaRaft.Tests" = json }""");
+        var system = TestSystems.Start("""
+            akka.actor.serialization-bindings { "AkkaRaft.Tests.Serialization.HoldsObject, AkkaRaft.Tests" = json }
+            """);
         var types = PayloadTypes.Get(system).Register<HoldsObject>();
         var codec = PayloadCodec.Get(system);
 
         codec.Decode(codec.Encode(new HoldsObject("a", "b"))).ShouldBe(new HoldsObject("a", "b"));
-        var inside = Should.Throw<PayloadUnwritableException>(() => codec.Encode(new List<HoldsObject> { new("a", "b") }));
+        var inside = Should.Throw<PayloadUnwritableException>(() =>
+            codec.Encode(new List<HoldsObject> { new("a", "b") }));
 
         inside.Message.ShouldContain("serializer of its own");
-        Should.Throw<ArgumentException>(() => types.Register<HoldsDeep>()).Message.ShouldContain("HoldsDeep.Inside.Anything");
+        Should.Throw<ArgumentException>(() => types.Register<HoldsDeep>())
+            .Message.ShouldContain("HoldsDeep.Inside.Anything");
         TestSystems.Stop(system);
     }
 
     [Fact]
     public void Serializer_that_no_registered_type_is_bound_to_is_never_asked()
     {
-        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(9001, "B", "[x]"u8.ToArray()))).Message.ShouldContain("9001");
-        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(1, "", "\"x\""u8.ToArray()))).Message.ShouldContain("id 1 ");
+        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(9001, "B", "[x]"u8.ToArray())))
+            .Message.ShouldContain("9001");
+        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(1, "", "\"x\""u8.ToArray())))
+            .Message.ShouldContain("id 1 ");
         _types.Register<Plain>();
-        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(9002, typeof(FileInfo).AssemblyQualifiedName!, "/tmp/x"u8.ToArray())))
+        Should.Throw<PayloadUnreadableException>(() =>
+            _codec.Decode(new Payload(9002, typeof(FileInfo).AssemblyQualifiedName!, "/tmp/x"u8.ToArray())))
             .Message.ShouldContain("FileInfo");
     }
 
-    [Theory, InlineData("on", null, 7462), InlineData("off", null, 7462), InlineData("on", "json", 1), InlineData("off", "json", 1)]
+    [Theory, InlineData("on", null, 7462), InlineData("off", null, 7462), InlineData("on", "json", 1),
+        InlineData("off", "json", 1)]
     public void Json_is_used_only_if_the_user_binds_it(string allowUnregistered, string? binding, int serializer)
     {
-        var system = TestSystems.Start($"akka.actor.serialization-settings.allow-unregistered-types = {allowUnregistered}\n" +
-            (binding is null ? "" : $"akka.actor.serialization-bindings {{ \"AkkaRaft.Tests.Serialization.Customer, AkkaRaft.Tests\" = {binding} }}"));
+        var system = TestSystems.Start(
+            $"akka.actor.serialization-settings.allow-unregistered-types = {allowUnregistered}\n" +
+            (binding is null ? ""
+                : "akka.actor.serialization-bindings "
+                    + $"{{ \"AkkaRaft.Tests.Serialization.Customer, AkkaRaft.Tests\" = {binding} }}"));
         PayloadTypes.Get(system).Register(typeof(Customer));
         var codec = PayloadCodec.Get(system);
 
@@ -247,7 +261,7 @@ public sealed class PayloadTests : IDisposable
         TestSystems.Stop(system);
     }
 
-    /// <summary>Akka then builds its Serialization anew.</summary>
+    /// <summary>Akka then rebuilds its Serialization.</summary>
     [Fact]
     public void Hyperion_stays_the_default_when_an_extension_injects_its_configuration()
     {
@@ -279,19 +293,20 @@ public sealed class PayloadTests : IDisposable
     }
 
     [Fact]
-    public void Damaged_payload_is_unreadable()
+    public void Corrupt_payload_is_unreadable()
     {
         _types.Register<Customer>();
         var good = _codec.Encode(new Customer("Ann", null));
         var bytes = good.Bytes.ToArray();
         bytes[^1] ^= 1;
 
-        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(good.SerializerId, good.Manifest, bytes, good.Checksum)))
+        Should.Throw<PayloadUnreadableException>(() =>
+            _codec.Decode(new Payload(good.SerializerId, good.Manifest, bytes, good.Checksum)))
             .Message.ShouldContain("checksum");
     }
 
     [Fact]
-    public void Object_nested_too_deep_is_an_error_and_no_end_of_the_process()
+    public void Object_nested_too_deep_is_an_error_and_not_a_stack_overflow()
     {
         _types.Register<Chain>();
         Chain? deep = null;
@@ -303,12 +318,15 @@ public sealed class PayloadTests : IDisposable
         var once = _codec.Encode(wellNested).Bytes.ToArray();
         var twice = _codec.Encode(new Chain(0, wellNested)).Bytes.ToArray();
         var link = twice.AsSpan(once.Length - 1, twice.Length - once.Length).ToArray();
-        var endless = once.Take(once.Length - 1).Concat(Enumerable.Repeat(link, 200_000).SelectMany(l => l)).Append(once[^1]).ToArray();
-        Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(7462, _codec.Encode(wellNested).Manifest, endless)))
+        var endless = once.Take(once.Length - 1).Concat(Enumerable.Repeat(link, 200_000).SelectMany(l => l))
+            .Append(once[^1]).ToArray();
+        Should.Throw<PayloadUnreadableException>(() =>
+            _codec.Decode(new Payload(7462, _codec.Encode(wellNested).Manifest, endless)))
             .Message.ShouldContain("100 objects deep");
     }
 
-    [Theory, InlineData("order"), InlineData("everything"), InlineData("dictionary"), InlineData("string"), InlineData("bytes"), InlineData("user")]
+    [Theory, InlineData("order"), InlineData("everything"), InlineData("dictionary"), InlineData("string"),
+        InlineData("bytes"), InlineData("user")]
     public void Payload_keeps_its_bytes(string name)
     {
         _types.Register(typeof(Order), typeof(Everything), typeof(Bracketed));
@@ -323,7 +341,8 @@ public sealed class PayloadTests : IDisposable
         };
         var payload = _codec.Encode(value);
 
-        var (manifest, bytes) = GoldenFile.Check("payload-" + name, $"{payload.SerializerId} {payload.Manifest}", payload.Bytes.ToArray());
+        var (manifest, bytes) = GoldenFile.Check("payload-" + name, $"{payload.SerializerId} {payload.Manifest}",
+            payload.Bytes.ToArray());
 
         var read = _codec.Decode(new Payload(payload.SerializerId, manifest[(manifest.IndexOf(' ') + 1)..], bytes));
         _codec.Encode(read).Bytes.ToArray().ShouldBe(bytes);
@@ -335,7 +354,8 @@ public sealed class PayloadTests : IDisposable
         _types.Register<Customer>();
         var payload = _codec.Encode(new Customer("Ann", null));
 
-        _system.Serialization.Deserialize(payload.Bytes.ToArray(), 7462, payload.Manifest).ShouldBe(new Customer("Ann", null));
+        _system.Serialization.Deserialize(payload.Bytes.ToArray(), 7462, payload.Manifest)
+            .ShouldBe(new Customer("Ann", null));
     }
 
     T RoundTrip<T>(T value) where T : notnull

@@ -3,7 +3,9 @@ using Akka.Serialization;
 
 namespace AkkaRaft.Tests.Serialization;
 
-/// <summary>They log nothing, because Akka 1.5.74 reports its own StopChild as not serializable.</summary>
+/// <summary>
+/// Starts actor systems for tests. They log nothing, because Akka 1.5.74 reports its own StopChild as not serializable.
+/// </summary>
 internal static class TestSystems
 {
     public const string Serializers = """
@@ -33,7 +35,8 @@ internal static class TestSystems
 
     public static ExtendedActorSystem Start(string more = "") =>
         (ExtendedActorSystem)ActorSystem.Create(
-            "serialization", ConfigurationFactory.ParseString(more).WithFallback(ConfigurationFactory.ParseString(Serializers)));
+            "serialization", ConfigurationFactory.ParseString(more)
+                .WithFallback(ConfigurationFactory.ParseString(Serializers)));
 
     public static void Stop(ActorSystem system) => system.Terminate().Wait(TimeSpan.FromSeconds(10)).ShouldBeTrue();
 }
@@ -46,10 +49,11 @@ public sealed class BracketSerializer(ExtendedActorSystem system) : SerializerWi
 
     public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes($"[{((Bracketed)obj).Text}]");
 
-    public override object FromBinary(byte[] bytes, string manifest) => new Bracketed(Encoding.UTF8.GetString(bytes).Trim('[', ']'));
+    public override object FromBinary(byte[] bytes, string manifest) =>
+        new Bracketed(Encoding.UTF8.GetString(bytes).Trim('[', ']'));
 }
 
-/// <summary>Akka writes the type's name for it.</summary>
+/// <summary>A serializer without string manifests: Akka writes the type's name for it.</summary>
 public sealed class PlainSerializer(ExtendedActorSystem system) : Serializer(system)
 {
     public override int Identifier => 9002;
@@ -58,7 +62,8 @@ public sealed class PlainSerializer(ExtendedActorSystem system) : Serializer(sys
 
     public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes(((Plain)obj).Text);
 
-    public override object FromBinary(byte[] bytes, Type type) => Activator.CreateInstance(type, Encoding.UTF8.GetString(bytes))!;
+    public override object FromBinary(byte[] bytes, Type type) =>
+        Activator.CreateInstance(type, Encoding.UTF8.GetString(bytes))!;
 }
 
 public sealed record Bracketed(string Text);

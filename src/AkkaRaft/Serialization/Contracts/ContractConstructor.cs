@@ -2,9 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A constructor that can make up for members which the data lacks.</summary>
+/// <summary>A constructor that can supply values for members that older data lacks.</summary>
 internal sealed class ContractConstructor
 {
     const int NoMember = -1;
@@ -41,9 +41,9 @@ internal sealed class ContractConstructor
         var found = new List<ContractConstructor>();
         foreach (var constructor in candidates)
         {
-            var places = constructor.GetParameters().Select(parameter => MemberFor(parameter, members)).ToArray();
-            if (places.Contains(null)) continue;
-            found.Add(new ContractConstructor(constructor, [.. places.Select(place => place!.Value)]));
+            var indexes = constructor.GetParameters().Select(parameter => MemberFor(parameter, members)).ToArray();
+            if (indexes.Contains(null)) continue;
+            found.Add(new ContractConstructor(constructor, [.. indexes.Select(index => index!.Value)]));
         }
 
         return found;
@@ -68,7 +68,7 @@ internal sealed class ContractConstructor
 
     public int Stored(bool[] given) => Enumerable.Range(0, Count).Count(i => IsGiven(i, given));
 
-    /// <summary>Counts the parameters without a stored or default value.</summary>
+    /// <summary>Counts the parameters that have neither a stored value nor a default, and so get null.</summary>
     public int Invented(bool[] given) =>
         Enumerable.Range(0, Count).Count(i => !IsGiven(i, given) && !_parameters[i].HasDefaultValue);
 
@@ -103,7 +103,7 @@ internal sealed class ContractConstructor
 
     bool IsGiven(int parameter, bool[] given) => _members[parameter] != NoMember && given[_members[parameter]];
 
-    // Reflection gives null for "default", and the number for an enum's default.
+    // Reflection returns null for "default", and the underlying number for an enum's default.
     static object? DefaultOf(ParameterInfo parameter)
     {
         var type = Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType;
@@ -113,7 +113,7 @@ internal sealed class ContractConstructor
     static bool IsCopying(ConstructorInfo constructor, Type type) =>
         constructor.GetParameters() is [var only] && only.ParameterType == type;
 
-    // Null: no stored member fits the parameter.
+    // Returns null if no stored member matches the parameter.
     static int? MemberFor(ParameterInfo parameter, IReadOnlyList<ContractMember> members)
     {
         for (var i = members.Count - 1; i >= 0; i--)

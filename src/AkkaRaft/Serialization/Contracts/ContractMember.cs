@@ -1,9 +1,9 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>An instance field, under the name of its property.</summary>
+/// <summary>A serialized instance field. A backing field has the name of its property.</summary>
 internal sealed class ContractMember
 {
     public const BindingFlags Own =
@@ -41,8 +41,8 @@ internal sealed class ContractMember
         _former.FirstOrDefault(former => former.Name == storedName && former.Type is not null)?.Type ?? Type;
 
     /// <summary>The fields, those of base types first.</summary>
-    /// <remarks>If base types have fields of the same name, the names include the class: older data would be
-    /// ambiguous.</remarks>
+    /// <remarks>If several classes of the hierarchy have a field of the same name, the names include the class. Older
+    /// data would be ambiguous otherwise.</remarks>
     public static ContractMember[] Of(Type type, TypeChanges changes)
     {
         var fields = FieldsOf(type).ToList();
@@ -59,7 +59,9 @@ internal sealed class ContractMember
         }
     }
 
-    /// <summary>The property's name in a field's: "&lt;Id>k__BackingField" in C#, "Id@" in F#.</summary>
+    /// <summary>
+    /// Extracts the property name from that of a backing field: "&lt;Id>k__BackingField" in C#, "Id@" in F#.
+    /// </summary>
     /// <remarks>An F# name may contain separators; they are replaced.</remarks>
     public static string NameOf(string fieldName)
     {

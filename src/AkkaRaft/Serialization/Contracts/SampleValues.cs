@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Arguments to try whether a constructor can be called.</summary>
+/// <summary>Sample arguments, for testing whether a constructor can be called.</summary>
 internal static class SampleValues
 {
     /// <summary>Such as "1", 1 or an empty list; null for abstract types.</summary>

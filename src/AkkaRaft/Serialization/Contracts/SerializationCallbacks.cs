@@ -2,9 +2,9 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>What a type wants to run around writing and reading, by .NET's attributes and interfaces.</summary>
+/// <summary>The callbacks that a type declares with .NET's serialization attributes and interfaces.</summary>
 internal sealed record SerializationCallbacks(
     Action<object>? Serializing, Action<object>? Serialized, Action<object>? Deserializing,
     Action<object>? Deserialized)
@@ -25,7 +25,7 @@ internal sealed record SerializationCallbacks(
         return callbacks == None ? null : callbacks;
     }
 
-    /// <summary>Returns the value: a callback may change a struct.</summary>
+    /// <summary>Returns the value, because a callback may modify a struct.</summary>
     public static T Run<T>(Action<object>? callback, T value)
     {
         if (callback is null) return value;
@@ -34,7 +34,7 @@ internal sealed record SerializationCallbacks(
         return (T)boxed;
     }
 
-    // Those of base types first.
+    // The callbacks of base types run first.
     static Action<object>? Marked<TAttribute>(Type? type) where TAttribute : Attribute
     {
         if (type is null || type == typeof(object) || type == typeof(ValueType)) return null;

@@ -1,8 +1,10 @@
 using System.Reflection;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The older versions of types, from attributes and from <see cref="PayloadTypes.Changed"/>.</summary>
+/// <summary>
+/// The renames and removals that attributes and <see cref="PayloadTypes.Changed"/> declare for types.
+/// </summary>
 internal sealed class TypeChanges
 {
     public static readonly TypeChanges InSourceOnly = new([]);

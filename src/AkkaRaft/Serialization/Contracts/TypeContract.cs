@@ -3,12 +3,14 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The members of a type, and how to make an object from another version's data.</summary>
+/// <summary>
+/// The serialized members of a type, and the rules for creating an object from another version's data.
+/// </summary>
 internal sealed class TypeContract
 {
-    readonly FrozenDictionary<string, int> _places;
+    readonly FrozenDictionary<string, int> _indexes;
     readonly FrozenSet<string> _removed;
     readonly FrozenSet<string> _known;
     readonly Lazy<IReadOnlyList<ContractConstructor>> _constructors;
@@ -18,18 +20,18 @@ internal sealed class TypeContract
     {
         Type = type;
         Members = ContractMember.Of(type, changes);
-        _places = Members.Select((member, place) => (member.Name, place))
-            .ToFrozenDictionary(member => member.Name, member => member.place);
+        _indexes = Members.Select((member, index) => (member.Name, index))
+            .ToFrozenDictionary(member => member.Name, member => member.index);
         _removed = changes.Removed(type).Select(removed => removed.Name).ToFrozenSet();
         _known = Members.SelectMany(member => member.FormerNames.Prepend(member.Name)).Concat(_removed).ToFrozenSet();
         _constructors = new(() => ContractConstructor.Of(type, Members));
         _warnings = new(() => [.. TypeWarnings.Of(this)]);
-        RefuseContradictions();
+        RejectContradictions();
     }
 
     public Type Type { get; }
 
-    /// <summary>In the order of writing.</summary>
+    /// <summary>In the order in which they are written.</summary>
     public IReadOnlyList<ContractMember> Members { get; }
 
     public IReadOnlyCollection<string> Removed => _removed;
@@ -39,23 +41,23 @@ internal sealed class TypeContract
     /// <summary>Whether the type has or had a member of this name.</summary>
     public bool Knows(string storedName) => _known.Contains(storedName);
 
-    /// <summary>Whether data that lacks only this member still makes an object.</summary>
-    public bool CanLack(int place) => Without(place).IsPossible;
+    /// <summary>Whether an object can be created from data that lacks only this member.</summary>
+    public bool CanLack(int index) => Without(index).IsPossible;
 
-    /// <summary>The value of a member that the data lacks; null also if no object can be made.</summary>
-    public object? ValueWithout(int place) => Without(place).Value;
+    /// <summary>The value that a member gets if the data lacks it. Also null if no object can be created.</summary>
+    public object? ValueWithout(int index) => Without(index).Value;
 
-    /// <summary>Makes an object from the members of any version.</summary>
+    /// <summary>Creates an object from the members of any version.</summary>
     public object Make(IReadOnlyList<(string Name, object? Value)> stored)
     {
-        var places = Match([.. stored.Select(member => member.Name)]);
+        var indexes = Match([.. stored.Select(member => member.Name)]);
         var values = new object?[Members.Count];
         var given = new bool[Members.Count];
-        for (var i = 0; i < places.Length; i++)
+        for (var i = 0; i < indexes.Length; i++)
         {
-            if (places[i] < 0) continue;
-            values[places[i]] = Converted(Members[places[i]], stored[i].Value);
-            given[places[i]] = true;
+            if (indexes[i] < 0) continue;
+            values[indexes[i]] = Converted(Members[indexes[i]], stored[i].Value);
+            given[indexes[i]] = true;
         }
 
         return Make(values, given);
@@ -86,7 +88,7 @@ internal sealed class TypeContract
         return target;
     }
 
-    /// <summary>The places of stored names in <see cref="Members"/>; -1 for ignored ones.</summary>
+    /// <summary>For each stored name, its index in <see cref="Members"/>, or -1 if it is ignored.</summary>
     public int[] Match(IReadOnlyList<string> stored)
     {
         var positions = new Dictionary<string, int>(stored.Count);
@@ -96,67 +98,67 @@ internal sealed class TypeContract
                 throw new SerializationException($"an object of type \"{Type}\" has the member \"{stored[i]}\" twice");
         }
 
-        var places = new int[stored.Count];
-        Array.Fill(places, -1);
+        var indexes = new int[stored.Count];
+        Array.Fill(indexes, -1);
         var isOfThisVersion = stored.Count == Members.Count
             && Members.All(member => positions.ContainsKey(member.Name));
         var absent = new List<ContractMember>();
         var byName = new List<int>();
-        for (var place = 0; place < Members.Count; place++)
+        for (var index = 0; index < Members.Count; index++)
         {
-            var position = isOfThisVersion ? null : UnderFormerName(Members[place], positions);
-            if (position is null) byName.Add(place);
-            else places[position.Value] = place;
+            var position = isOfThisVersion ? null : UnderFormerName(Members[index], positions);
+            if (position is null) byName.Add(index);
+            else indexes[position.Value] = index;
         }
 
-        foreach (var place in byName)
+        foreach (var index in byName)
         {
-            var isThere = positions.TryGetValue(Members[place].Name, out var position) && places[position] < 0;
-            if (isThere) places[position] = place;
-            else absent.Add(Members[place]);
+            var isStored = positions.TryGetValue(Members[index].Name, out var position) && indexes[position] < 0;
+            if (isStored) indexes[position] = index;
+            else absent.Add(Members[index]);
         }
 
-        RefuseWhatMayBeRenamed(stored, places, absent);
-        return places;
+        RejectUndeclaredRenames(stored, indexes, absent);
+        return indexes;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "A constructor of the user's may throw anything.")]
-    (bool IsPossible, object? Value) Without(int place)
+    (bool IsPossible, object? Value) Without(int index)
     {
         var given = new bool[Members.Count];
         Array.Fill(given, true);
-        given[place] = false;
+        given[index] = false;
 
         // A constructor may reject null, or the sample values.
-        foreach (var something in (ReadOnlySpan<bool>)[false, true])
+        foreach (var usesSamples in (ReadOnlySpan<bool>)[false, true])
         {
             try
             {
-                object?[] values = [.. Members.Select(member => something ? SampleValues.Of(member.Type) : null)];
-                return (true, Members[place].Field.GetValue(Make(values, given)));
+                object?[] values = [.. Members.Select(member => usesSamples ? SampleValues.Of(member.Type) : null)];
+                return (true, Members[index].Field.GetValue(Make(values, given)));
             }
             catch (Exception)
             {
-                // Try the next way.
+                // Fall through to the next attempt.
             }
         }
 
         foreach (var constructor in _constructors.Value.Where(constructor => constructor.CanBeCalled(given)))
         {
-            if (constructor.HasDefaultFor(place, out var value)) return (true, value);
+            if (constructor.HasDefaultFor(index, out var value)) return (true, value);
         }
 
         return (false, null);
     }
 
-    // Another member may have this name now: then it is a former one only if the data lacks the member itself.
+    // Another member may now have the former name. It then means this member only if the data lacks the current name.
     int? UnderFormerName(ContractMember member, Dictionary<string, int> positions)
     {
         int? found = null;
         foreach (var former in member.FormerNames)
         {
             if (!positions.TryGetValue(former, out var position)) continue;
-            if (_places.ContainsKey(former) && positions.ContainsKey(member.Name)) continue;
+            if (_indexes.ContainsKey(former) && positions.ContainsKey(member.Name)) continue;
             if (found is not null)
             {
                 throw new SerializationException(
@@ -170,12 +172,12 @@ internal sealed class TypeContract
         return found;
     }
 
-    void RefuseWhatMayBeRenamed(IReadOnlyList<string> stored, int[] places, List<ContractMember> absent)
+    void RejectUndeclaredRenames(IReadOnlyList<string> stored, int[] indexes, List<ContractMember> absent)
     {
-        for (var i = 0; i < places.Length; i++)
+        for (var i = 0; i < indexes.Length; i++)
         {
-            if (places[i] >= 0 || _removed.Contains(stored[i])) continue;
-            if (absent.Count == 0 && !_places.ContainsKey(stored[i])) continue;
+            if (indexes[i] >= 0 || _removed.Contains(stored[i])) continue;
+            if (absent.Count == 0 && !_indexes.ContainsKey(stored[i])) continue;
             var now = absent.Count == 0 ? stored[i] : string.Join("\" or \"", absent.Select(member => member.Name));
             throw new SerializationException(
                 $"the data of \"{Type}\" has the member \"{stored[i]}\", which the type no longer has, and lacks "
@@ -193,23 +195,23 @@ internal sealed class TypeContract
             .ThenBy(candidate => candidate.Count)
             .FirstOrDefault();
         if (constructor is null && _constructors.Value.MaxBy(candidate => candidate.Stored(given)) is { } nearest)
-            throw NotSaid(Members[nearest.Missing(given)!.Value]);
+            throw MissingValue(Members[nearest.Missing(given)!.Value]);
         var made = constructor?.Call(values, given);
         if (_constructors.Value.Count == 0 && Type.IsValueType) made = RuntimeHelpers.GetUninitializedObject(Type);
         for (var i = 0; i < given.Length; i++)
         {
             if (given[i]) continue;
             var member = Members[i];
-            var isMissed = made is null
+            var isMissing = made is null
                 || (!member.MayBeNull && ContractMember.CanBeNull(member.Type) && member.Field.GetValue(made) is null)
                 || (member.IsRequired && !member.MayBeNull && !constructor!.SetsRequiredMembers);
-            if (isMissed) throw NotSaid(member);
+            if (isMissing) throw MissingValue(member);
         }
 
         return made!;
     }
 
-    SerializationException NotSaid(ContractMember member) => new(
+    SerializationException MissingValue(ContractMember member) => new(
         $"the data of \"{Type}\" is older than its member \"{member.Name}\", and nothing says what that should be. "
         + "Give its parameter a default value, make it nullable, or add a constructor without it");
 
@@ -222,14 +224,14 @@ internal sealed class TypeContract
             + "one without loss");
     }
 
-    void RefuseContradictions()
+    void RejectContradictions()
     {
-        if (Members.FirstOrDefault(member => _removed.Contains(member.Name)) is { } back)
+        if (Members.FirstOrDefault(member => _removed.Contains(member.Name)) is { } reused)
         {
             throw new ArgumentException(
-                $"\"{Type}\" has the member \"{back.Name}\", and says that a member of this name was removed: its data "
-                + "does not show which of them it means. Give the new one a name that the type never had, or delete "
-                + $"[Removed(\"{back.Name}\")] if it is the old one.");
+                $"\"{Type}\" has the member \"{reused.Name}\", and says that a member of this name was removed: its "
+                + "data does not show which of them it means. Give the new one a name that the type never had, or "
+                + $"delete [Removed(\"{reused.Name}\")] if it is the old one.");
         }
 
         var claimed = new Dictionary<string, ContractMember>();

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using AkkaRaft.Serialization.Converters;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The contracts of all types; registries without changes and converters share one.</summary>
+/// <summary>Caches the contract of each type. Registries without changes and converters share one instance.</summary>
 internal sealed class TypeContracts
 {
     public static readonly TypeContracts Shared = new(TypeChanges.InSourceOnly, PayloadConverters.BuiltIn);

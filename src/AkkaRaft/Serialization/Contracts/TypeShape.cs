@@ -1,23 +1,23 @@
 using System.Reflection;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Describes a type to other nodes, so that none gets data that it would misread.</summary>
-/// <remarks>"Fee!" requires this member, "Total|Amount!" one of the two; "Fee:Int32" requires a value that
-/// fits.</remarks>
+/// <summary>Describes a type to other nodes, so that they do not send data that this node would misread.</summary>
+/// <remarks>"Fee!" requires that member, and "Total|Amount!" one of the two. "Fee:Int32" requires a value that fits the
+/// type.</remarks>
 internal sealed class TypeShape
 {
     const char Needed = '!';
     const char Or = '|';
     const char Typed = ':';
-    const string NoSingleValue = "*";
+    const string NotScalar = "*";
 
-    readonly ImmutableSortedSet<string> _told;
+    readonly ImmutableSortedSet<string> _entries;
 
-    public TypeShape(ImmutableSortedSet<string> told)
+    public TypeShape(ImmutableSortedSet<string> entries)
     {
-        _told = told;
-        Needs = [.. told.Where(demand => demand.EndsWith(Needed)).Select(demand => demand[..^1].Split(Or))];
+        _entries = entries;
+        Needs = [.. entries.Where(demand => demand.EndsWith(Needed)).Select(demand => demand[..^1].Split(Or))];
     }
 
     /// <summary>Data must have one member of each list.</summary>
@@ -25,42 +25,42 @@ internal sealed class TypeShape
 
     public static ImmutableSortedSet<string> Of(Type type, TypeContracts contracts)
     {
-        var told = new HashSet<string>();
+        var entries = new HashSet<string>();
         if (type.IsEnum)
         {
             foreach (var field in type.GetFields(BindingFlags.Public | BindingFlags.Static))
             {
-                told.Add(field.Name);
-                told.UnionWith(contracts.Changes.FormerNames(field, field.Name).Select(former => former.Name));
+                entries.Add(field.Name);
+                entries.UnionWith(contracts.Changes.FormerNames(field, field.Name).Select(former => former.Name));
             }
         }
         else if (!type.IsInterface)
         {
             var contract = contracts.Of(type);
-            told.UnionWith(contract.Removed);   // an older node may write them
-            for (var place = 0; place < contract.Members.Count; place++)
+            entries.UnionWith(contract.Removed);   // an older node may write them
+            for (var index = 0; index < contract.Members.Count; index++)
             {
-                string[] names = [contract.Members[place].Name, .. contract.Members[place].FormerNames];
-                told.UnionWith(names);
-                told.UnionWith(names.Select(name => $"{name}{Typed}{Code(contract.Members[place].Type)}"));
-                if (!contract.CanLack(place)) told.Add(string.Join(Or, names) + Needed);
+                string[] names = [contract.Members[index].Name, .. contract.Members[index].FormerNames];
+                entries.UnionWith(names);
+                entries.UnionWith(names.Select(name => $"{name}{Typed}{Code(contract.Members[index].Type)}"));
+                if (!contract.CanLack(index)) entries.Add(string.Join(Or, names) + Needed);
             }
         }
 
-        return told.ToImmutableSortedSet(StringComparer.Ordinal);
+        return entries.ToImmutableSortedSet(StringComparer.Ordinal);
     }
 
-    public bool Knows(string member) => _told.Contains(member);
+    public bool Knows(string member) => _entries.Contains(member);
 
     public bool Takes(string member, Type type, object? value)
     {
         var prefix = $"{member}{Typed}";
-        for (var i = ~_told.IndexOf(prefix); i < _told.Count
-            && _told[i].StartsWith(prefix, StringComparison.Ordinal); i++)
+        for (var i = ~_entries.IndexOf(prefix); i < _entries.Count
+            && _entries[i].StartsWith(prefix, StringComparison.Ordinal); i++)
         {
-            var code = _told[i][prefix.Length..];
+            var code = _entries[i][prefix.Length..];
             if (code == Code(type)) continue;
-            if (Single(code) is not { } wanted || !ValueConversion.TryConvert(value, wanted, out _)) return false;
+            if (ScalarType(code) is not { } wanted || !ValueConversion.TryConvert(value, wanted, out _)) return false;
         }
 
         return true;
@@ -71,10 +71,10 @@ internal sealed class TypeShape
         var underlying = Nullable.GetUnderlyingType(type);
         return PlainTypes.Values.Contains(underlying ?? type)
             ? $"{(underlying ?? type).Name}{(underlying is null ? "" : "?")}"
-            : NoSingleValue;
+            : NotScalar;
     }
 
-    static Type? Single(string code)
+    static Type? ScalarType(string code)
     {
         var type = PlainTypes.Values.FirstOrDefault(type => type.Name == code.TrimEnd('?'));
         return type is not null && code.EndsWith('?') ? typeof(Nullable<>).MakeGenericType(type) : type;

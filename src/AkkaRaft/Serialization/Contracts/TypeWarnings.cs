@@ -5,10 +5,10 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Members of a type that can be stored, but does not come back as its author probably expects.</summary>
-/// <remarks>These are guesses, and release 0.2 ran such types: they are never refused.</remarks>
+/// <summary>Warns of members that can be stored, but probably do not round-trip as their author expects.</summary>
+/// <remarks>These are heuristics, and release 0.2 accepted such types, so they are never rejected.</remarks>
 internal static class TypeWarnings
 {
     const string Converter = "register an IPayloadConverter for the type";

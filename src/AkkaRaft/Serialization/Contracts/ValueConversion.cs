@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
 /// <summary>Converts a value for a member whose type has changed, if nothing is lost.</summary>
 internal static class ValueConversion
@@ -21,7 +21,7 @@ internal static class ValueConversion
         {
             var converted = target.IsEnum ? null : Convert(value, target);
 
-            // Must survive the way back: a double cannot hold every long.
+            // The conversion must round-trip: a double cannot represent every long.
             return converted is not null && value.Equals(Convert(converted, value.GetType())) ? converted : null;
         }
         catch (OverflowException)

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Serialization.Converters;
+namespace AkkaRaft.Serialization;
 
 /// <summary>A class that implements <see cref="IPayloadConverter{T, TStored}"/>.</summary>
 /// <param name="Class">A generic definition, or a closed type.</param>
@@ -6,13 +6,17 @@ namespace AkkaRaft.Serialization.Converters;
 /// <param name="Stored">What it converts to.</param>
 internal sealed record Converter(Type Class, Type Type, Type Stored)
 {
-    /// <summary>In the shape of a converted type: a node without the converter must not get its data.</summary>
+    /// <summary>
+    /// Added to the shape of a converted type, so that converted data is never sent to a node without the converter.
+    /// </summary>
     public const string Shape = "~converted";
 
-    /// <summary>Whether the type may be stored by its fields: in older formats, and before the converter.</summary>
+    /// <summary>
+    /// Whether the type may also be stored by its fields: in older formats, and in data that predates the converter.
+    /// </summary>
     public bool MayUseFields { get; init; }
 
-    /// <summary>One for each type that the class converts; none if it is no converter.</summary>
+    /// <summary>One converter for each type that the class converts. Empty if the class is not a converter.</summary>
     public static IEnumerable<Converter> In(Type type) =>
         from contract in type.GetInterfaces()
         where contract.IsGenericType && contract.GetGenericTypeDefinition() == typeof(IPayloadConverter<,>)
@@ -24,7 +28,7 @@ internal sealed record Converter(Type Class, Type Type, Type Stored)
     /// <summary>The generic definition if the converter is generic, else the converted type.</summary>
     public Type Key => Class.IsGenericTypeDefinition ? Type.GetGenericTypeDefinition() : Type;
 
-    /// <summary>For a type of its <see cref="Key"/>.</summary>
+    /// <summary>Closes a generic converter for a type that matches its <see cref="Key"/>.</summary>
     public Converter ClosedFor(Type type) => Class.IsGenericTypeDefinition
         ? In(Class.MakeGenericType(type.GenericTypeArguments)).First(closed => closed.Type == type) : this;
 }

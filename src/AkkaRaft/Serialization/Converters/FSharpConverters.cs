@@ -1,4 +1,4 @@
-namespace AkkaRaft.Serialization.Converters;
+namespace AkkaRaft.Serialization;
 
 /// <summary>F#'s list, Set and Map, found by name: the library does not reference FSharp.Core.</summary>
 internal static class FSharpConverters

@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Converters;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Inline arrays and fixed buffers: structs whose one field is only the first of their elements.</summary>
+/// <summary>
+/// Converts inline arrays and fixed buffers: structs whose single field holds only their first element.
+/// </summary>
 internal static class InlineArrays
 {
     /// <summary>The converter of one such type.</summary>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
 
-namespace AkkaRaft.Serialization.Converters;
+namespace AkkaRaft.Serialization;
 
 /// <summary>The application's converters, and the built-in ones.</summary>
 internal sealed class PayloadConverters

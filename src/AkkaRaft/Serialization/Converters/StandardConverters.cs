@@ -3,9 +3,8 @@ using System.Collections.Frozen;
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Text.Json;
-using AkkaRaft.Serialization.Json;
 
-namespace AkkaRaft.Serialization.Converters;
+namespace AkkaRaft.Serialization;
 
 /// <summary>The converters for types of .NET. Like <see cref="PlainTypes"/> these need no registration.</summary>
 internal static class StandardConverters
@@ -43,7 +42,7 @@ internal static class StandardConverters
         // The text is what the application parsed, with options that are not known here.
         static readonly JsonDocumentOptions Lenient = new()
         {
-            AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = JsonInput.DeepestJson,
+            AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = JsonInput.MaxJsonDepth,
         };
 
         public string? ToStored(JsonElement value) =>
@@ -66,7 +65,8 @@ internal static class StandardConverters
         public Memory<T> FromStored(T[] stored) => stored;
     }
 
-    // In the order of the heap, which the constructor keeps: equal priorities leave as they would have.
+    // Stored in heap order, which the constructor preserves, so that ties are dequeued in the same order after a
+    // restore.
     sealed class OfPriorityQueue<T, TPriority>
         : IPayloadConverter<PriorityQueue<T, TPriority>, (char Comparer, List<(T, TPriority)> Heap)>
     {
@@ -121,7 +121,7 @@ internal static class StandardConverters
         public ConcurrentQueue<T> FromStored(T[] stored) => new(stored);
     }
 
-    // The wrapped collection itself: it has the comparer, and a state may hold it too.
+    // Stores the wrapped collection itself, because it has the comparer and a state may also reference it directly.
     sealed class OfReadOnlyDictionary<TKey, TValue>
         : IPayloadConverter<ReadOnlyDictionary<TKey, TValue>, IDictionary<TKey, TValue>> where TKey : notnull
     {

@@ -5,18 +5,23 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Writes protobuf fields from the last to the first, when the length of inner ones is known.</summary>
-/// <remarks>Frequent parts need no objects. The bytes equal those of the generated code, which omits zeros.</remarks>
+/// <summary>
+/// Writes Protobuf fields from last to first, so that the length of a nested message is known when its prefix is
+/// written.
+/// </summary>
+/// <remarks>It allocates nothing. The bytes equal those of the generated code, which omits zeros.</remarks>
 internal ref struct BackwardWriter(Span<byte> target)
 {
-    const int BitsOfAByte = 7;
+    const int BitsPerVarintByte = 7;
 
     readonly Span<byte> _target = target;
 
     /// <summary>Where the written bytes begin.</summary>
     public int Start { get; private set; } = target.Length;
 
-    /// <summary>Makes a field of the bytes written since <see cref="Start"/> was <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Prefixes a tag and a length to the bytes written since <see cref="Start"/> was <paramref name="end"/>.
+    /// </summary>
     public void Frame(uint tag, int end)
     {
         Varint((ulong)(end - Start));
@@ -56,7 +61,7 @@ internal ref struct BackwardWriter(Span<byte> target)
         Frame(tag, end);
     }
 
-    // Most are tags and short lengths of one byte.
+    // Most varints are tags and short lengths, which take one byte.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     void Varint(ulong value)
     {
@@ -66,8 +71,8 @@ internal ref struct BackwardWriter(Span<byte> target)
 
     void LongVarint(ulong value)
     {
-        var bytes = Take((BitOperations.Log2(value | 1) / BitsOfAByte) + 1);
-        for (var i = 0; i < bytes.Length - 1; i++, value >>= BitsOfAByte) bytes[i] = (byte)(value | 0x80);
+        var bytes = Take((BitOperations.Log2(value | 1) / BitsPerVarintByte) + 1);
+        for (var i = 0; i < bytes.Length - 1; i++, value >>= BitsPerVarintByte) bytes[i] = (byte)(value | 0x80);
         bytes[^1] = (byte)value;
     }
 

@@ -5,11 +5,11 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Reads the fields of a protobuf message as slices, without objects and copies.</summary>
+/// <summary>Iterates over the fields of a Protobuf message without allocating or copying.</summary>
 internal ref struct MessageFields(ReadOnlyMemory<byte> message)
 {
-    const int BitsOfAByte = 7;
-    const int LongestVarint = 10;
+    const int BitsPerVarintByte = 7;
+    const int MaxVarintLength = 10;
     const ulong HighBits = 0x8080808080808080;
 
     readonly ReadOnlyMemory<byte> _message = message;
@@ -25,10 +25,10 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
 
     public readonly int End => _next;
 
-    /// <summary>Whether the field numbers have only risen, so that no field came twice.</summary>
+    /// <summary>Whether the field numbers have strictly increased, which implies that no field was repeated.</summary>
     public bool AreInOrder { get; private set; } = true;
 
-    /// <summary>Skips a field that was not read.</summary>
+    /// <summary>Moves to the next field. If the current one was not read, it is skipped.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
@@ -56,7 +56,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
     {
         _isRead = true;
         var length = Varint();
-        if (length > (ulong)(_bytes.Length - _next)) throw Cut();
+        if (length > (ulong)(_bytes.Length - _next)) throw Truncated();
         return _message.Slice(Take((int)length), (int)length);
     }
 
@@ -94,7 +94,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
         return Varint();
     }
 
-    // Most are tags and short lengths of one byte.
+    // Most varints are tags and short lengths, which take one byte.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     ulong Varint() => _next < _bytes.Length && _bytes[_next] < 0x80 ? _bytes[_next++] : LongVarint();
 
@@ -105,7 +105,7 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
         var rest = _bytes[_next..];
         if (BinaryPrimitives.TryReadUInt64LittleEndian(rest, out var word) && (~word & HighBits) is not 0 and var ends)
         {
-            // Without a branch for each byte: cut the word after the number's last byte, and close the gaps.
+            // Branch-free decoding: mask off the bytes after the varint, then squeeze out the continuation bits.
             _next += (BitOperations.TrailingZeroCount(ends) / 8) + 1;
             word &= ends ^ (ends - 1);
             word = (word & 0x007f007f007f007f) | ((word & 0x7f007f007f007f00) >> 1);
@@ -113,11 +113,11 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
             return (word & 0x000000000fffffff) | ((word & 0x0fffffff00000000) >> 4);
         }
 
-        for (var count = 0; count < LongestVarint; count++)
+        for (var count = 0; count < MaxVarintLength; count++)
         {
-            if (count >= rest.Length) throw Cut();
+            if (count >= rest.Length) throw Truncated();
             var part = rest[count];
-            value |= (ulong)(part & 0x7f) << (count * BitsOfAByte);
+            value |= (ulong)(part & 0x7f) << (count * BitsPerVarintByte);
             if (part >= 0x80) continue;
             _next += count + 1;
             return value;
@@ -129,12 +129,12 @@ internal ref struct MessageFields(ReadOnlyMemory<byte> message)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     int Take(int count)
     {
-        if (_bytes.Length - _next < count) throw Cut();
+        if (_bytes.Length - _next < count) throw Truncated();
         _next += count;
         return _next - count;
     }
 
     static Exception NoField(ulong tag) => WireChecks.Bad($"it has a field of number {tag >> 3}");
 
-    static Exception Cut() => WireChecks.Bad("its bytes end inside of a field");
+    static Exception Truncated() => WireChecks.Bad("its bytes end inside a field");
 }

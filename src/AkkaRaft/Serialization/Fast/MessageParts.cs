@@ -4,10 +4,12 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A protobuf message, split into the slices of its large field and the other fields.</summary>
+/// <summary>A Protobuf message, split into the values of one large field and a head with all other fields.</summary>
 internal readonly record struct MessageParts(ReadOnlyMemory<byte> Head, IReadOnlyList<ReadOnlyMemory<byte>> Elements)
 {
-    /// <summary>The value if the field is not repeated: the last one counts. Empty if there is none.</summary>
+    /// <summary>
+    /// The value of a field that is not repeated, where the last occurrence wins. Empty if there is none.
+    /// </summary>
     public ReadOnlyMemory<byte> Last => Elements.Count > 0 ? Elements[^1] : default;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

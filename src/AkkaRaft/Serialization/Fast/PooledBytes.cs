@@ -2,12 +2,12 @@ using System.Buffers;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A message at the end of an array of the shared pool. It is disposed of once, or taken once.</summary>
+/// <summary>A message at the end of a pooled array. Call either Dispose or <see cref="Take"/>, exactly once.</summary>
 internal readonly struct PooledBytes(byte[] rented, int start) : IDisposable
 {
     public ReadOnlyMemory<byte> Bytes => rented.AsMemory(start);
 
-    /// <summary>Returns a copy, and gives the array back.</summary>
+    /// <summary>Returns a copy of the bytes, and returns the array to the pool.</summary>
     public byte[] Take()
     {
         var copy = GC.AllocateUninitializedArray<byte>(Bytes.Length);

@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A buffer that already has the format of a stored row: serializing would copy a megabyte.</summary>
+/// <summary>A buffer laid out as a serialized row. It is filled in place, which saves copying a megabyte.</summary>
 internal sealed class SnapshotRow
 {
     const int TagBytes = 1;
@@ -29,7 +29,7 @@ internal sealed class SnapshotRow
 
     public Memory<byte> Bytes { get; }
 
-    /// <summary>Ends the writing; the last row of a snapshot may be shorter.</summary>
+    /// <summary>Completes the row. The last row of a snapshot may be only partly filled.</summary>
     public StoredRow Finish(int filled)
     {
         if (filled < Bytes.Length) return StoredRow.Of(_number, Bytes[..filled]);

@@ -3,6 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>Maps the messages that transfer a backup's snapshot to and from Protobuf.</summary>
 internal static class BackupMessageFormat
 {
     public static Proto.BackupReply Write(BackupReply m)
@@ -19,7 +20,7 @@ internal static class BackupMessageFormat
 
     public static Proto.BackupChunkRequest Write(BackupChunkRequest m)
     {
-        CheckPlace(m.Snapshot.Length, m.Offset, Bytes(m.Bytes));
+        CheckRange(m.Snapshot.Length, m.Offset, Bytes(m.Bytes));
         return new Proto.BackupChunkRequest
         {
             Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
@@ -59,7 +60,7 @@ internal static class BackupMessageFormat
 
     public static BackupChunkRequest Read(Proto.BackupChunkRequest m)
     {
-        CheckPlace(m.Length, m.Offset, Bytes(m.Bytes));
+        CheckRange(m.Length, m.Offset, Bytes(m.Bytes));
         return new BackupChunkRequest(
             WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId,
             new SnapshotName(EntryFormat.Read(m.Last, "last entry"), m.Length, m.Checksum), m.Offset, m.Bytes);
@@ -68,7 +69,7 @@ internal static class BackupMessageFormat
     public static BackupChunk Read(Proto.BackupChunk m)
     {
         if (Crc32.HashToUInt32(m.Data.Span) != m.Crc32)
-            throw WireChecks.Bad($"its {m.Data.Length} bytes have another checksum than they had when they were sent");
+            throw WireChecks.Bad($"its {m.Data.Length} bytes do not match their checksum");
         return new BackupChunk(WireChecks.Node(m.From), m.RequestId, m.IsGone, Offset(m.Offset), m.Data.Memory);
     }
 
@@ -76,10 +77,10 @@ internal static class BackupMessageFormat
 
     static long Offset(long offset) => offset >= 0 ? offset : throw WireChecks.Bad($"its offset {offset} is negative");
 
-    static void CheckPlace(long length, long offset, int bytes)
+    static void CheckRange(long length, long offset, int bytes)
     {
         if (Offset(offset) > length - bytes)
-            throw WireChecks.Bad($"its {bytes} bytes from {offset} do not lie in a snapshot of {length}");
+            throw WireChecks.Bad($"its {bytes} bytes from {offset} exceed a snapshot of {length}");
     }
 
     static Proto.BackupOutcome Write(BackupOutcome outcome) =>

@@ -2,22 +2,24 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Bundles. Each message in one has the bytes and the manifest that it would have alone.</summary>
+/// <summary>
+/// Maps bundles to and from Protobuf. A bundled message has the same bytes and manifest as on its own.
+/// </summary>
 internal static class BundleFormat
 {
     public const string Manifest = "MB";
 
-    /// <summary>Both paths, and a message's header and fixed fields, with the longest names.</summary>
+    /// <summary>An upper bound for both actor paths, the header and the fixed fields of one message.</summary>
     const int Overhead = 1024;
 
-    /// <summary>An upper bound. Null for the rare kinds of messages, which are not bundled.</summary>
+    /// <summary>An upper bound of the size. Null for infrequent kinds of messages, which are not bundled.</summary>
     public static int? MostBytesOf(object message) => Overhead + message switch
     {
         PeerMessage { Message: AppendEntries append } => append.Entries.Sum(entry => entry.Size),
         PeerMessage { Message: AppendEntriesReply } => 0,
-        ProposeBatch batch => batch.Requests.Sum(ElementsWriter.MostBytesOf),
-        QueryBatch batch => batch.Requests.Sum(ElementsWriter.MostBytesOf),
-        ClientReplyBatch batch => batch.Replies.Sum(ElementsWriter.MostBytesOf),
+        ProposeBatch batch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),
+        QueryBatch batch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),
+        ClientReplyBatch batch => batch.Replies.Sum(ElementsWriter.MaxSizeOf),
         _ => (int?)null,
     };
 
@@ -40,7 +42,7 @@ internal static class BundleFormat
     }
 
     /// <summary>
-    /// An unreadable message costs no other one: its receiver gets an <see cref="UnreadableMessage"/>.
+    /// An unreadable message does not affect the others: its receiver gets an <see cref="UnreadableMessage"/>.
     /// </summary>
     public static MessageBundle Read(Proto.MessageBundle bundle) =>
         new([.. bundle.Messages.Select(one => one.Manifest == Manifest

@@ -3,6 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>Writes and reads batches of client requests and replies. This is a hot path.</summary>
 internal static class ClientFormat
 {
     const uint RequestId = (Proto.ClientRequest.RequestIdFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
@@ -96,8 +97,8 @@ internal static class ClientFormat
         new(request.RequestId, EntryFormat.Read(request.Body, what))
             { Sequence = request.Sequence, Trace = TraceFormat.Read(request.Trace.Span) };
 
-    // Reads what our own writer wrote: each field at most once, in order. Null for other bytes, which the generated
-    // code reads.
+    // The fast path, for the layout that our writer produces: each field at most once, in order. Returns null for any
+    // other layout, which the generated parser then reads.
     static ClientRequest? TryReadRequest(ReadOnlyMemory<byte> request, string what)
     {
         var (id, sequence) = (0L, 0L);
@@ -198,7 +199,7 @@ internal static class ClientFormat
         writer.Int64(RequestId, request.RequestId);
     }
 
-    // The same for successful replies.
+    // The fast path for successful replies, like TryReadRequest.
     static ClientReply? TryReadReply(ReadOnlyMemory<byte> reply)
     {
         var (id, outcome, index) = (0L, 0L, 0L);

@@ -4,7 +4,9 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Entries, configurations and payloads: the same format on the wire and in the journal.</summary>
+/// <summary>
+/// Writes and reads entries, configurations and payloads, which have the same format on the wire and in the journal.
+/// </summary>
 internal static class EntryFormat
 {
     // Tags for reading without the generated code.
@@ -61,8 +63,10 @@ internal static class EntryFormat
         return Read(payload.Serializer, payload.Manifest, payload.Data.Memory, payload.Length, payload.Crc32, what);
     }
 
-    /// <summary>Reads what our own writer wrote, without a copy: each field at most once, in order.</summary>
-    /// <returns>Null for other bytes, which the generated code reads.</returns>
+    /// <summary>
+    /// The zero-copy path, for the layout that our writer produces: each field at most once, in order.
+    /// </summary>
+    /// <returns>Null for any other layout, which the generated parser then reads.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Payload? TryRead(ReadOnlyMemory<byte> payload, string what)
     {
@@ -97,7 +101,7 @@ internal static class EntryFormat
             : null;
     }
 
-    /// <summary>Every payload passes here: no deserializer ever gets damaged bytes.</summary>
+    /// <summary>Validates every incoming payload, so that no deserializer ever sees corrupt bytes.</summary>
     static Payload Read(int serializer, string manifest, ReadOnlyMemory<byte> data, uint length, uint crc32,
         string what)
     {
@@ -153,7 +157,7 @@ internal static class EntryFormat
     /// <summary>Null if empty.</summary>
     public static StorageId? Storage(string storage) => storage.Length == 0 ? null : WireChecks.Storage(storage);
 
-    /// <summary>An element of a message; for a command without any temporary object.</summary>
+    /// <summary>Writes one element of a repeated field. A command needs no allocation.</summary>
     public static void Write(ref BackwardWriter writer, LogEntry entry)
     {
         if (entry is not CommandEntry command)
@@ -228,7 +232,7 @@ internal static class EntryFormat
         return written;
     }
 
-    // Reads commands of our own writer; null for other bytes, as TryRead.
+    // The fast path for commands. Like TryRead, it returns null for any other layout.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     static CommandEntry? TryReadCommand(ReadOnlyMemory<byte> entry)
     {
@@ -342,11 +346,11 @@ internal static class EntryFormat
         return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
     }
 
-    /// <summary>The lowest version that can read these entries: formats never fall along a log.</summary>
+    /// <summary>The lowest version that can read these entries. Formats never decrease along a log.</summary>
     public static uint VersionOf(IReadOnlyList<LogEntry> entries) =>
         entries.Count == 0 ? WireChecks.FormatVersion : (uint)entries[^1].Moment.Format;
 
-    // Indexes are consecutive; terms and formats never fall along a log (Raft 5.3).
+    // Indexes are consecutive, and terms and formats never decrease along a log (Raft 5.3).
     public static void CheckOrder(EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         for (var i = 0; i < entries.Count; i++)
@@ -364,7 +368,7 @@ internal static class EntryFormat
         }
     }
 
-    // Commands of one type come in series, and the log keeps them: they share one string.
+    // Consecutive commands usually have the same type, and stay in memory. This lets them share one manifest string.
     sealed class LastManifest(byte[] bytes, string text)
     {
         public static string Read(ReadOnlySpan<byte> manifest)

@@ -2,7 +2,7 @@ using Data = AkkaRaft.Serialization.Proto.JoinProbe.Types.Data;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The message of auto-join.</summary>
+/// <summary>Maps the probe of auto-join to and from Protobuf.</summary>
 internal static class JoinFormat
 {
     public static Proto.JoinProbe Write(JoinProbe probe) => new()

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>What a leader tells the state machines besides commands.</summary>
+/// <summary>Maps notes to and from Protobuf: entries for the state machines that are not commands.</summary>
 internal static class NoteFormat
 {
     public static Proto.Note Write(MachineNote note) => note switch
@@ -55,7 +55,7 @@ internal static class NoteFormat
         new(WireEnum<FailureEffect, Proto.FailureEffect>.Read(failure.Effect, "effect of a failure"), failure.Type,
             failure.Message);
 
-    /// <summary>A place in a large payload, or the length of a piece.</summary>
+    /// <summary>Validates an offset in a large payload, or the length of a piece of it.</summary>
     public static int Offset(int bytes) => bytes >= 0 ? bytes : throw WireChecks.Bad($"its offset {bytes} is negative");
 
     static Proto.FailureRecord.Types.Command Write(FailedCommand command) => new()

@@ -2,7 +2,9 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Parses without unknown fields: keeping them would cost many times the size of hostile bytes.</summary>
+/// <summary>
+/// Parses a message and discards unknown fields. Retaining them would let malicious input allocate many times its size.
+/// </summary>
 internal static class Parser<T> where T : IMessage<T>, new()
 {
     static readonly MessageParser<T> Discarding = new MessageParser<T>(() => new T()).WithDiscardUnknownFields(true);

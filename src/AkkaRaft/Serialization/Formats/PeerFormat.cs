@@ -2,7 +2,9 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Messages between nodes. Only the header has the sender's name.</summary>
+/// <summary>
+/// Maps the Raft messages between nodes to and from Protobuf. The sender is named only in the header.
+/// </summary>
 internal static class PeerFormat
 {
     public static IMessage Write(PeerMessage message)
@@ -152,7 +154,7 @@ internal static class PeerFormat
         };
     }
 
-    // No leader has an entry of a later term than its own (Raft 5.3). The last entry has the highest term.
+    // A leader has no entry of a later term than its own (Raft 5.3). The last entry has the highest term.
     static void CheckTerm(AppendEntries m)
     {
         var last = m.Entries.Count > 0 ? m.Entries[^1].Id : m.Previous;

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Serialization;
 
+/// <summary>Maps read-index messages and the consistency options of queries to and from Protobuf.</summary>
 internal static class ReadFormat
 {
     public static Proto.ReadIndexRequest Write(ReadIndexRequest m, Proto.PeerHeader header) => new()
@@ -33,7 +34,7 @@ internal static class ReadFormat
             "read consistency");
         batch.AnyNode = terms.AnyNode;
         batch.MinIndex = WireChecks.Index(terms.MinIndex.Value, "index").Value;
-        batch.MaxStalenessUs = terms.MaxStaleness is { } most ? Math.Max(1, Micros(most)) : 0;
+        batch.MaxStalenessUs = terms.MaxStaleness is { } staleness ? Math.Max(1, Micros(staleness)) : 0;
         batch.MaxWaitUs = Micros(terms.MaxWait);
     }
 

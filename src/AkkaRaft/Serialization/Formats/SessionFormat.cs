@@ -3,30 +3,32 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Client sessions in messages and in the log.</summary>
+/// <summary>Writes and reads the parts of messages and entries that belong to client sessions.</summary>
 internal static class SessionFormat
 {
     const uint CommandSession = (Proto.SessionCommand.SessionFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint CommandSequence = (Proto.SessionCommand.SequenceFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint CommandLowestUnanswered =
         (Proto.SessionCommand.LowestUnansweredFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
-    const uint CommandItself =
+    const uint CommandPayload =
         (Proto.SessionCommand.CommandFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
 
-    /// <summary>For batches with a session: older nodes would apply a retry twice.</summary>
+    /// <summary>
+    /// The version of a batch with a session. Older nodes must reject it: they would apply a retry twice.
+    /// </summary>
     public const uint BatchVersion = 2;
 
-    /// <summary>Wraps the payload written since <paramref name="end"/> into a command of a session.</summary>
+    /// <summary>Wraps the payload written since <paramref name="end"/> in a session command.</summary>
     public static void WriteAround(ref BackwardWriter writer, int end, SessionStamp stamp)
     {
         CheckStamp(stamp);
-        writer.Frame(CommandItself, end);
+        writer.Frame(CommandPayload, end);
         writer.Int64(CommandLowestUnanswered, stamp.LowestUnanswered);
         writer.Int64(CommandSequence, stamp.Sequence);
         writer.Int64(CommandSession, stamp.Session.Value);
     }
 
-    /// <summary>As <see cref="EntryFormat.TryRead"/>, for a command of a session.</summary>
+    /// <summary>Like <see cref="EntryFormat.TryRead"/>, for a session command.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Payload? TryReadCommand(ReadOnlyMemory<byte> command, out SessionStamp? stamp)
     {
@@ -47,7 +49,7 @@ internal static class SessionFormat
                 case CommandLowestUnanswered:
                     lowestUnanswered = fields.Int64();
                     break;
-                case CommandItself:
+                case CommandPayload:
                     read = EntryFormat.TryRead(fields.Bytes(), "command");
                     break;
                 default:
@@ -137,7 +139,7 @@ internal static class SessionFormat
             Call = written.SessionCall is { } call ? new SessionCall(call.RequestId, Read(call.Act)) : null,
         };
         if (written.Version < BatchVersion && (read.Session is not null || read.Call is not null))
-            throw WireChecks.Bad($"it is of a session, and its format version is {written.Version}");
+            throw WireChecks.Bad($"it belongs to a session, but its format version is {written.Version}");
         return Check(read);
     }
 
@@ -156,7 +158,7 @@ internal static class SessionFormat
         }
 
         if (batch.Call is { } call && (call.Act == SessionAct.Open) != (batch.Session is null))
-            throw WireChecks.Bad("it opens the session that it has, or asks for another thing without one");
+            throw WireChecks.Bad("it opens a session while in one, or keeps or closes a session without naming it");
         return batch;
     }
 

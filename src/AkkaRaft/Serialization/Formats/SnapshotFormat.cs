@@ -3,13 +3,13 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Snapshots in messages and in the store's rows.</summary>
+/// <summary>Maps snapshot messages and the rows of the snapshot store to and from Protobuf.</summary>
 internal static class SnapshotFormat
 {
     public static Proto.InstallSnapshot Write(InstallSnapshot m, Proto.PeerHeader header)
     {
         if (m.Transfer.Term != m.Term) throw WireChecks.Bad($"its transfer {m.Transfer} is not of its term {m.Term}");
-        CheckPlace(m.Snapshot, m.Offset, m.Bytes.Length);
+        CheckRange(m.Snapshot, m.Offset, m.Bytes.Length);
         return new Proto.InstallSnapshot
         {
             Version = VersionOf(m.Snapshot),
@@ -28,9 +28,9 @@ internal static class SnapshotFormat
     public static InstallSnapshot Read(Proto.InstallSnapshot m, ReadOnlyMemory<byte> data, NodeId from)
     {
         var snapshot = Read(m.Snapshot);
-        CheckPlace(snapshot, m.Offset, data.Length);
+        CheckRange(snapshot, m.Offset, data.Length);
         if (Crc32.HashToUInt32(data.Span) != m.Crc32)
-            throw WireChecks.Bad($"its {data.Length} bytes have another checksum than they had when they were sent");
+            throw WireChecks.Bad($"its {data.Length} bytes do not match their checksum");
         var term = WireChecks.Term(m.Term);
         return new InstallSnapshot(from, term, new TransferId(term, Transfer(m.Transfer)), snapshot, m.Offset, data)
             { ReportEvery = Math.Max(0, m.ReportEvery) };
@@ -44,14 +44,14 @@ internal static class SnapshotFormat
         TransferTerm = WireChecks.Term(m.Transfer.Term.Value, "transfer's term").Value,
         Transfer = Transfer(m.Transfer.Number),
         Outcome = Write(m.Outcome),
-        Next = Place(m.Next),
+        Next = Offset(m.Next),
         Match = WireChecks.Index(m.Match.Value, "match index").Value,
     };
 
     public static InstallSnapshotReply Read(Proto.InstallSnapshotReply m, NodeId from) => new(
         from, WireChecks.Term(m.Term),
         new TransferId(WireChecks.Term(m.TransferTerm, "transfer's term"), Transfer(m.Transfer)), Read(m.Outcome),
-        Place(m.Next),
+        Offset(m.Next),
         WireChecks.Index(m.Match, "match index"));
 
     /// <summary>The lowest version that can read the snapshot.</summary>
@@ -74,12 +74,12 @@ internal static class SnapshotFormat
     public static StoredSnapshot Read(Proto.StoredSnapshot? snapshot)
     {
         WireChecks.Present(snapshot, "snapshot");
-        var mark = new SnapshotMeta(EntryFormat.Read(snapshot.Last, "snapshot's last entry"),
+        var meta = new SnapshotMeta(EntryFormat.Read(snapshot.Last, "snapshot's last entry"),
             EntryFormat.Read(snapshot.Configuration, "snapshot's configuration"))
         {
             Moment = WireChecks.Moment(snapshot.Format, snapshot.Clock),
         };
-        return new StoredSnapshot(mark, Length(snapshot.Length), snapshot.Checksum);
+        return new StoredSnapshot(meta, Length(snapshot.Length), snapshot.Checksum);
     }
 
     public static Proto.SnapshotDirectory Write(SnapshotDirectory directory)
@@ -134,7 +134,7 @@ internal static class SnapshotFormat
         Crc32 = chunk.Crc32,
     };
 
-    /// <summary>Does not copy the row's bytes, up to a megabyte.</summary>
+    /// <summary>Does not copy the row's bytes, which may be a megabyte.</summary>
     public static StoredRow ReadChunk(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.StoredRow.DataFieldNumber);
@@ -158,17 +158,17 @@ internal static class SnapshotFormat
 
     static int Row(int number) => number > 0 ? number : throw WireChecks.Bad($"there is no row {number}");
 
-    static void CheckPlace(StoredSnapshot snapshot, long offset, int bytes)
+    static void CheckRange(StoredSnapshot snapshot, long offset, int bytes)
     {
         if (offset < 0 || offset > snapshot.Length - bytes)
-            throw WireChecks.Bad($"its {bytes} bytes from {offset} do not lie in a snapshot of {snapshot.Length}");
+            throw WireChecks.Bad($"its {bytes} bytes from {offset} exceed a snapshot of {snapshot.Length}");
     }
 
     static long Transfer(long number) =>
         number >= 0 ? number : throw WireChecks.Bad($"its transfer {number} is negative");
 
-    static long Place(long value) =>
-        value >= 0 ? value : throw WireChecks.Bad($"its place {value} in a snapshot is negative");
+    static long Offset(long value) =>
+        value >= 0 ? value : throw WireChecks.Bad($"its offset {value} in a snapshot is negative");
 
     static long Length(long value) => value > 0 ? value : throw WireChecks.Bad($"its snapshot has {value} bytes");
 

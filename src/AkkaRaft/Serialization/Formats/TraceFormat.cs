@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The caller's span in a request: trace id, span id and flags, as in the W3C's trace context.</summary>
+/// <summary>Encodes the caller's span in a request: trace id, span id and flags, as in W3C Trace Context.</summary>
 internal static class TraceFormat
 {
     const int TraceId = 16;
@@ -19,7 +19,7 @@ internal static class TraceFormat
         target[^1] = (byte)span.TraceFlags;
     }
 
-    /// <summary>What is damaged counts as absent: no command fails because of its trace.</summary>
+    /// <summary>A corrupt context is treated as absent, so that no command fails because of its trace.</summary>
     public static ActivityContext Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Size) return default;

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Serialization;
 
+/// <summary>Creates and maps the placeholder for a message that could not be parsed.</summary>
 internal static class UnreadableFormat
 {
     const int MaxReasonLength = 300;
@@ -13,7 +14,7 @@ internal static class UnreadableFormat
 
     public static UnreadableMessage Read(Proto.Unreadable m) => Of(m.Manifest, m.Reason);
 
-    // For the log: short, without control characters.
+    // The text is logged, so it is truncated and its control characters are replaced.
     static string Printable(string? text, int maxLength)
     {
         if (text is null) return "(none)";

@@ -4,22 +4,22 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Checks each value before writing and after reading.</summary>
-/// <remarks>So a node never sends or stores what it could not read again.</remarks>
+/// <summary>Validates each value before it is written and after it is read.</summary>
+/// <remarks>As a result, a node never sends or stores anything that it could not read back.</remarks>
 internal static class WireChecks
 {
-    /// <summary>The version that every release reads; messages with newer parts have a later one.</summary>
+    /// <summary>The version that every release reads. Messages with newer parts have a higher one.</summary>
     public const uint FormatVersion = Formats.First;
 
     public const uint NewestVersion = Formats.Newest;
 
-    // At most 8 bytes on the wire, and additions cannot overflow. Lasts 2,000 years at a million entries per second.
+    // Takes at most 8 bytes on the wire, and sums cannot overflow. Lasts 2,000 years at a million entries per second.
     const long MaxNumber = (1L << 56) - 1;
     const int MaxAddressLength = 262;
     const int MaxManifestLength = 4096;
 
     static readonly SearchValues<char> Hexadecimal = SearchValues.Create("0123456789abcdef");
-    static readonly SearchValues<char> MeaningInPaths = SearchValues.Create("/@#?");
+    static readonly SearchValues<char> SpecialInPaths = SearchValues.Create("/@#?");
 
     public static void Version(uint version, uint newest = NewestVersion)
     {
@@ -34,7 +34,7 @@ internal static class WireChecks
     {
         if (format is 0 or Formats.First && clock == 0) return LogMoment.First;
         if (format is < Formats.GroupClock or > Formats.Newest)
-            throw Bad($"it has something of format {format}, and this version of AkkaRaft reads up to "
+            throw Bad($"it contains data of format {format}, and this version of AkkaRaft reads up to "
                 + $"{Formats.Newest}; update this node");
         return new LogMoment((int)format, Clock(clock));
     }
@@ -54,7 +54,7 @@ internal static class WireChecks
     public static LogIndex Index(long value, string what) => new(Number(value, what));
 
     public static long Sequence(long value, string what = "sequence") =>
-        value is > 0 and <= MaxNumber ? value : throw Outside(what, value, 1);
+        value is > 0 and <= MaxNumber ? value : throw OutOfRange(what, value, 1);
 
     public static long Round(long value) => value >= 0 ? value : throw Bad($"its round {value} is negative");
 
@@ -82,11 +82,11 @@ internal static class WireChecks
         return new StorageId(text);
     }
 
-    /// <summary>host:port, without characters that mean something in an actor's path.</summary>
+    /// <summary>Requires host:port, without characters that are special in an actor path.</summary>
     public static string Address(string? text)
     {
         if (text is null or { Length: 0 or > MaxAddressLength } || text.AsSpan().ContainsAnyExceptInRange('!', '~')
-            || text.AsSpan().ContainsAny(MeaningInPaths))
+            || text.AsSpan().ContainsAny(SpecialInPaths))
             throw Bad("it has an address that is not host:port");
         var colon = text.LastIndexOf(':');
         if (colon < 1
@@ -106,13 +106,13 @@ internal static class WireChecks
     public static SerializationException Bad(string what) => new(what);
 
     static long Number(long value, string what) =>
-        value is >= 0 and <= MaxNumber ? value : throw Outside(what, value, 0);
+        value is >= 0 and <= MaxNumber ? value : throw OutOfRange(what, value, 0);
 
-    // Apart, so that the checks are inlined.
-    static SerializationException Outside(string what, long value, int lowest) =>
+    // A separate method, so that the checks can be inlined.
+    static SerializationException OutOfRange(string what, long value, int lowest) =>
         Bad($"its {what} {value} is not between {lowest} and {MaxNumber}");
 
-    // The length first: errors must not repeat long texts.
+    // The length is checked first, so that errors never quote a long text.
     static string Name(string? text, string what) =>
         text is { Length: > 0 and <= 64 } ? text : throw Bad($"its {what} is empty or longer than 64 characters");
 }

@@ -1,8 +1,8 @@
 using System.Collections.ObjectModel;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The forms of <see cref="PlainTypes.Containers"/>, called by reflection.</summary>
+/// <summary>Creates the JSON forms of <see cref="PlainTypes.Containers"/>. Called by reflection.</summary>
 internal static class CollectionForms
 {
     public static JsonForm Array<T>(JsonForms forms) =>

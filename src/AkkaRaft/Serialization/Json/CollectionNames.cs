@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
 /// <summary>Short names of collection types: "Stack" in an IEnumerable{Order} is a Stack{Order}.</summary>
 internal static class CollectionNames
@@ -13,7 +13,7 @@ internal static class CollectionNames
     static readonly FrozenDictionary<(string, int), Type> Definitions =
         PlainTypes.Containers.ToFrozenDictionary(type => (Names[type], type.GetGenericArguments().Length));
 
-    static readonly FrozenDictionary<Type, Type> Usual = new Dictionary<Type, Type>
+    static readonly FrozenDictionary<Type, Type> Defaults = new Dictionary<Type, Type>
     {
         [typeof(IEnumerable<>)] = typeof(List<>), [typeof(ICollection<>)] = typeof(List<>),
         [typeof(IReadOnlyCollection<>)] = typeof(List<>), [typeof(IList<>)] = typeof(List<>),
@@ -25,11 +25,13 @@ internal static class CollectionNames
         [typeof(IImmutableStack<>)] = typeof(ImmutableStack<>),
     }.ToFrozenDictionary();
 
-    /// <summary>The type that needs no name in such a place, or null.</summary>
-    public static Type? UsualFor(Type declared)
+    /// <summary>
+    /// The default run-time type of a declared type, which is written without a name. Null if there is none.
+    /// </summary>
+    public static Type? DefaultFor(Type declared)
     {
         if (PlainTypes.IsContainerInterface(declared))
-            return Usual[declared.GetGenericTypeDefinition()].MakeGenericType(declared.GetGenericArguments());
+            return Defaults[declared.GetGenericTypeDefinition()].MakeGenericType(declared.GetGenericArguments());
         return declared.IsAbstract ? null : declared;
     }
 

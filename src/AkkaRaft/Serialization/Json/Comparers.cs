@@ -1,13 +1,15 @@
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The comparers that every node has, as one character: the default ones, and .NET's own for text.</summary>
+/// <summary>
+/// Encodes as one character the comparers that every node has: the default ones, and .NET's string comparers.
+/// </summary>
 internal static class Comparers
 {
     public const char Default = 'd';
 
-    // Only for equality, where it is the same as the default.
+    // 'o' is ordinal equality, which equals the default. 's' is ordinal order, which does not.
     const char Ordinal = 'o';
     const char OrdinalOrder = 's';
 
@@ -24,7 +26,7 @@ internal static class Comparers
     public static char Code<T>(IComparer<T> comparer) => comparer.Equals(Comparer<T>.Default) ? Default
         : Named<T>(comparer) is var code && code == Ordinal ? OrdinalOrder : code;
 
-    /// <summary>Whether a collection in the JSON needs another comparer than the default.</summary>
+    /// <summary>Whether any collection in the JSON needs a comparer other than the default.</summary>
     public static bool AreNeeded(ReadOnlySpan<byte> json)
     {
         while (json.IndexOf("{\"="u8) is var start and >= 0)

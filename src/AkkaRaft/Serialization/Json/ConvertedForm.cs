@@ -1,10 +1,10 @@
 using System.Text.Json;
-using AkkaRaft.Serialization.Converters;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A type with a converter: {"~":STORED}.</summary>
-/// <remarks>If its fields are plain data, older data has those, and readers without the converter get them.</remarks>
+/// <summary>The JSON of a type with a converter: {"~":STORED}.</summary>
+/// <remarks>If the type's fields are plain data, they are read from older data, and written for readers that lack the
+/// converter.</remarks>
 internal sealed class ConvertedForm<T, TStored>(Converter converter, JsonForms forms) : JsonForm<T>
 {
     const string Name = "~";
@@ -12,7 +12,7 @@ internal sealed class ConvertedForm<T, TStored>(Converter converter, JsonForms f
     readonly IPayloadConverter<T, TStored> _converter =
         (IPayloadConverter<T, TStored>)Activator.CreateInstance(converter.Class)!;
 
-    // Lazy: a type may be stored as one that holds it.
+    // Lazy, because the stored type may contain the converted one.
     JsonForm<TStored>? _stored;
     ObjectForm<T>? _fields;
 
@@ -44,7 +44,7 @@ internal sealed class ConvertedForm<T, TStored>(Converter converter, JsonForms f
         var isConverted = Wrapped.TryOpen(ref reader, Name);
         if (!isConverted && HasFields(input.Types)) return Fields.Read(ref reader, input);
 
-        // Without the name the member had another type, such as byte[] before ReadOnlyMemory<byte>.
+        // If the wrapper is missing, the member used to have another type, such as byte[] before ReadOnlyMemory<byte>.
         input.IsOfOtherVersion |= !isConverted;
         input.Enter();
         var value = _converter.FromStored(Stored.Read(ref reader, input));

@@ -4,22 +4,24 @@ using System.Reflection;
 using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Writes names, so that members can be inserted; a value without a name is a number.</summary>
+/// <summary>
+/// Writes an enum by name, so that members can be inserted. A value without a name is written as a number.
+/// </summary>
 /// <remarks>Flags are "Read,Write". A renamed member is "Gray|Grey", for older nodes.</remarks>
 internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
 {
-    // Combinations of flags in the cache.
-    const int MostKept = 1000;
+    // Limits the cache, because flags have many combinations.
+    const int MaxCached = 1000;
     const char Separator = ',';
     const char Former = '|';
 
     readonly bool _isFlags = typeof(T).IsDefined(typeof(FlagsAttribute), inherit: false);
 
-    // Flags without a member for 0. Up to format 5 that value is an empty list of names, which readers refuse.
+    // True for flags without a member for 0. Older formats write that value as an empty string, which readers reject
+    // except in a snapshot.
     readonly bool _hasUnnamedZero;
     readonly JsonForm _number;
     readonly Type _numberType = Enum.GetUnderlyingType(typeof(T));
@@ -51,7 +53,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
 
     public override void Write(JsonOutput output, T value)
     {
-        if (_hasUnnamedZero && EqualityComparer<T>.Default.Equals(value, default) && !output.IsAsInFormat5)
+        if (_hasUnnamedZero && EqualityComparer<T>.Default.Equals(value, default) && output.WritesZeroFlagsAsNumber)
         {
             output.Writer.WriteNumberValue(0);
             return;
@@ -68,7 +70,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
         {
             name = TextOf(value) is { } text
                 ? JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping) : null;
-            if (_names.Count < MostKept) _names.TryAdd(value, name);
+            if (_names.Count < MaxCached) _names.TryAdd(value, name);
         }
 
         if (name is { } known) output.Writer.WriteStringValue(known);
@@ -79,7 +81,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
     {
         if (reader.TokenType == JsonTokenType.Number)
             return (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
-        if (reader.TokenType != JsonTokenType.String) throw new UnfitValueException(ref reader, typeof(T));
+        if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));
         var text = reader.GetString()!;
         if (_values.TryGetValue(text, out var value))
         {

@@ -2,19 +2,20 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A reference to a field, even a private or readonly one: no value is boxed.</summary>
+/// <summary>Returns a reference to a field, even a private or readonly one, so that no value is boxed.</summary>
 internal delegate ref TField FieldOf<TObject, TField>(ref TObject owner);
 
+/// <summary>Writes and reads one field of an object.</summary>
 internal abstract class FieldForm<TObject>
 {
     public abstract void Write(JsonOutput output, ref TObject owner);
 
     public abstract void Read(ref Utf8JsonReader reader, JsonInput input, ref TObject owner);
 
-    /// <summary>Reads a value that another version of the type wrote.</summary>
-    public abstract object? ReadAlone(ref Utf8JsonReader reader, JsonInput input);
+    /// <summary>Reads the value without assigning it, for data that another version of the type wrote.</summary>
+    public abstract object? ReadValue(ref Utf8JsonReader reader, JsonInput input);
 
     public static FieldForm<TObject> Of(FieldInfo field, JsonForms forms) =>
         (FieldForm<TObject>)Activator.CreateInstance(
@@ -23,15 +24,15 @@ internal abstract class FieldForm<TObject>
 
 internal sealed class FieldForm<TObject, TField>(FieldInfo field, JsonForms forms) : FieldForm<TObject>
 {
-    readonly FieldOf<TObject, TField> _place = Compiled(field);
+    readonly FieldOf<TObject, TField> _field = Compiled(field);
     readonly JsonForm<TField> _form = forms.Declared<TField>();
 
-    public override void Write(JsonOutput output, ref TObject owner) => _form.Write(output, _place(ref owner));
+    public override void Write(JsonOutput output, ref TObject owner) => _form.Write(output, _field(ref owner));
 
     public override void Read(ref Utf8JsonReader reader, JsonInput input, ref TObject owner) =>
-        _place(ref owner) = _form.Read(ref reader, input);
+        _field(ref owner) = _form.Read(ref reader, input);
 
-    public override object? ReadAlone(ref Utf8JsonReader reader, JsonInput input) => _form.Read(ref reader, input);
+    public override object? ReadValue(ref Utf8JsonReader reader, JsonInput input) => _form.Read(ref reader, input);
 
     static FieldOf<TObject, TField> Compiled(FieldInfo field)
     {

@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>An array of several dimensions: their lengths, then the elements, row by row.</summary>
+/// <summary>The JSON of a multidimensional array: its lengths, then its elements in row-major order.</summary>
 internal sealed class GridForm<TArray, T>(JsonForm<T> element) : JsonForm<TArray> where TArray : class
 {
     static readonly int Rank = typeof(TArray).GetArrayRank();
@@ -27,22 +27,22 @@ internal sealed class GridForm<TArray, T>(JsonForm<T> element) : JsonForm<TArray
 
     public override TArray Read(ref Utf8JsonReader reader, JsonInput input)
     {
-        if (reader.TokenType != JsonTokenType.StartArray) throw new UnfitValueException(ref reader, typeof(TArray));
+        if (reader.TokenType != JsonTokenType.StartArray) throw new TypeMismatchException(ref reader, typeof(TArray));
         var lengths = new int[Rank];
         var count = 1L;
         for (var dimension = 0; dimension < Rank; dimension++)
         {
             if (!reader.Read() || reader.TokenType != JsonTokenType.Number
                 || !reader.TryGetInt32(out lengths[dimension]) || lengths[dimension] < 0)
-                throw new UnfitValueException(ref reader, typeof(TArray));
+                throw new TypeMismatchException(ref reader, typeof(TArray));
             count = Math.Min(count * lengths[dimension], int.MaxValue);
         }
 
-        // The array comes last: damaged lengths must not allocate more memory than the bytes fill.
+        // Allocate the array last, so that corrupt lengths cannot claim more memory than the data fills.
         var elements = new List<T>();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
             elements.Add(element.Read(ref reader, input));
-        if (elements.Count != count) throw new UnfitValueException(ref reader, typeof(TArray));
+        if (elements.Count != count) throw new TypeMismatchException(ref reader, typeof(TArray));
         var array = Array.CreateInstance(typeof(T), lengths);
         CollectionsMarshal.AsSpan(elements).CopyTo(ElementsOf(array));
         return (TArray)(object)array;

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
 /// <summary>Reads the shared objects of <see cref="IdentityWriter"/>, each at its first reference.</summary>
 internal sealed class IdentityReader
@@ -20,7 +20,7 @@ internal sealed class IdentityReader
         Wrapped.Name(ref reader, typeof(object));
         Root = Skip(ref reader, bytes);
         if (Wrapped.Name(ref reader, typeof(object)) != Shared || reader.TokenType != JsonTokenType.StartArray)
-            throw new UnfitValueException(ref reader, typeof(object));
+            throw new TypeMismatchException(ref reader, typeof(object));
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
             _table.Add(new Entry(Skip(ref reader, bytes)));
         Wrapped.End(ref reader, typeof(object));
@@ -45,16 +45,16 @@ internal sealed class IdentityReader
     {
         Wrapped.Name(ref reader, type);
         if (reader.TokenType != JsonTokenType.Number || !reader.TryGetUInt32(out var index) || index >= _table.Count)
-            throw new UnfitValueException(ref reader, type);
+            throw new TypeMismatchException(ref reader, type);
         Wrapped.End(ref reader, type);
         var entry = _table[(int)index];
         HasCycle |= entry.IsOpen;
         if (type.IsInstanceOfType(entry.Value)) return entry.Value;
         if (entry.IsOpen) throw Unrestorable(type, "contains itself");
 
-        // A member whose type has changed since gets an object of its own.
+        // A member whose type has changed since gets its own copy of the object.
         var inside = JsonInput.ReaderOf(entry.Bytes.Span);
-        if (IsReference(inside)) throw new UnfitValueException(ref inside, type);
+        if (IsReference(inside)) throw new TypeMismatchException(ref inside, type);
         (entry.IsOpen, _awaited) = (true, (entry, type));
         var value = form.ReadObject(ref inside, input);
         (entry.IsOpen, _awaited) = (false, null);
@@ -62,8 +62,8 @@ internal sealed class IdentityReader
         return value;
     }
 
-    /// <summary>Announces an object before its members are read, which may refer to it.</summary>
-    /// <returns>Whether it is a shared one.</returns>
+    /// <summary>Registers an object before its members are read, because they may refer to it.</summary>
+    /// <returns>Whether the object is shared.</returns>
     public bool Announce(object value)
     {
         if (_awaited is not var (entry, type) || value.GetType() != type) return false;
@@ -72,7 +72,7 @@ internal sealed class IdentityReader
         return true;
     }
 
-    /// <summary>For a set or dictionary that may have hashed or compared incomplete objects.</summary>
+    /// <summary>Defers a check of a set or dictionary that may have hashed or compared partly read objects.</summary>
     public void CheckLater<T>(ICollection<T> collection, List<T> elements) =>
         _inCycles.Add((collection.GetType(), () => elements.TrueForAll(collection.Contains)));
 

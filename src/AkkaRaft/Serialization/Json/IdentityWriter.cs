@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
 /// <summary>Writes an object that is reachable twice only once: {"graph":[{"@":0},{"@":0}],"shared":[...]}.</summary>
-/// <remarks>The first pass finds such objects; if there are none, its bytes are the result. The objects are in a table,
-/// not at their first reference: a later version of the types may skip that member.</remarks>
+/// <remarks>The first pass finds such objects. If there are none, its bytes are the result. Shared objects are written
+/// in a table, not at their first reference, because a later version of the types may skip that member.</remarks>
 internal sealed class IdentityWriter(Mutability mutability)
 {
     const int SeenOnce = -2;
     const int SeenTwice = -1;
 
-    // In the second pass also the index in the table.
+    // SeenOnce, SeenTwice or, in the second pass, the object's index in the table.
     readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);
 
     // Null while the object is being written.
@@ -61,7 +61,7 @@ internal sealed class IdentityWriter(Mutability mutability)
         {
             _objects[value] = index = _table.Count;
             _table.Add(null);
-            _table[index] = output.WriteApart(
+            _table[index] = output.WriteSeparately(
                 (form, value), static (apart, written) => written.form.WriteObject(apart, written.value));
         }
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Writes and reads the JSON of one type; stateless.</summary>
+/// <summary>Writes and reads the JSON of one type, like a JsonConverter. Stateless.</summary>
 internal abstract class JsonForm
 {
     public abstract void WriteObject(JsonOutput output, object? value);
@@ -11,7 +11,7 @@ internal abstract class JsonForm
     public abstract object? ReadObject(ref Utf8JsonReader reader, JsonInput input);
 }
 
-/// <summary>Without boxing.</summary>
+/// <summary>The typed form, which avoids boxing.</summary>
 internal abstract class JsonForm<T> : JsonForm
 {
     public abstract void Write(JsonOutput output, T value);

@@ -4,11 +4,13 @@ using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The forms of all types with the same contracts. Registries share them and their compiled code.</summary>
+/// <summary>
+/// Creates and caches the <see cref="JsonForm"/> of each type. Registries with the same contracts share one instance,
+/// and thus its compiled code.
+/// </summary>
 internal sealed class JsonForms
 {
     static readonly ConditionalWeakTable<TypeContracts, JsonForms> ByContracts = [];
@@ -50,7 +52,7 @@ internal sealed class JsonForms
         _declared.TryGetValue(typeof(T), out var form) ? form : _declared.GetOrAdd(typeof(T), NewDeclared(typeof(T))));
 
     JsonForm NewDeclared(Type type) =>
-        type.IsValueType || type == typeof(string) ? Exact(type) : New(typeof(PlaceForm<>), [type], this);
+        type.IsValueType || type == typeof(string) ? Exact(type) : New(typeof(PolymorphicForm<>), [type], this);
 
     JsonForm NewExact(Type type)
     {

@@ -1,30 +1,39 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
+/// <summary>The state of reading one JSON payload.</summary>
 internal sealed class JsonInput
 {
-    /// <summary>No real limit: the types determine the depth, and skipping does not recurse.</summary>
-    public const int DeepestJson = 1_000_000;
+    /// <summary>Effectively unlimited: the types bound the depth, and skipping does not recurse.</summary>
+    public const int MaxJsonDepth = 1_000_000;
 
     [ThreadStatic]
     static JsonInput? _spare;
 
     int _depth;
 
-    /// <summary>Another version of the types wrote the bytes; the object may say less or more.</summary>
+    /// <summary>Another version of the types wrote the bytes, so the object may have fewer or more members.</summary>
     public bool IsOfOtherVersion { get; set; }
 
-    /// <summary>Members with a value that the types here neither have nor removed.</summary>
+    /// <summary>
+    /// Stored members with a value that this version of the types neither has nor declares as removed.
+    /// </summary>
     public List<UnknownMember>? Unknown { get; set; }
 
     public PayloadTypes Types { get; private set; } = null!;
 
-    /// <summary>Only in <see cref="ExtendedJson"/>: all replicas must read a payload alike, in any release.</summary>
+    /// <summary>
+    /// True only for <see cref="ExtendedJson"/>: replicas of every release must read a payload identically, and older
+    /// ones run no callbacks.
+    /// </summary>
     public bool RunsCallbacks { get; private set; }
 
-    /// <summary>A snapshot decides no command's outcome, so it may be read where older releases fail.</summary>
+    /// <summary>
+    /// Whether this is a snapshot. It decides no command's outcome, so it may be read more leniently than older
+    /// releases do.
+    /// </summary>
     public bool IsState { get; private set; }
 
     /// <summary>Null if the payload has no shared objects.</summary>
@@ -52,10 +61,10 @@ internal sealed class JsonInput
             input.Unknown);
     }
 
-    /// <summary>At the first token.</summary>
+    /// <summary>Creates a reader that is positioned at the first token.</summary>
     public static Utf8JsonReader ReaderOf(ReadOnlySpan<byte> bytes)
     {
-        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = DeepestJson });
+        var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { MaxDepth = MaxJsonDepth });
         reader.Read();
         return reader;
     }
@@ -67,24 +76,20 @@ internal sealed class JsonInput
     public object? ReadExact(ref Utf8JsonReader reader, JsonForm form, Type type) =>
         IsAtReference(ref reader) ? Identities!.Read(ref reader, this, form, type) : form.ReadObject(ref reader, this);
 
-    public static SerializationException TooDeep() => new(
-        $"it is nested more than {NestedObjectSerializer.MaxDepth} objects deep, or contains itself. Put the parts "
-        + "into a collection");
-
     public void Enter()
     {
-        if (++_depth > NestedObjectSerializer.MaxDepth) throw TooDeep();
+        if (++_depth > PayloadDepth.Max) throw PayloadDepth.Exceeded();
     }
 
     public void Leave() => _depth--;
 }
 
-/// <summary>A value does not fit the wanted type without loss.</summary>
-internal sealed class UnfitValueException : SerializationException
+/// <summary>A stored value cannot be converted to the expected type without loss.</summary>
+internal sealed class TypeMismatchException : SerializationException
 {
     readonly string _reason;
 
-    public UnfitValueException(ref Utf8JsonReader reader, Type wanted) => _reason =
+    public TypeMismatchException(ref Utf8JsonReader reader, Type wanted) => _reason =
         $"has {Name(reader.TokenType)} at byte {reader.TokenStartIndex} where a \"{wanted}\" is wanted, and none "
         + "can be made of it without loss";
 

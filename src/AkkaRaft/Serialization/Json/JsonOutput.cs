@@ -2,16 +2,17 @@ using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
+/// <summary>The state of writing one JSON payload. Instances are reused per thread.</summary>
 internal sealed class JsonOutput
 {
-    const int LargestKept = 64 * 1024;
+    const int MaxReusedCapacity = 64 * 1024;
 
-    // The types and NestedObjectSerializer.MaxDepth limit the depth.
+    // The types and PayloadDepth.Max limit the depth.
     static readonly JsonWriterOptions Options = new()
     {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = JsonInput.DeepestJson, SkipValidation = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = JsonInput.MaxJsonDepth, SkipValidation = true,
     };
 
     [ThreadStatic]
@@ -37,11 +38,14 @@ internal sealed class JsonOutput
 
     public IdentityWriter? Identities => _writing.Identities;
 
-    /// <summary>Whether the bytes must be those of release 0.3: its nodes compare them, or judge a command.</summary>
-    public bool IsAsInFormat5 => IsCanonical || (_writing.Format < Formats.Containment && Identities is null);
+    /// <summary>
+    /// False where the bytes must equal those of release 0.3, whose nodes compare canonical bytes and decide the
+    /// outcome of commands.
+    /// </summary>
+    public bool WritesZeroFlagsAsNumber => !IsCanonical && (_writing.Format.IsLossless || Identities is not null);
 
     /// <summary>Whether the readers understand <see cref="ExtendedJson"/>.</summary>
-    public bool CanExtend => _writing.Format >= ExtendedJson.Format;
+    public bool CanExtend => _writing.Format.IsExtended;
 
     public static (byte[] Bytes, bool IsExtended) Write<TState>(in JsonWriting writing, TState state,
         Action<JsonOutput, TState> write) => Write(writing, 0, state, write);
@@ -65,20 +69,20 @@ internal sealed class JsonOutput
         Writer.WriteEndObject();
     }
 
-    /// <summary>Writes a part, to insert it later.</summary>
-    public byte[] WriteApart<TState>(TState state, Action<JsonOutput, TState> write)
+    /// <summary>Writes a part into a separate buffer, to be inserted later.</summary>
+    public byte[] WriteSeparately<TState>(TState state, Action<JsonOutput, TState> write)
     {
         var (bytes, isExtended) = Write(_writing, _depth, state, write);
         _isExtended |= isExtended;
         return bytes;
     }
 
-    /// <summary>The bytes of a field, only to compare them.</summary>
+    /// <summary>The bytes of a field, for comparison only.</summary>
     public byte[] BytesOf<T>(FieldForm<T> field, ref T owner) =>
         Write(_writing with { Identities = null }, _depth, (field, owner),
             static (output, written) => written.field.Write(output, ref written.owner)).Bytes;
 
-    /// <summary>In an array of their own: a list of strings would look the same otherwise.</summary>
+    /// <summary>Wraps the member names in an array. Otherwise an object would look like a list of strings.</summary>
     public void WriteNames(JsonEncodedText names)
     {
         Writer.WriteStartArray();
@@ -86,7 +90,7 @@ internal sealed class JsonOutput
         Writer.WriteEndArray();
     }
 
-    /// <summary>Notes that a value of this type needs <see cref="ExtendedJson"/>, or refuses it.</summary>
+    /// <summary>Records that a value of this type needs <see cref="ExtendedJson"/>. Throws in older formats.</summary>
     public void Extend(Type type)
     {
         if (!CanExtend) throw Types.TooEarly(type);
@@ -95,7 +99,7 @@ internal sealed class JsonOutput
 
     public void Enter()
     {
-        if (++_depth > NestedObjectSerializer.MaxDepth) throw JsonInput.TooDeep();
+        if (++_depth > PayloadDepth.Max) throw PayloadDepth.Exceeded();
     }
 
     public void Leave() => _depth--;
@@ -110,7 +114,7 @@ internal sealed class JsonOutput
         output.Writer.Flush();
         var written = (output._bytes.WrittenSpan.ToArray(), output._isExtended);
         output._writing = default;
-        if (output._bytes.Capacity > LargestKept) return written;
+        if (output._bytes.Capacity > MaxReusedCapacity) return written;
         output._bytes.ResetWrittenCount();
         output.Writer.Reset();
         _spare = output;

@@ -9,7 +9,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 {
     public const int Id = 7463;
 
-    // Lazy: Akka makes serializers before the system has extensions.
+    // Lazy, because Akka creates serializers before the system has extensions.
     readonly Lazy<PayloadTypes> _types;
 
     volatile JsonForms? _forms;
@@ -25,9 +25,9 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override string Manifest(object o) => _types.Value.Contracts.NameOf(o.GetType());
 
-    // Akka asks for the manifest separately, so it cannot have the mark of ExtendedJson.
+    // Akka computes the manifest separately, so it cannot have the suffix of ExtendedJson.
     public override byte[] ToBinary(object obj) =>
-        Write(obj, new JsonWriting(_types.Value, Formats.Upgrades)).Bytes.ToArray();
+        Write(obj, new JsonWriting(_types.Value, PayloadFormat.FirstJson)).Bytes.ToArray();
 
     public Payload Write(object value, in JsonWriting writing)
     {
@@ -48,14 +48,15 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         payload = PayloadOf(root, writing,
             JsonOutput.Write(writing, root, (output, root) => identities.WriteGraph(output, root.Form, root.Value)));
 
-        // Not every cycle can be restored, and a snapshot that cannot must not replace the log.
+        // Not every cycle can be restored. Read the payload back, because an unreadable snapshot must not replace the
+        // log.
         if (identities.HasCycle) Read(payload.Bytes, payload.Manifest);
         return payload;
     }
 
     /// <summary>See <see cref="IPayloadCodec.Canonical"/>.</summary>
     public byte[] WriteCanonical(object value) => JsonOutput.Write(
-        new JsonWriting(_types.Value, Formats.Newest) { IsCanonical = true }, RootOf(value),
+        new JsonWriting(_types.Value, PayloadFormat.Current) { IsCanonical = true }, RootOf(value),
         static (output, root) =>
         {
             if (PlainTypes.IsPlain(root.Type)) root.Form.WriteObject(output, root.Value);
@@ -68,7 +69,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     {
         var types = _types.Value;
         var name = ExtendedJson.Unmarked(manifest);
-        var type = types.Data.Find(name) ?? throw NotHere(types, name);
+        var type = types.Data.Find(name) ?? throw UnknownType(types, name);
         var read = JsonInput.Read(
             Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest), isState);
         return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
@@ -76,7 +77,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     static Payload PayloadOf(Root root, in JsonWriting writing, (byte[] Bytes, bool IsExtended) written)
     {
-        if (root.ExtendedFor is { } type && writing.Format < ExtendedJson.Format) throw writing.Types.TooEarly(type);
+        if (root.ExtendedFor is { } type && !writing.Format.IsExtended) throw writing.Types.TooEarly(type);
         var contracts = writing.Types.Contracts;
         var name = writing.Readers?.ManifestOf(root.Type, contracts) ?? contracts.NameOf(root.Type);
         var isExtended = written.IsExtended || root.ExtendedFor is not null;
@@ -91,7 +92,7 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         return new Root(standIn.Value, standIn.Type, Forms(types).Exact(standIn.Type), type);
     }
 
-    static SerializationException NotHere(PayloadTypes types, string manifest) =>
+    static SerializationException UnknownType(PayloadTypes types, string manifest) =>
         types.All.AdmitsName(manifest)
             ? new($"the type \"{manifest}\" has a serializer of its own now, and this data was written without it. "
             + "Take the type out of akka.actor.serialization-bindings, and bind a new one instead")
@@ -103,6 +104,6 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         return forms?.Contracts == types.Contracts ? forms : _forms = JsonForms.Of(types.Contracts);
     }
 
-    // ExtendedFor is the object's own type, if formats before 5 do not hold that.
+    // ExtendedFor is the object's own type if that needs ExtendedJson, and otherwise null.
     readonly record struct Root(object Value, Type Type, JsonForm Form, Type? ExtendedFor);
 }

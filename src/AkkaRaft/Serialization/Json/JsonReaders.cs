@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Nodes with different versions of the types, which must all read a payload alike.</summary>
-/// <remarks>It omits a member that some do not know, if that changes nothing. A renamed one gets a name that all
-/// know.</remarks>
+/// <summary>
+/// The nodes that will read a payload. They have different versions of the types, but must all read the same value.
+/// </summary>
+/// <remarks>The writer omits a member that some of them do not know, provided that this loses nothing. A renamed member
+/// is written under a name that all of them know.</remarks>
 internal sealed class JsonReaders(Capabilities common)
 {
     readonly ConcurrentDictionary<string, TypeShape> _shapes = new();
@@ -15,14 +16,16 @@ internal sealed class JsonReaders(Capabilities common)
     public static SerializationException Unreadable(string what) =>
         new($"{what}, as not all nodes have the same version of the application");
 
-    /// <summary>Whether all have this node's version of a type and of the types inside it.</summary>
+    /// <summary>Whether all readers have this node's version of a type and of the types nested in it.</summary>
     public bool AreAlike(Type type, bool isExtended, PayloadCodec here) => _alike.GetOrAdd(
         (type, isExtended), static (key, state) => state.here.ShapesOf([key.Type], key.IsExtended)
             .All(inside => state.common.Members.TryGetValue(inside.Key, out var shape)
                 && shape.SetEquals(inside.Value)),
         (here, common));
 
-    /// <summary>A manifest that all can read; in a collection's every name must be known.</summary>
+    /// <summary>
+    /// A manifest that all readers know. For a collection, they must know the current name of every type in it.
+    /// </summary>
     public string ManifestOf(Type type, TypeContracts contracts)
     {
         if (!PlainTypes.IsPlain(type)) return NameOf(type, contracts);

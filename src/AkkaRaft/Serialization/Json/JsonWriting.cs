@@ -1,17 +1,17 @@
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>For whom and for what one object is written.</summary>
+/// <summary>The options for writing one JSON payload.</summary>
 /// <param name="Types">The registry of this process.</param>
 /// <param name="Format">The format that every reader reads.</param>
-internal readonly record struct JsonWriting(PayloadTypes Types, int Format)
+internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Format)
 {
     /// <summary>Null if all readers have this node's types.</summary>
     public JsonReaders? Readers { get; init; }
 
-    /// <summary>The bytes are only hashed: they omit all that may differ between equal values.</summary>
+    /// <summary>The bytes are only hashed, so they omit everything that may differ between equal values.</summary>
     public bool IsCanonical { get; init; }
 
-    /// <summary>A sequence with members of its own is refused, and not written as a list.</summary>
+    /// <summary>A sequence with members of its own is rejected, instead of being written as a list.</summary>
     public bool IsLossless { get; init; }
 
     /// <summary>Null if an object that is reachable twice is written twice.</summary>

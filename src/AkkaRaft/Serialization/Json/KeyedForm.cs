@@ -1,26 +1,27 @@
 using System.Runtime.Serialization;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
+/// <summary>The comparers of a collection's keys and values, as codes of <see cref="Comparers"/>.</summary>
 internal readonly record struct ComparerCodes(char Keys, char Values = Comparers.Default)
 {
     public bool AreDefault => Keys == Comparers.Default && Values == Comparers.Default;
 
     public override string ToString() =>
-        Values == Comparers.Default ? $"{Wrapped.ComparerMark}{Keys}" : $"{Wrapped.ComparerMark}{Keys}{Values}";
+        Values == Comparers.Default ? $"{Wrapped.ComparerPrefix}{Keys}" : $"{Wrapped.ComparerPrefix}{Keys}{Values}";
 
     public static ComparerCodes? Parse(string name) => name switch
     {
-        [Wrapped.ComparerMark, var keys] => new(keys),
-        [Wrapped.ComparerMark, var keys, var values] => new(keys, values),
+        [Wrapped.ComparerPrefix, var keys] => new(keys),
+        [Wrapped.ComparerPrefix, var keys, var values] => new(keys, values),
         _ => null,
     };
 }
 
-/// <summary>A set or dictionary, with its comparers if they are not the default ones.</summary>
-/// <remarks>Equal objects must have equal bytes, but hash codes differ between processes: unordered elements are sorted
-/// by their bytes.</remarks>
+/// <summary>The JSON of a set or dictionary. It includes the comparers unless they are the default ones.</summary>
+/// <remarks>Equal objects must have equal bytes, but hash codes differ between processes. Unordered elements are
+/// therefore sorted by their bytes.</remarks>
 internal sealed class KeyedForm<TCollection, T>(
     JsonForm<T> element, Func<TCollection, ComparerCodes> comparers, Func<List<T>, ComparerCodes, TCollection> build,
     bool isOrdered = true) : JsonForm<TCollection>
@@ -44,7 +45,7 @@ internal sealed class KeyedForm<TCollection, T>(
     public override TCollection Read(ref Utf8JsonReader reader, JsonInput input)
     {
         var wrapped = Wrapped.Open(ref reader, typeof(TCollection));
-        var elements = Elements.Read(ref reader, input, element, typeof(TCollection));
+        var elements = JsonArrays.Read(ref reader, input, element, typeof(TCollection));
         wrapped.Close(ref reader, typeof(TCollection));
         var value = build(elements, wrapped.Codes);
         if (input.Identities is { HasCycle: true } identities) identities.CheckLater((ICollection<T>)value, elements);
@@ -57,7 +58,8 @@ internal sealed class KeyedForm<TCollection, T>(
     {
         output.Writer.WriteStartArray();
 
-        // Shared objects must be read in the order of writing: another path to them may exceed the depth limit.
+        // Shared objects must be read in the order in which they were written, because another path to them may exceed
+        // the depth limit.
         if ((isOrdered && !output.IsCanonical) || output.Identities is { IsSecondPass: true })
         {
             foreach (var item in value) element.Write(output, item);
@@ -68,7 +70,7 @@ internal sealed class KeyedForm<TCollection, T>(
             var count = 0;
             foreach (var item in value)
             {
-                written[count++] = output.WriteApart(
+                written[count++] = output.WriteSeparately(
                     (element, item), static (apart, one) => one.element.Write(apart, one.item));
             }
 
@@ -80,7 +82,7 @@ internal sealed class KeyedForm<TCollection, T>(
     }
 }
 
-/// <summary>Key and value in an array of their own: a list would look like a dictionary otherwise.</summary>
+/// <summary>Wraps a key and its value in an array. Otherwise a dictionary would look like a list.</summary>
 internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValue> value)
     : JsonForm<KeyValuePair<TKey, TValue>>
 {
@@ -96,13 +98,13 @@ internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValu
     {
         if (reader.TokenType != JsonTokenType.StartArray || !reader.Read()
             || reader.TokenType == JsonTokenType.EndArray)
-            throw new UnfitValueException(ref reader, typeof(KeyValuePair<TKey, TValue>));
+            throw new TypeMismatchException(ref reader, typeof(KeyValuePair<TKey, TValue>));
         var readKey = key.Read(ref reader, input);
         if (!reader.Read() || reader.TokenType == JsonTokenType.EndArray)
-            throw new UnfitValueException(ref reader, typeof(KeyValuePair<TKey, TValue>));
+            throw new TypeMismatchException(ref reader, typeof(KeyValuePair<TKey, TValue>));
         var entry = new KeyValuePair<TKey, TValue>(readKey, value.Read(ref reader, input));
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray)
-            throw new UnfitValueException(ref reader, typeof(KeyValuePair<TKey, TValue>));
+            throw new TypeMismatchException(ref reader, typeof(KeyValuePair<TKey, TValue>));
         return entry;
     }
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
-using AkkaRaft.Serialization.Converters;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
 /// <summary>A collection that wraps a list. If a state holds that list too, the view is restored as a view.</summary>
 internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TView> wrap) : JsonForm<TView>

@@ -1,9 +1,11 @@
 using System.Numerics;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Integers up to 64 bits; each type reads the others' numbers if they fit.</summary>
+/// <summary>
+/// The JSON of integers up to 64 bits. Each type reads the numbers of the others if they are in range.
+/// </summary>
 internal sealed class IntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
 {
     public override void Write(JsonOutput output, T value)
@@ -26,14 +28,14 @@ internal sealed class IntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
                 return value;
             }
 
-            if (IsWholeDecimal(ref reader, out var whole)) return whole;
+            if (IsIntegralDecimal(ref reader, out var integral)) return integral;
         }
 
-        throw new UnfitValueException(ref reader, typeof(T));
+        throw new TypeMismatchException(ref reader, typeof(T));
     }
 
-    // A member that was a decimal may have 2.00.
-    static bool IsWholeDecimal(ref Utf8JsonReader reader, out T value)
+    // A member that used to be a decimal may be stored as 2.00.
+    static bool IsIntegralDecimal(ref Utf8JsonReader reader, out T value)
     {
         value = reader.TryGetDecimal(out var number) ? T.CreateSaturating(number) : T.Zero;
         return reader.ValueSpan.Length <= DecimalForm.SafeDigits && decimal.CreateSaturating(value) == number;
@@ -52,17 +54,17 @@ internal sealed class WideIntegerForm<T> : JsonForm<T> where T : IBinaryInteger<
             Encoding.ASCII.GetString(reader.ValueSpan), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture,
             out var value)
             ? value
-            : throw new UnfitValueException(ref reader, typeof(T));
+            : throw new TypeMismatchException(ref reader, typeof(T));
 }
 
-/// <summary>The shortest text that gives the same number again; NaN and infinities are strings.</summary>
+/// <summary>Writes the shortest text that round-trips. NaN and the infinities are strings.</summary>
 internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struct, IBinaryFloatingPointIeee754<T>
 {
-    const int LongestText = 40;
+    const int MaxTextLength = 40;
 
     public override void Write(JsonOutput output, T value)
     {
-        Span<byte> text = stackalloc byte[LongestText];
+        Span<byte> text = stackalloc byte[MaxTextLength];
         value.TryFormat(text, out var length, default, CultureInfo.InvariantCulture);
         if (T.IsFinite(value)) output.Writer.WriteRawValue(text[..length], skipInputValidation: true);
         else output.Writer.WriteStringValue(text[..length]);
@@ -74,14 +76,14 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
         if ((isNumber || reader.TokenType == JsonTokenType.String)
             && T.TryParse(reader.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             && T.IsFinite(value) == isNumber
-            && (!isNumber || IsWhole(reader.ValueSpan, value))) return value;
-        throw new UnfitValueException(ref reader, typeof(T));
+            && (!isNumber || IsExact(reader.ValueSpan, value))) return value;
+        throw new TypeMismatchException(ref reader, typeof(T));
     }
 
-    bool IsWhole(ReadOnlySpan<byte> text, T value)
+    bool IsExact(ReadOnlySpan<byte> text, T value)
     {
         if (text.Length <= safeDigits) return true;
-        Span<byte> again = stackalloc byte[LongestText];
+        Span<byte> again = stackalloc byte[MaxTextLength];
         value.TryFormat(again, out var length, default, CultureInfo.InvariantCulture);
         return text.SequenceEqual(again[..length])
             || (T.IsInteger(value)
@@ -93,10 +95,10 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
 /// <summary>Keeps the scale, as in 1.50, and the sign of a zero.</summary>
 internal sealed class DecimalForm : JsonForm<decimal>
 {
-    /// <summary>The longest text that surely loses no digit.</summary>
+    /// <summary>The longest text that is guaranteed to parse without rounding.</summary>
     public const int SafeDigits = 28;
 
-    const int LongestText = 32;
+    const int MaxTextLength = 32;
 
     public override void Write(JsonOutput output, decimal value)
     {
@@ -113,16 +115,16 @@ internal sealed class DecimalForm : JsonForm<decimal>
     public override decimal Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.Number
         && reader.TryGetDecimal(out var value)
-        && IsWhole(reader.ValueSpan, value)
+        && IsExact(reader.ValueSpan, value)
             ? value
-            : throw new UnfitValueException(ref reader, typeof(decimal));
+            : throw new TypeMismatchException(ref reader, typeof(decimal));
 
     // Parsing rounds a text that is too long.
-    static bool IsWhole(ReadOnlySpan<byte> text, decimal value)
+    static bool IsExact(ReadOnlySpan<byte> text, decimal value)
     {
         if (text.ContainsAny("eE"u8)) return double.Parse(text, CultureInfo.InvariantCulture) == (double)value;
         if (text.Length <= SafeDigits) return true;
-        Span<byte> again = stackalloc byte[LongestText];
+        Span<byte> again = stackalloc byte[MaxTextLength];
         value.TryFormat(again, out var length, default, CultureInfo.InvariantCulture);
         return text.TrimStart((byte)'-').SequenceEqual(again[..length].TrimStart((byte)'-'));
     }

@@ -2,16 +2,17 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The names of the members, then their values: [["Article,Pieces"],"bolt",3].</summary>
-/// <remarks>The names come first because they tell the version of the type.</remarks>
+/// <summary>
+/// The JSON of an object: the names of its members, then their values, as in [["Article,Pieces"],"bolt",3].
+/// </summary>
+/// <remarks>The names come first because they identify the version of the type.</remarks>
 internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : JsonForm<T>
 {
-    // Limits the cache: damaged bytes may have any names.
-    const int MostVersions = 100;
+    // Limits the cache, because corrupt bytes may contain any names.
+    const int MaxCachedVersions = 100;
 
     readonly JsonEncodedText _names = JsonEncodedText.Encode(
         StoredMember.NamesOf(contract, forms), JavaScriptEncoder.UnsafeRelaxedJsonEscaping);
@@ -20,12 +21,12 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
     readonly SerializationCallbacks? _callbacks = SerializationCallbacks.Of(typeof(T));
 
-    // Lazy: a type may have members of its own type.
+    // Lazy, because a type may have members of its own type.
     FieldForm<T>[]? _fields;
 
     FieldForm<T>[]? _byName;
 
-    SharedObjectForm<T>? _shared;
+    CommonMembersWriter<T>? _commonMembers;
 
     FieldForm<T>[] Fields => _fields ??= [.. contract.Members.Select(member => FieldForm<T>.Of(member.Field, forms))];
 
@@ -57,8 +58,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         }
         else if (output.Readers is { } readers)
         {
-            _shared ??= new SharedObjectForm<T>(contract, Fields);
-            _shared.Write(output, ref value, readers.ShapeOf(typeof(T), output.Types.Contracts));
+            _commonMembers ??= new CommonMembersWriter<T>(contract, Fields);
+            _commonMembers.Write(output, ref value, readers.ShapeOf(typeof(T), output.Types.Contracts));
         }
         else
         {
@@ -77,13 +78,13 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         if (reader.TokenType != JsonTokenType.StartArray || !reader.Read()
             || reader.TokenType != JsonTokenType.StartArray
             || !reader.Read() || reader.TokenType != JsonTokenType.String)
-            throw new UnfitValueException(ref reader, typeof(T));
+            throw new TypeMismatchException(ref reader, typeof(T));
         input.Enter();
         var others = reader.ValueSpan.SequenceEqual(_names.EncodedUtf8Bytes) ? null : reader.GetString();
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray)
-            throw new UnfitValueException(ref reader, typeof(T));
+            throw new TypeMismatchException(ref reader, typeof(T));
         var value = others is null ? ReadThisVersion(ref reader, input) : ReadOther(ref reader, input, others);
-        if (reader.TokenType != JsonTokenType.EndArray) throw new UnfitValueException(ref reader, typeof(T));
+        if (reader.TokenType != JsonTokenType.EndArray) throw new TypeMismatchException(ref reader, typeof(T));
         input.Leave();
         return SerializationCallbacks.Run(CallbacksFor(input)?.Deserialized, value);
     }
@@ -96,18 +97,18 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         if (!typeof(T).IsValueType) input.Identities?.Announce(value!);
         value = SerializationCallbacks.Run(CallbacksFor(input)?.Deserializing, value);
         var fields = Fields;
-        var place = 0;
+        var index = 0;
         try
         {
-            for (; place < fields.Length; place++)
+            for (; index < fields.Length; index++)
             {
                 reader.Read();
-                fields[place].Read(ref reader, input, ref value);
+                fields[index].Read(ref reader, input, ref value);
             }
         }
-        catch (UnfitValueException e) when (e.Member is null)
+        catch (TypeMismatchException e) when (e.Member is null)
         {
-            e.Member = NameOf(place);
+            e.Member = NameOf(index);
             throw;
         }
 
@@ -122,11 +123,11 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         var announced = Announced(input);
         var values = new object?[contract.Members.Count];
         var given = new bool[values.Length];
-        for (var i = 0; i < version.Places.Length; i++)
+        for (var i = 0; i < version.Indexes.Length; i++)
         {
-            var place = version.Places[i];
+            var index = version.Indexes[i];
             reader.Read();
-            if (place < 0)
+            if (index < 0)
             {
                 if (version.LeavesOut(i, ref reader))
                     (input.Unknown ??= []).Add(new UnknownMember(TypeNames.Of(typeof(T)), version.Members[i].Name));
@@ -136,15 +137,15 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
             try
             {
-                values[place] = Fields[place].ReadAlone(ref reader, input);
+                values[index] = Fields[index].ReadValue(ref reader, input);
             }
-            catch (UnfitValueException e) when (e.Member is null)
+            catch (TypeMismatchException e) when (e.Member is null)
             {
-                e.Member = NameOf(place);
+                e.Member = NameOf(index);
                 throw;
             }
 
-            given[place] = true;
+            given[index] = true;
         }
 
         reader.Read();
@@ -152,7 +153,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         return (T)(announced is null ? made : contract.Copy(made, announced));
     }
 
-    // Members may refer to a shared object before a constructor can make it.
+    // Members may refer to a shared object before its constructor can run, so an empty instance is registered first.
     static object? Announced(JsonInput input) =>
         !typeof(T).IsValueType && input.Identities is { } identities
         && RuntimeHelpers.GetUninitializedObject(typeof(T)) is var empty && identities.Announce(empty) ? empty : null;
@@ -161,9 +162,9 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     {
         if (_otherVersions.TryGetValue(names, out var version)) return version;
         version = new OtherVersion(contract, names);
-        if (_otherVersions.Count < MostVersions) _otherVersions.TryAdd(names, version);
+        if (_otherVersions.Count < MaxCachedVersions) _otherVersions.TryAdd(names, version);
         return version;
     }
 
-    string NameOf(int place) => $"{typeof(T)}.{contract.Members[place].Name}";
+    string NameOf(int index) => $"{typeof(T)}.{contract.Members[index].Name}";
 }

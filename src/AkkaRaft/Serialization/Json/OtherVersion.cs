@@ -1,8 +1,8 @@
 using System.Text.Json;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
+/// <summary>Maps the members that another version of a type wrote to those of the current version.</summary>
 internal sealed class OtherVersion
 {
     readonly bool[] _isNew;
@@ -10,23 +10,24 @@ internal sealed class OtherVersion
     public OtherVersion(TypeContract contract, string names)
     {
         var stored = StoredMember.Parse(names);
-        var taken = stored.Select(member => member.Name).ToHashSet();
-        Members = [.. stored.Select(member => member with { Name = HereCalled(contract, member, taken) })];
-        Places = contract.Match([.. Members.Select(member => member.Name)]);
+        var storedNames = stored.Select(member => member.Name).ToHashSet();
+        Members = [.. stored.Select(member => member with { Name = LocalName(contract, member, storedNames) })];
+        Indexes = contract.Match([.. Members.Select(member => member.Name)]);
         _isNew = [.. Members.Select(member => !contract.Knows(member.Name))];
     }
 
     public StoredMember[] Members { get; }
 
-    /// <summary>Places in the present type; -1 for a member that it lacks.</summary>
-    public int[] Places { get; }
+    /// <summary>For each stored member, its index in the current type, or -1 if the type lacks it.</summary>
+    public int[] Indexes { get; }
 
-    /// <summary>Whether an object here loses this member's value.</summary>
+    /// <summary>Whether reading into the current type drops this member's value.</summary>
     public bool LeavesOut(int member, ref Utf8JsonReader reader) =>
-        _isNew[member] && Members[member].SaysSomething(ref reader);
+        _isNew[member] && Members[member].HasNonDefaultValue(ref reader);
 
     // A newer version may have renamed a member; its former name may be known here.
-    static string HereCalled(TypeContract contract, StoredMember member, HashSet<string> taken) =>
+    static string LocalName(TypeContract contract, StoredMember member, HashSet<string> storedNames) =>
         contract.Knows(member.Name) ? member.Name
-            : member.FormerNames.FirstOrDefault(name => contract.Knows(name) && !taken.Contains(name)) ?? member.Name;
+            : member.FormerNames.FirstOrDefault(name => contract.Knows(name) && !storedNames.Contains(name))
+                ?? member.Name;
 }

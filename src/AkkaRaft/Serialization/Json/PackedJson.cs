@@ -1,20 +1,24 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Runtime.Serialization;
+using AkkaRaft.Serialization.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>JSON in about the space of Hyperion's bytes: a zero byte, the length (4), and Brotli's bytes.</summary>
-/// <remarks>Only for what is too long as JSON and would fit as Hyperion's bytes, which lack the names of enum
-/// members, comparers, converters and callbacks. Releases before 0.3 refuse it.</remarks>
+/// <summary>
+/// Compresses JSON to about the size that Hyperion needs: a zero byte, the length (4 bytes), and Brotli data.
+/// </summary>
+/// <remarks>Used only for a value that exceeds the size limit as JSON but would fit with Hyperion. Hyperion itself is
+/// avoided because it loses enum names, comparers, converters and callbacks. Releases before 0.3 reject this
+/// encoding.</remarks>
 internal static class PackedJson
 {
     const int HeaderLength = 1 + sizeof(int);
     const int Quality = 5;
     const int Window = 18;
 
-    // Corrupt bytes must not claim all memory.
-    const int LongestJson = 256 * 1024 * 1024;
+    // A corrupt length must not exhaust the memory.
+    const int MaxJsonLength = 256 * 1024 * 1024;
 
     /// <summary>The same instance if it is packed already, or is not JSON.</summary>
     public static Payload Pack(Payload json)
@@ -32,7 +36,7 @@ internal static class PackedJson
     {
         if (bytes.Length < HeaderLength || bytes.Span[0] != 0) return bytes;
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span[1..]);
-        var json = length <= LongestJson ? new byte[length] : null;
+        var json = length <= MaxJsonLength ? new byte[length] : null;
         return json is not null && BrotliDecoder.TryDecompress(bytes.Span[HeaderLength..], json, out var written)
             && written == length ? json : throw new SerializationException("its compressed bytes are corrupt");
     }

@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A collection without comparers. Bytes are base64.</summary>
+/// <summary>The JSON of a collection without comparers. A collection of bytes is written in base64.</summary>
 internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<T>, TSequence> build)
     : JsonForm<TSequence>
     where TSequence : IEnumerable<T>
 {
     public override void Write(JsonOutput output, TSequence value)
     {
-        if (IsNoArray(value)) output.Writer.WriteBooleanValue(false);
+        if (IsDefaultImmutableArray(value)) output.Writer.WriteBooleanValue(false);
         else if (typeof(T) == typeof(byte)) output.Writer.WriteBase64StringValue(((IEnumerable<byte>)value).ToArray());
         else WriteElements(output, value);
     }
@@ -28,7 +28,7 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     }
 
     // A default ImmutableArray is neither null nor empty.
-    static bool IsNoArray(TSequence value) => value is ImmutableArray<T> { IsDefault: true };
+    static bool IsDefaultImmutableArray(TSequence value) => value is ImmutableArray<T> { IsDefault: true };
 
     void WriteElements(JsonOutput output, TSequence value)
     {
@@ -57,15 +57,16 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
         if (typeof(T) == typeof(byte) && reader.TokenType == JsonTokenType.String
             && reader.TryGetBytesFromBase64(out var bytes))
             return (List<T>)(object)new List<byte>(bytes);
-        return Elements.Read(ref reader, input, element, typeof(TSequence));
+        return JsonArrays.Read(ref reader, input, element, typeof(TSequence));
     }
 }
 
-internal static class Elements
+/// <summary>Reads the elements of a JSON array.</summary>
+internal static class JsonArrays
 {
     public static List<T> Read<T>(ref Utf8JsonReader reader, JsonInput input, JsonForm<T> element, Type wanted)
     {
-        if (reader.TokenType != JsonTokenType.StartArray) throw new UnfitValueException(ref reader, wanted);
+        if (reader.TokenType != JsonTokenType.StartArray) throw new TypeMismatchException(ref reader, wanted);
         var elements = new List<T>();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
             elements.Add(element.Read(ref reader, input));

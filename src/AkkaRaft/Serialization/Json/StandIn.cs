@@ -2,17 +2,17 @@ using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>What is written for an object, and as which admitted type.</summary>
+/// <summary>The value that is written in place of an object, and the admitted type that it is written as.</summary>
 internal readonly record struct StandIn(object Value, Type Type)
 {
-    // A list in their place would lose the comparer.
+    // Writing these as a list would lose the comparer.
     static readonly Type[] Keyed =
         [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
     /// <summary>For the type that the compiler generates for "IReadOnlyList{int} list = [1, 2]"; else null.</summary>
-    /// <remarks>Unlike the others, this one is of format 3.</remarks>
+    /// <remarks>Unlike the other stand-ins, this one does not need <see cref="ExtendedJson"/>.</remarks>
     public static StandIn? OfCollectionExpression(object value, Type declared)
     {
         var type = value.GetType();
@@ -23,19 +23,19 @@ internal readonly record struct StandIn(object Value, Type Type)
         return same.IsAssignableTo(declared) ? new StandIn(Activator.CreateInstance(same, value)!, same) : null;
     }
 
-    /// <summary>Whether a whole payload of this type can be written in format 5.</summary>
+    /// <summary>Whether a top-level value of this type can be written as <see cref="ExtendedJson"/>.</summary>
     public static bool ExistsFor(Type type, PayloadTypes types) => TypeFor(type, typeof(object), types) is not null;
 
-    /// <summary>For an object that only <see cref="ExtendedJson"/> may hold; null if that cannot either.</summary>
+    /// <summary>The stand-in for an object that needs <see cref="ExtendedJson"/>, or null if there is none.</summary>
     /// <param name="value">Its type is admitted, or has a base type with a converter, or is a sequence.</param>
-    /// <param name="declared">The type of its member; object for a whole payload.</param>
+    /// <param name="declared">The declared type of its member, or object for a top-level value.</param>
     /// <param name="types">The registry.</param>
     public static StandIn? Of(object value, Type declared, PayloadTypes types) =>
         TypeFor(value.GetType(), declared, types) is { } type
             ? new StandIn(type.IsInstanceOfType(value) ? value : Activator.CreateInstance(type, value)!, type)
             : null;
 
-    /// <summary>Refuses a list in place of an application's class that has public members of its own.</summary>
+    /// <summary>Throws if a list would replace an application class that has public members of its own.</summary>
     public static void RequireLossless(object value, Type written)
     {
         const BindingFlags Own = BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly;
@@ -55,7 +55,8 @@ internal readonly record struct StandIn(object Value, Type Type)
     {
         var itself = types.Data.Admits(type) ? type : null;
 
-        // Behind a collection interface only plain types keep their name: a reader need not have registered others.
+        // Behind a collection interface only plain types keep their name, because a reader may not have registered
+        // others.
         if (itself is not null && (PlainTypes.IsPlain(type) || !PlainTypes.IsContainerInterface(declared))) return type;
         return ConvertedBaseOf(type, declared, types) ?? ListFor(type, declared, types) ?? itself;
     }
@@ -67,7 +68,7 @@ internal readonly record struct StandIn(object Value, Type Type)
             && types.Contracts.Converters.Find(parent) is not null
             && (!PlainTypes.IsPlain(parent) || parent.Assembly == type.Assembly));
 
-    // The result of a LINQ query, an iterator, the keys of a dictionary ...
+    // For sequences such as a LINQ query, an iterator, or the keys of a dictionary.
     static Type? ListFor(Type type, Type declared, PayloadTypes types)
     {
         var interfaces = type.GetInterfaces().Where(one => one.IsGenericType)

@@ -1,10 +1,10 @@
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Text, or null.</summary>
-/// <remarks>A text with half a surrogate pair is an object with its UTF-16 numbers: .NET's writer would put U+FFFD
-/// there.</remarks>
+/// <summary>The JSON of a string, which may be null.</summary>
+/// <remarks>A string with an unpaired surrogate is written as an object with its UTF-16 code units, because .NET's
+/// writer would substitute U+FFFD.</remarks>
 internal sealed class StringForm : JsonForm<string?>
 {
     const string Utf16 = "utf-16";
@@ -24,10 +24,10 @@ internal sealed class StringForm : JsonForm<string?>
         JsonTokenType.String => reader.GetString(),
         JsonTokenType.Null => null,
         JsonTokenType.StartObject => ReadNumbers(ref reader),
-        _ => throw new UnfitValueException(ref reader, typeof(string)),
+        _ => throw new TypeMismatchException(ref reader, typeof(string)),
     };
 
-    /// <summary>Whether UTF-8 can hold the text.</summary>
+    /// <summary>Whether the text has no unpaired surrogate, so that UTF-8 can represent it.</summary>
     public static bool IsWellFormed(ReadOnlySpan<char> text)
     {
         while (text.IndexOfAnyInRange(FirstSurrogate, LastSurrogate) is var at and >= 0)
@@ -39,7 +39,7 @@ internal sealed class StringForm : JsonForm<string?>
         return true;
     }
 
-    // The writer would escape a character above U+FFFF with 12 bytes.
+    // Utf8JsonWriter would escape each character above U+FFFF, which takes 12 bytes.
     static void WriteWithSurrogates(Utf8JsonWriter writer, string value)
     {
         var text = new StringBuilder(value.Length + 2).Append('"');
@@ -77,11 +77,11 @@ internal sealed class StringForm : JsonForm<string?>
     {
         var text = new StringBuilder();
         if (Wrapped.Name(ref reader, typeof(string)) != Utf16 || reader.TokenType != JsonTokenType.StartArray)
-            throw new UnfitValueException(ref reader, typeof(string));
+            throw new TypeMismatchException(ref reader, typeof(string));
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             if (reader.TokenType != JsonTokenType.Number || !reader.TryGetUInt16(out var number))
-                throw new UnfitValueException(ref reader, typeof(char));
+                throw new TypeMismatchException(ref reader, typeof(char));
             text.Append((char)number);
         }
 
@@ -95,7 +95,7 @@ internal sealed class CharForm(StringForm text) : JsonForm<char>
     public override void Write(JsonOutput output, char value) => text.Write(output, value.ToString());
 
     public override char Read(ref Utf8JsonReader reader, JsonInput input) =>
-        text.Read(ref reader, input) is [var only] ? only : throw new UnfitValueException(ref reader, typeof(char));
+        text.Read(ref reader, input) is [var only] ? only : throw new TypeMismatchException(ref reader, typeof(char));
 }
 
 internal sealed class NullableForm<T>(JsonForm<T> form) : JsonForm<T?> where T : struct

@@ -1,10 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>Tuples and pairs: their items in order, without names.</summary>
+/// <summary>The JSON of tuples and pairs: their items in order, without names.</summary>
 internal sealed class TupleForm<T>(JsonForms forms) : JsonForm<T>
 {
     readonly FieldForm<T>[] _items =
@@ -19,17 +18,17 @@ internal sealed class TupleForm<T>(JsonForms forms) : JsonForm<T>
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
     {
-        if (reader.TokenType != JsonTokenType.StartArray) throw new UnfitValueException(ref reader, typeof(T));
+        if (reader.TokenType != JsonTokenType.StartArray) throw new TypeMismatchException(ref reader, typeof(T));
         var value = typeof(T).IsValueType ? default! : (T)RuntimeHelpers.GetUninitializedObject(typeof(T));
         foreach (var item in _items)
         {
             if (!reader.Read() || reader.TokenType == JsonTokenType.EndArray)
-                throw new UnfitValueException(ref reader, typeof(T));
+                throw new TypeMismatchException(ref reader, typeof(T));
             item.Read(ref reader, input, ref value);
         }
 
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray)
-            throw new UnfitValueException(ref reader, typeof(T));
+            throw new TypeMismatchException(ref reader, typeof(T));
         return value;
     }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
 internal sealed class BooleanForm : JsonForm<bool>
 {
@@ -10,7 +10,7 @@ internal sealed class BooleanForm : JsonForm<bool>
     {
         JsonTokenType.True => true,
         JsonTokenType.False => false,
-        _ => throw new UnfitValueException(ref reader, typeof(bool)),
+        _ => throw new TypeMismatchException(ref reader, typeof(bool)),
     };
 }
 
@@ -21,10 +21,10 @@ internal sealed class GuidForm : JsonForm<Guid>
     public override Guid Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.String && reader.TryGetGuid(out var value)
             ? value
-            : throw new UnfitValueException(ref reader, typeof(Guid));
+            : throw new TypeMismatchException(ref reader, typeof(Guid));
 }
 
-/// <summary>Local times become UTC: a node in another time zone would read another time.</summary>
+/// <summary>Writes local times as UTC. Otherwise a node in another time zone would read a different instant.</summary>
 internal sealed class DateTimeForm : JsonForm<DateTime>
 {
     public override void Write(JsonOutput output, DateTime value) =>
@@ -34,7 +34,7 @@ internal sealed class DateTimeForm : JsonForm<DateTime>
         reader.TokenType == JsonTokenType.String && reader.TryGetDateTime(out var value)
         && value.Kind != DateTimeKind.Local
             ? value
-            : throw new UnfitValueException(ref reader, typeof(DateTime));
+            : throw new TypeMismatchException(ref reader, typeof(DateTime));
 }
 
 internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
@@ -54,7 +54,7 @@ internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
         && reader.ValueSpan.Length > DateLength
         && reader.ValueSpan is [.., (byte)'Z'] or [.., (byte)'+' or (byte)'-', _, _, (byte)':', _, _]
             ? value
-            : throw new UnfitValueException(ref reader, typeof(DateTimeOffset));
+            : throw new TypeMismatchException(ref reader, typeof(DateTimeOffset));
 }
 
 /// <summary>Types with a short text that does not depend on the culture.</summary>
@@ -67,7 +67,7 @@ internal sealed class TextForm<T>(Func<T, string> write, TextForm<T>.Parsing par
     public override T Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.String && parse(reader.GetString()!, out var value)
             ? value
-            : throw new UnfitValueException(ref reader, typeof(T));
+            : throw new TypeMismatchException(ref reader, typeof(T));
 }
 
 internal static class TextForms

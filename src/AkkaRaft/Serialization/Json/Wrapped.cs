@@ -1,24 +1,28 @@
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A collection in an object with one name: "=i" for its comparers, or "Stack" for its type.</summary>
+/// <summary>
+/// Reads the single-property objects that wrap a collection: "=i" names its comparers, and "Stack" its type.
+/// </summary>
 /// <remarks>A set may have both, the type outside.</remarks>
 internal readonly struct Wrapped(int count, ComparerCodes codes)
 {
-    public const char ComparerMark = '=';
+    public const char ComparerPrefix = '=';
 
-    /// <summary>Begins the name around a value that stands for another, such as what a converter returned.</summary>
-    public const char StandInMark = '~';
+    /// <summary>The prefix of a wrapper around a substitute value, such as the result of a converter.</summary>
+    public const char StandInPrefix = '~';
 
-    const int MostWrappings = 2;
+    const int MaxWrappers = 2;
 
-    // A full name means elements of another type.
+    // A full type name means that the elements have another type.
     const char InFullNamesOnly = ',';
 
     public ComparerCodes Codes => codes;
 
-    /// <summary>Moves to the collection. Its type is ignored: the elements look the same in all.</summary>
+    /// <summary>
+    /// Moves into the wrappers. The collection's type is ignored, because all types write their elements alike.
+    /// </summary>
     public static Wrapped Open(ref Utf8JsonReader reader, Type wanted)
     {
         var codes = new ComparerCodes(Comparers.Default);
@@ -26,8 +30,8 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
         for (; reader.TokenType == JsonTokenType.StartObject; count++)
         {
             var name = Name(ref reader, wanted);
-            if (count == MostWrappings || name.Contains(InFullNamesOnly))
-                throw new UnfitValueException(ref reader, wanted);
+            if (count == MaxWrappers || name.Contains(InFullNamesOnly))
+                throw new TypeMismatchException(ref reader, wanted);
             codes = ComparerCodes.Parse(name) ?? codes;
         }
 
@@ -52,7 +56,7 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
     public static string Name(ref Utf8JsonReader reader, Type wanted)
     {
         if (!reader.Read() || reader.TokenType != JsonTokenType.PropertyName)
-            throw new UnfitValueException(ref reader, wanted);
+            throw new TypeMismatchException(ref reader, wanted);
         var name = reader.GetString()!;
         reader.Read();
         return name;
@@ -61,6 +65,6 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
     public static void End(ref Utf8JsonReader reader, Type wanted)
     {
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndObject)
-            throw new UnfitValueException(ref reader, wanted);
+            throw new TypeMismatchException(ref reader, wanted);
     }
 }

@@ -4,12 +4,13 @@ using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.InteropServices;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
+/// <summary>Creates the readers of the collections that Hyperion writes.</summary>
 internal static class HyperionContainers
 {
     // Hyperion writes these by their elements, other containers by their fields.
-    static readonly FrozenDictionary<Type, string> Makers = new Dictionary<Type, string>
+    static readonly FrozenDictionary<Type, string> Factories = new Dictionary<Type, string>
     {
         [typeof(List<>)] = nameof(List),
         [typeof(Collection<>)] = nameof(Collection),
@@ -29,24 +30,24 @@ internal static class HyperionContainers
         [typeof(ImmutableSortedDictionary<,>)] = nameof(ImmutableSortedDictionary),
     }.ToFrozenDictionary();
 
-    static readonly FrozenSet<string> Names = Makers.Keys.Select(TypeNames.Comparable).ToFrozenSet();
+    static readonly FrozenSet<string> Names = Factories.Keys.Select(TypeNames.Comparable).ToFrozenSet();
 
     static readonly ConcurrentDictionary<Type, HyperionContainer> Made = new();
 
-    /// <summary>Whether the data has elements, not fields, for the definition of this name.</summary>
+    /// <summary>Whether Hyperion writes this generic definition as elements, and not as fields.</summary>
     public static bool AreElementsWritten(string? definition) => definition is not null && Names.Contains(definition);
 
     public static bool CanMake(Type type, int rank) => type.IsArray
         ? type.GetArrayRank() == rank
-        : rank == 1 && type.IsConstructedGenericType && Makers.ContainsKey(type.GetGenericTypeDefinition());
+        : rank == 1 && type.IsConstructedGenericType && Factories.ContainsKey(type.GetGenericTypeDefinition());
 
     public static HyperionContainer For(Type type) => Made.GetOrAdd(type, static type =>
     {
         if (type.IsArray && !type.IsSZArray) return new HyperionGrid(type);
-        var name = type.IsArray ? nameof(Array) : Makers[type.GetGenericTypeDefinition()];
+        var name = type.IsArray ? nameof(Array) : Factories[type.GetGenericTypeDefinition()];
         Type[] arguments = type.IsArray ? [type.GetElementType()!] : type.GetGenericArguments();
-        var maker = typeof(HyperionContainers).GetMethod(name, BindingFlags.NonPublic | BindingFlags.Static)!;
-        return (HyperionContainer)maker.MakeGenericMethod(arguments).Invoke(null, null)!;
+        var factory = typeof(HyperionContainers).GetMethod(name, BindingFlags.NonPublic | BindingFlags.Static)!;
+        return (HyperionContainer)factory.MakeGenericMethod(arguments).Invoke(null, null)!;
     });
 
     static HyperionContainer Array<T>() => new HyperionElements<T>(items => items);
@@ -99,26 +100,26 @@ internal static class HyperionContainers
 internal abstract class HyperionContainer : HyperionTarget
 {
     public override object Read(ref HyperionReader reader, HyperionManifest manifest) =>
-        Read(ref reader, reader.Count(manifest.Rank, HyperionMark.None), HyperionMark.None);
+        Read(ref reader, reader.Count(manifest.Rank, HyperionTag.None), HyperionTag.None);
 
-    /// <summary>The mark is common to all elements, or <see cref="HyperionMark.None"/>.</summary>
-    public abstract object Read(ref HyperionReader reader, int count, byte mark);
+    /// <summary>The tag applies to all elements, unless it is <see cref="HyperionTag.None"/>.</summary>
+    public abstract object Read(ref HyperionReader reader, int count, byte tag);
 }
 
 internal sealed class HyperionElements<T>(Func<T[], object> make) : HyperionContainer
 {
-    public override object Read(ref HyperionReader reader, int count, byte mark)
+    public override object Read(ref HyperionReader reader, int count, byte tag)
     {
         var items = new T[count];
-        if (HyperionMark.IsNumber(mark) && HyperionMark.TypeOf(mark) == typeof(T))
+        if (HyperionTag.IsNumber(tag) && HyperionTag.TypeOf(tag) == typeof(T))
         {
-            var size = count * HyperionMark.LeastBytes(mark);
+            var size = count * HyperionTag.MinBytes(tag);
             ref var first = ref MemoryMarshal.GetArrayDataReference((Array)items);
             reader.Take(size).CopyTo(MemoryMarshal.CreateSpan(ref first, size));
         }
         else
         {
-            for (var i = 0; i < count; i++) items[i] = (T)reader.Element(typeof(T), mark)!;
+            for (var i = 0; i < count; i++) items[i] = (T)reader.Element(typeof(T), tag)!;
         }
 
         return make(items);
@@ -127,7 +128,7 @@ internal sealed class HyperionElements<T>(Func<T[], object> make) : HyperionCont
 
 internal sealed class HyperionEntries<TKey, TValue>(Func<KeyValuePair<TKey, TValue>[], object> make) : HyperionContainer
 {
-    public override object Read(ref HyperionReader reader, int count, byte mark)
+    public override object Read(ref HyperionReader reader, int count, byte tag)
     {
         var items = new KeyValuePair<TKey, TValue>[count];
         for (var i = 0; i < count; i++)
@@ -160,6 +161,6 @@ internal sealed class HyperionGrid(Type type) : HyperionContainer
         return made;
     }
 
-    public override object Read(ref HyperionReader reader, int count, byte mark) =>
+    public override object Read(ref HyperionReader reader, int count, byte tag) =>
         throw new NotSupportedException("Only arrays of one dimension have one mark for all elements.");
 }

@@ -1,8 +1,6 @@
-using AkkaRaft.Serialization.Contracts;
+namespace AkkaRaft.Serialization;
 
-namespace AkkaRaft.Serialization.Legacy;
-
-/// <summary>An enum member is stored as the enum's name and a number.</summary>
+/// <summary>Reads an enum value, which Hyperion stores as the enum's name and a number.</summary>
 internal sealed class HyperionEnum(Type stored, Type wanted) : HyperionTarget
 {
     public override object Read(ref HyperionReader reader, HyperionManifest manifest) =>
@@ -27,7 +25,7 @@ internal sealed class HyperionEnum(Type stored, Type wanted) : HyperionTarget
         return true;
     }
 
-    // A member without a name gives its number, which TryParse would accept for any enum.
+    // An unnamed value is formatted as its number, which TryParse would accept for any enum.
     static string? NameOf(Enum member)
     {
         var name = member.ToString();

@@ -1,23 +1,26 @@
 using System.Reflection;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The target of a stored field; without a member or unlisted field its value is ignored.</summary>
-/// <param name="Member">Its place in the contract.</param>
-/// <param name="FormerEnum">From an attribute. For other types the data is enough.</param>
-/// <param name="Unlisted">Hyperion writes it, but no contract lists it ([NonSerialized]).</param>
-/// <param name="IsAgain">The member has a value, which must be the same: otherwise two fields had this name.</param>
+/// <summary>
+/// Where the value of a stored field goes. If there is neither a member nor an unlisted field, it is ignored.
+/// </summary>
+/// <param name="Member">The member's index in the contract.</param>
+/// <param name="FormerEnum">The former enum type that an attribute declares. Other types can be inferred from the
+/// data.</param>
+/// <param name="Unlisted">A [NonSerialized] field, which Hyperion writes although no contract lists it.</param>
+/// <param name="IsRepeated">The member was already read, and this value must be equal. Otherwise two distinct fields
+/// had this name.</param>
 internal readonly record struct HyperionField(
-    int? Member = null, Type? FormerEnum = null, FieldInfo? Unlisted = null, bool IsAgain = false)
+    int? Member = null, Type? FormerEnum = null, FieldInfo? Unlisted = null, bool IsRepeated = false)
 {
     /// <exception cref="SerializationException">The names are ambiguous.</exception>
     public static HyperionField[] Of(string[] stored, TypeContract contract)
     {
-        var places = new HyperionField[stored.Length];
+        var targets = new HyperionField[stored.Length];
         var names = new List<(string Name, int Index)>();
-        var again = new List<(int Index, int First)>();
+        var repeated = new List<(int Index, int First)>();
         var listed = Listed(contract.Type).ToLookup(field => field.Name);
         foreach (var same in stored.Index().GroupBy(field => field.Item, field => field.Index))
         {
@@ -28,7 +31,7 @@ internal readonly record struct HyperionField(
             {
                 for (var i = 0; i < indices.Count; i++)
                 {
-                    if (members[i] is not { } member) places[indices[i]] = new(Unlisted: fields[i]);
+                    if (members[i] is not { } member) targets[indices[i]] = new(Unlisted: fields[i]);
                     else if (members.IndexOf(member) == i) names.Add((member.Name, indices[i]));
                 }
             }
@@ -37,7 +40,7 @@ internal readonly record struct HyperionField(
                 // The class hierarchy has changed. If several members have this name now, the contract must decide.
                 var only = members.Distinct().Count() == 1 ? members[0] : null;
                 names.Add((only?.Name ?? ContractMember.NameOf(same.Key), indices[0]));
-                again.AddRange(indices.Skip(1).Select(index => (index, indices[0])));
+                repeated.AddRange(indices.Skip(1).Select(index => (index, indices[0])));
             }
         }
 
@@ -48,14 +51,14 @@ internal readonly record struct HyperionField(
             var member = contract.Members[matched[i]];
             var former = member.StoredType(names[i].Name);
             var type = Nullable.GetUnderlyingType(former) ?? former;
-            places[names[i].Index] = new(matched[i], FormerEnum: type.IsEnum && former != member.Type ? type : null);
+            targets[names[i].Index] = new(matched[i], FormerEnum: type.IsEnum && former != member.Type ? type : null);
         }
 
-        foreach (var (index, first) in again) places[index] = places[first] with { IsAgain = true };
-        return places;
+        foreach (var (index, first) in repeated) targets[index] = targets[first] with { IsRepeated = true };
+        return targets;
     }
 
-    // Hyperion lists the inherited fields, except private ones, with a class and again with its base class.
+    // Hyperion lists a non-private inherited field twice: with the class, and again with its base class.
     static IEnumerable<FieldInfo> Listed(Type type)
     {
         const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;

@@ -4,7 +4,7 @@ using System.Collections.Concurrent;
 using System.Reflection.Metadata;
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
 /// <summary>A type's name and fields; Hyperion writes them before the first object of the type.</summary>
 internal sealed class HyperionManifest
@@ -28,7 +28,7 @@ internal sealed class HyperionManifest
 
     public string? Definition { get; }
 
-    /// <summary>In the order of their values; without meaning for a container.</summary>
+    /// <summary>In the order of their values. Meaningless for a container.</summary>
     public string[] Fields { get; }
 
     /// <summary>The number of lengths before a container's elements; 0 for objects with fields.</summary>
@@ -38,13 +38,13 @@ internal sealed class HyperionManifest
 
     public bool IsEnum => Fields is ["value__"];
 
-    /// <summary>By the wanted type.</summary>
+    /// <summary>The cached readers, by expected type.</summary>
     public ConcurrentDictionary<Type, HyperionTarget> Targets { get; } = new();
 
     public static int LengthAt(ReadOnlySpan<byte> bytes)
     {
         var end = EndOfText(bytes, 0);
-        if (end == bytes.Length) throw Cut();
+        if (end == bytes.Length) throw Truncated();
         var fields = bytes[end++];
         for (var i = 0; i < fields; i++) end = EndOfText(bytes, end);
         return end;
@@ -66,14 +66,14 @@ internal sealed class HyperionManifest
         throw new SerializationException($"\"{typeName}\" is not the name of a type");
     }
 
-    public static SerializationException Cut() => new("the bytes end within an object");
+    public static SerializationException Truncated() => new("the bytes end within an object");
 
-    // A text begins with its length.
+    // A string is prefixed with its length.
     static int EndOfText(ReadOnlySpan<byte> bytes, int at)
     {
-        if (bytes.Length - at < sizeof(int)) throw Cut();
+        if (bytes.Length - at < sizeof(int)) throw Truncated();
         var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[at..]);
         at += sizeof(int);
-        return length >= 0 && length <= bytes.Length - at ? at + length : throw Cut();
+        return length >= 0 && length <= bytes.Length - at ? at + length : throw Truncated();
     }
 }

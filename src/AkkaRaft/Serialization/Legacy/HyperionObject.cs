@@ -1,21 +1,22 @@
 using System.Reflection;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
-/// <summary>An object with fields; members get the values of their present or former names.</summary>
+/// <summary>
+/// Reads an object with fields. Stored values are assigned to members by their current or former names.
+/// </summary>
 internal sealed class HyperionObject : HyperionTarget
 {
     readonly TypeContract _contract;
-    readonly bool _isUsers;
+    readonly bool _isApplicationType;
     readonly HyperionField[] _fields;
     readonly bool[] _given;
 
-    public HyperionObject(HyperionManifest manifest, TypeContract contract, bool isUsers)
+    public HyperionObject(HyperionManifest manifest, TypeContract contract, bool isApplicationType)
     {
         _contract = contract;
-        _isUsers = isUsers;
+        _isApplicationType = isApplicationType;
         _fields = HyperionField.Of(manifest.Fields, contract);
         _given = new bool[contract.Members.Count];
         foreach (var field in _fields)
@@ -26,23 +27,23 @@ internal sealed class HyperionObject : HyperionTarget
 
     public override object Read(ref HyperionReader reader, HyperionManifest manifest)
     {
-        if (_isUsers) reader.Enter();
-        var outer = reader.Place;
+        if (_isApplicationType) reader.Enter();
+        var outer = reader.CurrentField;
         var values = new object?[_given.Length];
         List<(FieldInfo, object?)>? unlisted = null;
         foreach (var field in _fields)
         {
-            if (field.Member is { } place)
+            if (field.Member is { } index)
             {
-                var member = _contract.Members[place];
-                reader.Place = member.Field;
+                var member = _contract.Members[index];
+                reader.CurrentField = member.Field;
                 var value = reader.Read(member.Type, field.FormerEnum);
-                if (field.IsAgain && !Equals(value, values[place])) throw Ambiguous(member);
-                values[place] = value;
+                if (field.IsRepeated && !Equals(value, values[index])) throw Ambiguous(member);
+                values[index] = value;
             }
             else if (field.Unlisted is { } info)
             {
-                reader.Place = info;
+                reader.CurrentField = info;
                 (unlisted ??= []).Add((info, reader.Read(info.FieldType)));
             }
             else
@@ -51,8 +52,8 @@ internal sealed class HyperionObject : HyperionTarget
             }
         }
 
-        reader.Place = outer;
-        if (_isUsers) reader.Leave();
+        reader.CurrentField = outer;
+        if (_isApplicationType) reader.Leave();
         var made = _contract.Make(values, _given);
         foreach (var (info, value) in unlisted ?? []) info.SetValue(made, value);
         return made;

@@ -1,16 +1,14 @@
 using System.Buffers.Binary;
 using System.Reflection;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Legacy;
-
-// Hyperion itself cannot do this: it skips field names, and caches the results of Type.GetType for the process.
+namespace AkkaRaft.Serialization;
 
 /// <summary>Reads what Hyperion 0.12 wrote, by field names; can skip values of any type.</summary>
+/// <remarks>Hyperion's own reader ignores field names, and caches the results of Type.GetType process-wide.</remarks>
 internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types)
 {
-    // Limits collections and tuples between objects; NestedObjectSerializer limits the objects.
+    // Limits nested collections and tuples. PayloadDepth limits nested objects.
     const int MaxLevels = 1000;
 
     readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -19,121 +17,124 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
     int _objects;
     int _levels;
 
-    /// <summary>The present field, for errors; null outside of all objects.</summary>
-    public FieldInfo? Place { get; set; }
+    /// <summary>The field being read, for error messages. Null outside of any object.</summary>
+    public FieldInfo? CurrentField { get; set; }
 
     public readonly bool IsAtEnd => _at == _bytes.Length;
 
     /// <summary>The former enum may be in the data without being registered.</summary>
     public object? Read(Type wanted, Type? former = null)
     {
-        var mark = Byte();
-        switch (mark)
+        var tag = Byte();
+        switch (tag)
         {
-            case HyperionMark.Typed or HyperionMark.TypedAgain:
-                var manifest = Manifest(mark);
+            case HyperionTag.Typed or HyperionTag.TypedAgain:
+                var manifest = Manifest(tag);
                 var target = types.TargetOf(manifest, wanted, former) ?? throw Unfit(manifest, wanted);
                 Descend();
                 var read = target.Read(ref this, manifest);
                 _levels--;
                 return read;
-            case HyperionMark.Bytes:
-                return Array(HyperionMark.Byte, wanted);
-            case HyperionMark.PlainArray:
+            case HyperionTag.Bytes:
+                return Array(HyperionTag.Byte, wanted);
+            case HyperionTag.PlainArray:
                 return Array(Byte(), wanted);
             default:
-                return Fit(Plain(mark), wanted);
+                return Fit(Plain(tag), wanted);
         }
     }
 
-    public object? Element(Type wanted, byte mark) =>
-        mark == HyperionMark.None ? Read(wanted) : Fit(Plain(mark), wanted);
+    public object? Element(Type wanted, byte tag) =>
+        tag == HyperionTag.None ? Read(wanted) : Fit(Plain(tag), wanted);
 
-    /// <summary>Reads a key and its value; Dictionary stores them as another type than the rest.</summary>
+    /// <summary>
+    /// Reads a key and its value. Dictionary stores them as DictionaryEntry, other types as KeyValuePair.
+    /// </summary>
     public (object? Key, object? Value) Entry(Type key, Type value)
     {
-        var mark = Byte();
-        var isTyped = mark is HyperionMark.Typed or HyperionMark.TypedAgain;
-        if (isTyped && Manifest(mark) is { IsEntry: true, Fields.Length: 2 }) return (Read(key), Read(value));
+        var tag = Byte();
+        var isTyped = tag is HyperionTag.Typed or HyperionTag.TypedAgain;
+        if (isTyped && Manifest(tag) is { IsEntry: true, Fields.Length: 2 }) return (Read(key), Read(value));
         throw new SerializationException($"the data has elements without keys for {Where}");
     }
 
     public void Skip()
     {
-        var mark = Byte();
-        switch (mark)
+        var tag = Byte();
+        switch (tag)
         {
-            case HyperionMark.Typed or HyperionMark.TypedAgain:
-                var manifest = Manifest(mark);
+            case HyperionTag.Typed or HyperionTag.TypedAgain:
+                var manifest = Manifest(tag);
                 Descend();
-                var count = manifest.Rank == 0 ? manifest.Fields.Length : Count(manifest.Rank, HyperionMark.None);
+                var count = manifest.Rank == 0 ? manifest.Fields.Length : Count(manifest.Rank, HyperionTag.None);
                 for (var i = 0; i < count; i++) Skip();
                 _levels--;
                 break;
-            case HyperionMark.Bytes:
-                Take(Count(1, HyperionMark.Byte));
+            case HyperionTag.Bytes:
+                Take(Count(1, HyperionTag.Byte));
                 break;
-            case HyperionMark.PlainArray:
+            case HyperionTag.PlainArray:
                 var each = Byte();
                 for (var i = Count(1, each); i > 0; i--) Plain(each);
                 break;
             default:
-                Plain(mark);
+                Plain(tag);
                 break;
         }
     }
 
-    /// <summary>Reads the number of elements; there cannot be more than bytes.</summary>
-    public int Count(int rank, byte mark)
+    /// <summary>Reads the number of elements, and checks that the remaining bytes can hold that many.</summary>
+    public int Count(int rank, byte tag)
     {
         long count = 1;
         for (var i = 0; i < rank; i++)
         {
             var length = BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)));
             count *= length;
-            if (length < 0 || count * HyperionMark.LeastBytes(mark) > _bytes.Length - _at) throw HyperionManifest.Cut();
+            if (length < 0 || count * HyperionTag.MinBytes(tag) > _bytes.Length - _at)
+                throw HyperionManifest.Truncated();
         }
 
         return (int)count;
     }
 
-    public int Length() => Count(1, HyperionMark.None);
+    public int Length() => Count(1, HyperionTag.None);
 
     public ReadOnlySpan<byte> Take(int count)
     {
-        if (count > _bytes.Length - _at) throw HyperionManifest.Cut();
+        if (count > _bytes.Length - _at) throw HyperionManifest.Truncated();
         _at += count;
         return _bytes.Slice(_at - count, count);
     }
 
-    public object? Plain(byte mark) => mark switch
+    public object? Plain(byte tag) => tag switch
     {
-        HyperionMark.Null => null,
-        HyperionMark.Int64 => BinaryPrimitives.ReadInt64LittleEndian(Take(8)),
-        HyperionMark.Int16 => BinaryPrimitives.ReadInt16LittleEndian(Take(2)),
-        HyperionMark.Byte => Byte(),
-        HyperionMark.DateTime => new DateTime(Ticks(), (DateTimeKind)Byte()),
-        HyperionMark.Bool => Byte() != 0,
-        HyperionMark.String => Text(),
-        HyperionMark.Int32 => BinaryPrimitives.ReadInt32LittleEndian(Take(4)),
-        HyperionMark.DateTimeOffset => new DateTimeOffset(Ticks(), new TimeSpan(Ticks())),
-        HyperionMark.Guid => new Guid(Take(16)),
-        HyperionMark.Single => BinaryPrimitives.ReadSingleLittleEndian(Take(4)),
-        HyperionMark.Double => BinaryPrimitives.ReadDoubleLittleEndian(Take(8)),
-        HyperionMark.Decimal => Decimal(),
-        HyperionMark.Char => (char)BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
-        HyperionMark.UInt16 => BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
-        HyperionMark.UInt32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(4)),
-        HyperionMark.UInt64 => BinaryPrimitives.ReadUInt64LittleEndian(Take(8)),
-        HyperionMark.SByte => (sbyte)Byte(),
-        _ => throw HyperionMark.Unknown(mark),
+        HyperionTag.Null => null,
+        HyperionTag.Int64 => BinaryPrimitives.ReadInt64LittleEndian(Take(8)),
+        HyperionTag.Int16 => BinaryPrimitives.ReadInt16LittleEndian(Take(2)),
+        HyperionTag.Byte => Byte(),
+        HyperionTag.DateTime => new DateTime(Ticks(), (DateTimeKind)Byte()),
+        HyperionTag.Bool => Byte() != 0,
+        HyperionTag.String => Text(),
+        HyperionTag.Int32 => BinaryPrimitives.ReadInt32LittleEndian(Take(4)),
+        HyperionTag.DateTimeOffset => new DateTimeOffset(Ticks(), new TimeSpan(Ticks())),
+        HyperionTag.Guid => new Guid(Take(16)),
+        HyperionTag.Single => BinaryPrimitives.ReadSingleLittleEndian(Take(4)),
+        HyperionTag.Double => BinaryPrimitives.ReadDoubleLittleEndian(Take(8)),
+        HyperionTag.Decimal => Decimal(),
+        HyperionTag.Char => (char)BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
+        HyperionTag.UInt16 => BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
+        HyperionTag.UInt32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(4)),
+        HyperionTag.UInt64 => BinaryPrimitives.ReadUInt64LittleEndian(Take(8)),
+        HyperionTag.SByte => (sbyte)Byte(),
+        _ => throw HyperionTag.Unknown(tag),
     };
 
-    public byte Byte() => _at < _bytes.Length ? _bytes[_at++] : throw HyperionManifest.Cut();
+    public byte Byte() => _at < _bytes.Length ? _bytes[_at++] : throw HyperionManifest.Truncated();
 
     public void Enter()
     {
-        if (++_objects > NestedObjectSerializer.MaxDepth) throw NestedObjectSerializer.TooDeep();
+        if (++_objects > PayloadDepth.Max) throw PayloadDepth.Exceeded();
     }
 
     public void Leave() => _objects--;
@@ -144,17 +145,17 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
         throw value is null ? Unfit("null", wanted) : Unfit($"{value.GetType()} {value}", wanted);
     }
 
-    object Array(byte mark, Type wanted)
+    object Array(byte tag, Type wanted)
     {
-        var element = HyperionMark.TypeOf(mark);
+        var element = HyperionTag.TypeOf(tag);
         var type = HyperionTypes.PlainArrayFor(element, wanted) ?? throw Unfit($"{element}[]", wanted);
-        return HyperionContainers.For(type).Read(ref this, Count(1, mark), mark);
+        return HyperionContainers.For(type).Read(ref this, Count(1, tag), tag);
     }
 
-    HyperionManifest Manifest(byte mark)
+    HyperionManifest Manifest(byte tag)
     {
         _seen ??= [];
-        if (mark == HyperionMark.TypedAgain)
+        if (tag == HyperionTag.TypedAgain)
         {
             var index = BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)));
             if (index < _seen.Count) return _seen[index];
@@ -169,14 +170,14 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
 
     void Descend()
     {
-        if (++_levels > MaxLevels) throw NestedObjectSerializer.TooDeep();
+        if (++_levels > MaxLevels) throw PayloadDepth.Exceeded();
     }
 
     // The byte is the length plus 1; 0 is null, and after 255 the length has four bytes.
     string? Text() => Byte() switch
     {
         0 => null,
-        byte.MaxValue => Encoding.UTF8.GetString(Take(Count(1, HyperionMark.Byte))),
+        byte.MaxValue => Encoding.UTF8.GetString(Take(Count(1, HyperionTag.Byte))),
         var length => Encoding.UTF8.GetString(Take(length - 1)),
     };
 
@@ -192,8 +193,9 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
         ]);
     }
 
-    readonly string Where =>
-        Place is null ? "the payload" : $"\"{Place.DeclaringType}.{ContractMember.NameOf(Place.Name)}\"";
+    readonly string Where => CurrentField is null
+        ? "the payload"
+        : $"\"{CurrentField.DeclaringType}.{ContractMember.NameOf(CurrentField.Name)}\"";
 
     readonly SerializationException Unfit(HyperionManifest manifest, Type wanted) =>
         types.Registered.Find(manifest.TypeName) is null

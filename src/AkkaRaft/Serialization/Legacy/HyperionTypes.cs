@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
-using AkkaRaft.Serialization.Contracts;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
+/// <summary>Resolves the type names in Hyperion's data to registered types, and caches their readers.</summary>
 internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet compatible, TypeContracts contracts)
 {
-    // An application has hundreds; hostile manifests must not fill the memory.
-    const int MostRemembered = 10_000;
+    // An application has hundreds of manifests. Malicious ones must not exhaust the memory.
+    const int MaxCached = 10_000;
 
     readonly ConcurrentDictionary<byte[], HyperionManifest> _manifests = new(Bytes.Comparer);
 
@@ -21,7 +21,7 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
     {
         if (_manifests.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(bytes, out var known)) return known;
         var read = HyperionManifest.Read(bytes);
-        if (_manifests.Count < MostRemembered) _manifests.TryAdd(bytes.ToArray(), read);
+        if (_manifests.Count < MaxCached) _manifests.TryAdd(bytes.ToArray(), read);
         return read;
     }
 
@@ -31,7 +31,7 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
         if (manifest.Targets.TryGetValue(wanted, out var known)) return known;
         var target = NewTarget(manifest, Nullable.GetUnderlyingType(wanted) ?? wanted, former);
 
-        // Not cached: a member's attribute is not valid for other members.
+        // Not cached with a former enum, because that attribute applies to one member only.
         return target is null || former is not null ? target : manifest.Targets.GetOrAdd(wanted, target);
     }
 
@@ -53,11 +53,11 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
         if (type is null && IsOfDefinition(manifest, wanted)) type = wanted;
         if (type is null) return null;
 
-        // Nothing checked the fields of a type that only its converter can make.
+        // The fields of a type that only its converter can create were never validated.
         if (contracts.Converters.Find(type) is not null && !compatible.Admits(type)) return null;
         return manifest.Rank > 0
             ? HyperionContainers.For(type)
-            : new HyperionObject(manifest, contracts.Of(type), isUsers: registered.Types.Contains(type));
+            : new HyperionObject(manifest, contracts.Of(type), isApplicationType: registered.Types.Contains(type));
     }
 
     // The stored type if it fits; else the same container with other elements, or the wanted one.

@@ -4,11 +4,13 @@ using System.Text.Json.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The types that a declared type stands for without being named: the cases of a union.</summary>
+/// <summary>
+/// Finds the subtypes that are registered implicitly with a declared type, such as the cases of a union.
+/// </summary>
 internal static class DerivedTypes
 {
-    // Members send each other a description of every type in one message.
-    const int MostCases = 100;
+    // Nodes describe all their types to each other in a single message, whose size is limited.
+    const int MaxCases = 100;
 
     static readonly ConditionalWeakTable<Type, Type[]> Found = [];
     static readonly ConditionalWeakTable<Type, Type[]> Subtypes = [];
@@ -39,7 +41,7 @@ internal static class DerivedTypes
         var named = type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false).Select(one => one.DerivedType);
         return
         [
-            .. named.Union(cases.Count <= MostCases ? cases : [])
+            .. named.Union(cases.Count <= MaxCases ? cases : [])
                 .Where(derived => derived != type && derived.IsAssignableTo(type))
                 .OrderBy(derived => derived.FullName, StringComparer.Ordinal),
         ];

@@ -2,17 +2,17 @@ namespace AkkaRaft.Serialization;
 
 /// <summary>The codec of one node, whose types are fixed at its start.</summary>
 /// <remarks>
-/// <para>The registry of a process grows with each type that a client sends or asks for, and with each other group. So
-/// it must not decide which commands a leader accepts, what a node tells its peers, or what a state may hold. For those
-/// the node has its own registry: the types of its machine, and what the application registered before the start.
-/// </para>
-/// <para>The registry of the process is a superset. It serves where a difference cannot change the state: for results,
+/// <para>The registry of a process grows with each type that a client sends or asks for, and with each additional
+/// group. It must therefore not decide which commands a leader accepts, what a node advertises to its peers, or what a
+/// state may hold. For those decisions the node has its own registry, with the types of its machine and those that the
+/// application registered before the start.</para>
+/// <para>The registry of the process is a superset. It is used where a difference cannot change the state: for results,
 /// and for reading stored data, where a missing type stops the node. It also writes the values of entries before format
-/// 6, which must have the outcome that they have in release 0.3.</para>
+/// 6, which must have the same outcome as in release 0.3.</para>
 /// </remarks>
 internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 {
-    const string PlainCasesMark = "~cases of plain types";
+    const string PlainCasesMarker = "~cases of plain types";
 
     readonly PayloadCodec _process = process.Codec;
 
@@ -23,7 +23,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     PayloadTypes Own => _own.Value;
 
-    /// <summary>Takes all types of the machine, before its first entry.</summary>
+    /// <summary>Registers all types of the machine, before its first entry is applied.</summary>
     public void Admit(IEnumerable<Type> types)
     {
         _declared = [.. types];
@@ -31,11 +31,10 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
         _process.Admit(_declared);
     }
 
-    /// <remarks>
-    /// A type that follows from the machine's declarations belongs to its build, as the handlers do. Any other is a
-    /// setting, which nodes get one at a time. It counts from the entry that says that all members have it. Before the
-    /// first agreement the members are taken to be alike, as they are for commands.
-    /// </remarks>
+    /// <remarks>A type that follows from the machine's declarations is part of its build, like the handlers. Any other
+    /// type is configuration, which is rolled out one node at a time. Such a type is usable from the entry that records
+    /// that all members have it. Before the first agreement, all members are assumed to have the same types, as for
+    /// commands.</remarks>
     public IPayloadCodec Under(Capabilities? agreed)
     {
         if (agreed is null) return Own.Codec;
@@ -46,7 +45,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public DecodedPayload Inspect(Payload payload) => Own.Codec.Inspect(payload);
 
-    public Payload Encode(object value, Capabilities readers, int format = Formats.Upgrades) =>
+    public Payload Encode(object value, Capabilities readers, int format) =>
         Own.Codec.Encode(value, readers, format);
 
     public Payload EncodeState(object state, int format, Capabilities? readers) =>
@@ -54,7 +53,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public bool AlwaysReadsBack(Type type) => Own.Codec.AlwaysReadsBack(type);
 
-    public bool AreAlike(Type type, Capabilities readers, int format = Formats.Newest) =>
+    public bool AreAlike(Type type, Capabilities readers, int format) =>
         Own.Codec.AreAlike(type, readers, format);
 
     public IEnumerable<string> NamesOf(Type type) => Own.Codec.NamesOf(type);
@@ -62,18 +61,18 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> types) =>
         Own.Codec.ShapesOf(types);
 
-    // Release 0.3 does not name the cases of a base type that is plain or has a serializer of the application. A mark
-    // tells an agreement that omits a case from one that knows nothing of cases.
+    // Release 0.3 does not advertise the subtypes of a base type that is plain or has an application serializer. A
+    // marker distinguishes an agreement that omits a subtype from one that predates subtypes.
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesForPeers(IEnumerable<Type> types)
     {
         var roots = types.ToList();
         var bases = roots.Where(type => !type.IsSealed).Intersect(Own.Bound).ToList();
-        return PlainCases().SetItem(PlainCasesMark, Capabilities.None.Commands)
+        return PlainCases().SetItem(PlainCasesMarker, Capabilities.None.Commands)
             .SetItems(ShapesOf(roots.Union(Own.Bound.Where(type => bases.Exists(type.IsAssignableTo)))))
             .SetItems(bases.Select(type => KeyValuePair.Create(CasesOf(type), Capabilities.None.Commands)));
     }
 
-    // The bytes must be those of the contracts that ShapesOf describes, also after a late converter.
+    // The bytes must follow the contracts that ShapesOf describes, even if a converter was registered after the start.
     public ReadOnlyMemory<byte> Canonical(object value) =>
         (Own.Contracts == process.Contracts ? _process : Own.Codec).Canonical(value);
 
@@ -95,7 +94,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     static string CasesOf(Type type) => $"~cases of {TypeNames.Of(type)}";
 
-    // Such as the application's own IReadOnlyList<T>. Plain types have no shape, so no declared type leads to these.
+    // Registered types with a plain base, such as the application's own IReadOnlyList<T>. Plain types have no shape, so
+    // these are not reachable from any declared type.
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> PlainCases() =>
         ShapesOf(Own.Data.Types.Where(HasPlainBase));
 
@@ -105,21 +105,24 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     PayloadTypes TypesUnder(Capabilities agreed)
     {
         var bases = _declared.Where(type => agreed.Members.ContainsKey(CasesOf(type))).ToList();
-        var names = agreed.Members.ContainsKey(PlainCasesMark) ? agreed.Members : agreed.Members.SetItems(PlainCases());
-        // From the process: release 0.3 also agreed on types that only another group had declared.
-        return Own.Exactly([.. OfBuild(), .. process.Data.Types.Where(IsAgreed).Where(HasConvertersFor)],
+        var names = agreed.Members.ContainsKey(PlainCasesMarker)
+            ? agreed.Members : agreed.Members.SetItems(PlainCases());
+        // The candidates come from the process, because release 0.3 also agreed on types that only another group had
+        // declared.
+        return Own.Exactly([.. TypesOfBuild(), .. process.Data.Types.Where(IsAgreed).Where(HasConvertersFor)],
             Own.Bound.FindAll(type => _declared.Contains(type) || IsAgreed(type) || !bases.Any(type.IsAssignableTo)));
 
         bool IsAgreed(Type type) => NamesOf(type).Any(names.ContainsKey);
     }
 
-    // Without a converter that came after the start, the node would write fields that no reader accepts.
+    // The node lacks converters that were registered after its start. It would write fields that no reader accepts.
     bool HasConvertersFor(Type type) => Own.Data.Types.Contains(type)
         || new PayloadTypeClosure(process.Contracts, TypeReach.Converters).Add([type]).Found
             .Where(process.Contracts.Converters.IsRegistered).All(Own.Contracts.Converters.IsRegistered);
 
-    // Without a converter that a declared type needs, no node starts. One that only a derived type needs may be absent.
-    IEnumerable<Type> OfBuild()
+    // A node cannot start without a converter that a declared type needs. One that only a derived type needs may be
+    // missing, so such a type is not part of the build.
+    IEnumerable<Type> TypesOfBuild()
     {
         var roots = _declared.Where(Own.Data.AdmitsAsDeclared).ToList();
         var required = Closure(roots, TypeReach.Converters).ToHashSet();

@@ -2,11 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using AkkaRaft.Serialization.Contracts;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>What can change in the objects of a type, given the registered types that may derive from it.</summary>
+/// <summary>Determines which types are immutable, given the registered types that may derive from them.</summary>
 internal sealed class Mutability(IReadOnlySet<Type> registered)
 {
     static readonly FrozenSet<string> ImmutableElsewhere =
@@ -19,11 +18,13 @@ internal sealed class Mutability(IReadOnlySet<Type> registered)
     readonly ConcurrentDictionary<Type, bool> _immutable = new();
     readonly ConcurrentDictionary<Type, bool> _identity = new();
 
-    /// <summary>Whether nothing can change that is reachable from a value of this declared type.</summary>
+    /// <summary>Whether everything reachable from a value of this declared type is immutable.</summary>
     public bool IsImmutable(Type type) =>
         _immutable.GetOrAdd(type, static (type, self) => self.IsImmutable(type, []), this);
 
-    /// <summary>Whether a program can tell this object from a copy: it changes, or is compared by reference.</summary>
+    /// <summary>
+    /// Whether the object is distinguishable from a copy, because it is mutable or compared by reference.
+    /// </summary>
     public bool HasIdentity(object value) => value is Array array
         ? array.Length > 0
         : _identity.GetOrAdd(value.GetType(), static (type, self) => self.HasIdentity(type), this);
@@ -34,21 +35,21 @@ internal sealed class Mutability(IReadOnlySet<Type> registered)
     bool HasIdentity(Type type) =>
         !type.IsValueType && !IsFixed(type) && (ComparesByReference(type) || !IsImmutable(type));
 
-    // A type that was met before counts as immutable: if it is not, the whole answer is false anyway.
-    bool IsImmutable(Type type, HashSet<Type> met)
+    // A type that was already visited counts as immutable. If it is not, the overall result is false anyway.
+    bool IsImmutable(Type type, HashSet<Type> visited)
     {
-        if (type.IsEnum || !met.Add(type)) return true;
-        if (IsFixed(type)) return type.GetGenericArguments().All(argument => IsImmutable(argument, met));
+        if (type.IsEnum || !visited.Add(type)) return true;
+        if (IsFixed(type)) return type.GetGenericArguments().All(argument => IsImmutable(argument, visited));
         if (type.HasElementType || type.IsFunctionPointer || type.ContainsGenericParameters) return false;
 
-        // Nothing can assign to the fields of a struct that a readonly field holds, but a boxed one can change.
-        if (type.IsValueType) return HasOnlyImmutableFields(type, mustBeReadOnly: false, met);
+        // The fields of a struct in a readonly field cannot be assigned. Those of a boxed struct can.
+        if (type.IsValueType) return HasOnlyImmutableFields(type, mustBeReadOnly: false, visited);
         var concrete = registered.Where(type.IsAssignableFrom).Append(type).Where(one => !one.IsAbstract).ToList();
         return !PayloadTypeClosure.IsOfFramework(type) && concrete.Count > 0
-            && concrete.TrueForAll(one => HasOnlyImmutableFields(one, mustBeReadOnly: true, met));
+            && concrete.TrueForAll(one => HasOnlyImmutableFields(one, mustBeReadOnly: true, visited));
     }
 
-    bool HasOnlyImmutableFields(Type type, bool mustBeReadOnly, HashSet<Type> met)
+    bool HasOnlyImmutableFields(Type type, bool mustBeReadOnly, HashSet<Type> visited)
     {
         if (type.IsEnum) return true;
         for (var owner = type; owner != typeof(object) && owner != typeof(ValueType); owner = owner.BaseType!)
@@ -59,7 +60,8 @@ internal sealed class Mutability(IReadOnlySet<Type> registered)
 
         return true;
 
-        bool IsConstant(FieldInfo field) => (field.IsInitOnly || !mustBeReadOnly) && IsImmutable(field.FieldType, met);
+        bool IsConstant(FieldInfo field) =>
+            (field.IsInitOnly || !mustBeReadOnly) && IsImmutable(field.FieldType, visited);
     }
 
     // The object itself never changes; its elements may.

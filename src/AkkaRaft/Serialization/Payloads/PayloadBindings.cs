@@ -6,7 +6,8 @@ using Akka.Serialization;
 namespace AkkaRaft.Serialization;
 
 /// <summary>The serializers that the application binds to types.</summary>
-/// <remarks>Akka's fallback, JSON with type names, counts only if the application's bindings name it.</remarks>
+/// <remarks>Akka's fallback serializer, JSON with type names, is used only if the application binds it
+/// explicitly.</remarks>
 internal sealed class PayloadBindings(ExtendedActorSystem system)
 {
     /// <summary>The application's serializer, or null.</summary>

@@ -4,12 +4,14 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaRaft.Serialization.Converters;
 using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Uses the serializer that the application binds, else JSON; Hyperion for older nodes.</summary>
+/// <summary>
+/// Encodes a type with the serializer that the application binds to it, and otherwise as JSON.
+/// <see cref="PayloadFormat"/> says where older formats differ.
+/// </summary>
 internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes types, PayloadBindings bindings)
     : IPayloadCodec
 {
@@ -19,12 +21,12 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     readonly ConditionalWeakTable<Capabilities, JsonReaders> _readers = [];
     AdmittedSerializers _admitted = new(null, FrozenDictionary<int, Serializer>.Empty);
 
-    // Akka's serializer for byte[] changes nothing, so the lookups on the way to it can be skipped.
+    // Akka's serializer for byte[] is the identity, so byte arrays can skip all lookups.
     readonly Lazy<int?> _plainBytesId =
         new(() => bindings.BoundTo(typeof(byte[])) is { } bound && bound.GetType() == typeof(ByteArraySerializer)
             ? bound.Identifier : null);
 
-    // A leader asks for each command.
+    // Caches the last positive result of AreAlike, which a leader calls for each command.
     Alike? _lastAlike;
 
     public static PayloadCodec Get(ActorSystem system) => PayloadTypes.Get(system).Codec;
@@ -46,47 +48,52 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool AlwaysReadsBack(Type type) => types.AlwaysReadsBack(type);
 
-    public Payload Encode(object value, int format) => Write(value, format, readers: null);
+    public Payload Encode(object value, int format) => Write(value, new(format), readers: null);
 
     public Payload EncodeStored(object value, int format, bool borrows) =>
-        Write(value, format, readers: null, borrows: borrows, isStored: true);
+        Write(value, new(format), readers: null, borrows: borrows, isStored: true);
 
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
-    public Payload Encode(object value, Capabilities readers, int format = Formats.Upgrades) =>
-        Readable(Write(value, format, readers), value.GetType(), format);
+    public Payload Encode(object value, Capabilities readers, int format) =>
+        RequireReadable(Write(value, new(format), readers), value.GetType(), new(format));
 
-    public Payload EncodeState(object state, int format, Capabilities? readers) => Write(
-        state, readers is null ? format : Math.Max(format, Formats.Upgrades), readers,
-        keepsIdentity: format >= ExtendedJson.Format, isStored: true);
+    public Payload EncodeState(object state, int format, Capabilities? readers)
+    {
+        var target = new PayloadFormat(format);
+        // Only JSON can be written for readers with other versions of the types.
+        if (readers is not null && !target.IsJson) target = PayloadFormat.FirstJson;
+        return Write(state, target, readers, keepsIdentity: target.IsExtended, isStored: true);
+    }
 
-    Payload Write(object value, int format, Capabilities? readers, bool keepsIdentity = false, bool borrows = false,
-        bool isStored = false)
+    Payload Write(object value, PayloadFormat format, Capabilities? readers, bool keepsIdentity = false,
+        bool borrows = false, bool isStored = false)
     {
         ArgumentNullException.ThrowIfNull(value);
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
             return new Payload(id, "", borrows ? (byte[])value : ((byte[])value).AsSpan().ToArray());
-        var type = Admitted(value);
-        // Akka's serializer for strings replaces half a surrogate pair by U+FFFD.
-        var needsJson = value is string text && format >= Formats.Containment && !StringForm.IsWellFormed(text);
+        var type = AdmittedTypeOf(value);
+        // Akka's string serializer replaces an unpaired surrogate by U+FFFD.
+        var needsJson = value is string text && format.IsLossless && !StringForm.IsWellFormed(text);
         var own = types.Admits(type) && !needsJson ? BoundTo(type) : null;
-        var serializer = own ?? (format >= Formats.Upgrades ? _json : _hyperion);
+        var serializer = own ?? (format.IsJson ? _json : _hyperion);
         try
         {
-            var others = readers is null || (types.Admits(type) && AreAlike(type, readers, format))
+            var others = readers is null || (types.Admits(type) && AreAlike(type, readers, format.Number))
                 ? null : Of(readers);
             if (own is not null && others is not null)
                 throw JsonReaders.Unreadable($"\"{type}\" is not bound to serializer {own.Identifier} everywhere");
             if (serializer == _json)
             {
                 var writing = new JsonWriting(types, format)
-                    { Readers = others, IsLossless = isStored && format >= Formats.Containment };
+                    { Readers = others, IsLossless = isStored && format.IsLossless };
                 return keepsIdentity ? _json.WriteGraph(value, writing) : _json.Write(value, writing);
             }
 
             if (own is null && !types.Admits(type)) throw ExtendedJson.TooEarly(type);
 
-            // A copy: a serializer may return an array that the application goes on using, as Akka's for byte[] does.
+            // Copy the bytes: a serializer may return an array that the application still uses, as Akka's does for
+            // byte[].
             return Akka.Serialization.Serialization.WithTransport(system, (serializer, value, borrows), static asked =>
                 new Payload(
                     asked.serializer.Identifier,
@@ -99,8 +106,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    // A rewritten command that cannot be read would stop every replica. Before format 5, no callbacks run.
-    Payload Readable(Payload payload, Type type, int format)
+    /// <summary>Decodes a re-encoded command as a check: an unreadable one would stop every replica.</summary>
+    public Payload RequireReadable(Payload payload, Type type, PayloadFormat format)
     {
         try
         {
@@ -109,17 +116,19 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
         catch (PayloadUnreadableException cause)
         {
-            throw Unwritable(type, _json, format < ExtendedJson.Format ? ExtendedJson.TooEarly(type) : cause);
+            // Older formats run no serialization callbacks, which the type may depend on.
+            throw Unwritable(type, _json, format.IsExtended ? cause : ExtendedJson.TooEarly(type));
         }
     }
 
     public ReadOnlyMemory<byte> Canonical(object value)
     {
-        var type = Admitted(value);
+        var type = AdmittedTypeOf(value);
 
         // Whether Akka binds strings and numbers depends on the configuration of a node.
         if (BoundTo(type) is not (null or HyperionPayloadSerializer or JsonPayloadSerializer)
-            && !(PlainTypes.IsPlain(type) && types.Data.Admits(type))) return Encode(value, Formats.Newest).Bytes;
+            && !(PlainTypes.IsPlain(type) && types.Data.Admits(type)))
+            return Write(value, PayloadFormat.Current, readers: null).Bytes;
         try
         {
             return _json.WriteCanonical(value);
@@ -132,9 +141,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool IsImmutable(Type type) => types.All.Mutability.IsImmutable(type);
 
-    public bool AreAlike(Type type, Capabilities readers, int format = Formats.Newest)
+    public bool AreAlike(Type type, Capabilities readers, int format)
     {
-        if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, format >= ExtendedJson.Format, this);
+        if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, new PayloadFormat(format).IsExtended, this);
         if (_lastAlike is { } last && last.Type == type && ReferenceEquals(last.Readers, readers)) return true;
         if (!readers.MembersOf(TypeNames.Of(type)).Contains(ShapeOf(own))) return false;
         _lastAlike = new Alike(type, readers);
@@ -145,36 +154,15 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     JsonReaders Of(Capabilities readers) => _readers.GetValue(readers, static readers => new JsonReaders(readers));
 
-    public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue)
-    {
-        if (payload.SerializerId is not (JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id)) return payload;
-        var json = InFormat(payload, format);
-        if (json.Size <= maxSize || json.SerializerId != JsonPayloadSerializer.Id) return json;
-        // JSON takes more space for bytes and numbers.
-        var first = payload.SerializerId == HyperionPayloadSerializer.Id
-            ? payload : EncodedRequest.InFirstFormat(this, () => Decode(json));
-        if (format < ExtendedJson.Format) return first ?? json;
-        return first?.Bytes.Length <= maxSize ? PackedJson.Pack(json) : json;
-    }
-
-    Payload InFormat(Payload payload, int format)
-    {
-        var isOlder = format < ExtendedJson.Format;
-        var isTooNew = isOlder && ExtendedJson.IsMarked(payload.Manifest);
-        var serializer = format >= Formats.Upgrades ? JsonPayloadSerializer.Id : HyperionPayloadSerializer.Id;
-        var isRight = payload.SerializerId == serializer && !isTooNew;
-
-        // Only writing it shows whether it holds a type that its writer registered and an older node would not know.
-        if (isRight && !(isOlder && types.Data.Types.Count > types.Compatible.Types.Count)) return payload;
-        var value = Decode(payload);
-        var rewritten = Encode(value, format);
-        return isRight ? payload : Readable(rewritten, value.GetType(), format);
-    }
+    public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) =>
+        payload.SerializerId is JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id
+            ? LegacyPayloads.Rewrite(this, types, payload, new(format), maxSize)
+            : payload;
 
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>
         ShapesOf(roots, isExtended: true);
 
-    /// <summary>Without what format 5 adds, the shapes are those that release 0.2 has for the same types.</summary>
+    /// <summary>Unless extended, the shapes are those that release 0.2 computes for the same types.</summary>
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(
         IEnumerable<Type> roots, bool isExtended)
     {
@@ -213,7 +201,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public IEnumerable<string> NamesOf(Type type) =>
         types.Contracts.Changes.FormerNames(type).Prepend(TypeNames.Of(type));
 
-    Type Admitted(object value)
+    Type AdmittedTypeOf(object value)
     {
         ArgumentNullException.ThrowIfNull(value);
         var type = value.GetType();
@@ -235,11 +223,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         {
             return Inspect(payload, isState: true).Value;
         }
-        catch (PayloadUnreadableException) when (
-            payload.SerializerId == JsonPayloadSerializer.Id && !ExtendedJson.IsMarked(payload.Manifest))
+        catch (PayloadUnreadableException) when (LegacyPayloads.WithCallbacks(payload) is { } marked)
         {
-            var marked = new Payload(
-                payload.SerializerId, ExtendedJson.Marked(payload.Manifest), payload.Bytes, payload.Checksum);
             return Inspect(marked, isState: true).Value;
         }
     }
@@ -250,7 +235,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     {
         try
         {
-            // First: a serializer may take four damaged bytes for a length.
+            // Check this first: a serializer could interpret four corrupt bytes as a huge length.
             if (!payload.IsIntact)
                 throw new SerializationException("the bytes are corrupt: their checksum does not match");
             return Read(payload, isState);
@@ -271,7 +256,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (payload.SerializerId == _plainBytesId.Value) return new(payload.Bytes.ToArray());
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
             return new(_hyperion.Read(payload.Bytes, payload.Manifest));
-        if (!Admitted().TryGetValue(payload.SerializerId, out var serializer))
+        if (!AllowedSerializers().TryGetValue(payload.SerializerId, out var serializer))
         {
             throw new SerializationException(
                 $"no registered type is bound to a serializer of id {payload.SerializerId} here. Bind it in "
@@ -283,7 +268,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (serializer is not SerializerWithStringManifest && serializer.IncludeManifest
             && !types.All.AdmitsName(payload.Manifest))
             throw PayloadTypes.NotRegistered(payload.Manifest);
-        // A copy: the object may keep the array that it is read from, and its owner may change it.
+        // Copy the bytes: the object may keep the array that it is read from, and its owner may modify it.
         var value = system.Serialization.Deserialize(payload.Bytes.ToArray(), payload.SerializerId, payload.Manifest)
             ?? throw new SerializationException("there is no object in the bytes");
         return types.Admits(value.GetType())
@@ -293,8 +278,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     Serializer? BoundTo(Type type) => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings);
 
-    // Only serializers of registered types: another one of the application may create any type that the bytes name.
-    FrozenDictionary<int, Serializer> Admitted()
+    // Only the serializers of registered types are allowed. Any other could instantiate whatever type the bytes name.
+    FrozenDictionary<int, Serializer> AllowedSerializers()
     {
         var admitted = Volatile.Read(ref _admitted);
         var registered = types.All;

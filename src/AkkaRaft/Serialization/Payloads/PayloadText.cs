@@ -7,7 +7,7 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A payload as one line of JSON, without its type.</summary>
+/// <summary>Renders a payload as one line of JSON for display, without needing its .NET type.</summary>
 internal static class PayloadText
 {
     public static readonly JsonSerializerOptions Options = new()
@@ -15,15 +15,15 @@ internal static class PayloadText
 
     const int MaxDepth = 1000;
 
-    // Akka's serializers.
+    // The ids of Akka's built-in serializers.
     const int Bytes = 4;
     const int Primitives = 17;
 
-    /// <summary>Without assemblies.</summary>
+    /// <summary>The name of the payload's type, without assembly names.</summary>
     public static string TypeOf(Payload payload) => PlainValue(payload) is { } plain ? plain.GetType().ToString()
         : TypeNames.Parse(TypeNames.PresentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
 
-    /// <summary>What another serializer wrote is shown in base64.</summary>
+    /// <summary>The bytes of an unknown serializer are shown in base64.</summary>
     public static string Of(Payload? payload, bool raw)
     {
         if (payload is null) return "null";
@@ -105,7 +105,8 @@ internal static class PayloadText
         writer.WriteEndObject();
     }
 
-    // An object is stored as [["A,B"],a,b]. Only a list of lists of one word each can look the same.
+    // An object is stored as [["A,B"],a,b]. The only other value that can look like this is a list of single-string
+    // lists.
     static StoredMember[]? MembersOf(JsonElement array) =>
         array.GetArrayLength() > 0 && array[0] is { ValueKind: JsonValueKind.Array } head && head.GetArrayLength() == 1
         && head[0].ValueKind == JsonValueKind.String && StoredMember.Parse(head[0].GetString()!) is var members

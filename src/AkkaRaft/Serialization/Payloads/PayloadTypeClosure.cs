@@ -1,13 +1,11 @@
 using System.Collections;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
-using AkkaRaft.Serialization.Json;
 using Akka.Actor;
 using Akka.Util;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>How far a <see cref="PayloadTypeClosure"/> goes; each includes the one before.</summary>
+/// <summary>Which types a <see cref="PayloadTypeClosure"/> includes. Each value includes those before it.</summary>
 internal enum TypeReach
 {
     /// <summary>The declared types of fields, without those that need a converter: what formats 1 to 4 hold.</summary>
@@ -20,13 +18,14 @@ internal enum TypeReach
     DerivedTypes,
 }
 
-/// <summary>Collects a type and the declared types of its fields, and theirs.</summary>
-/// <remarks>It refuses all that may hold more than data: bytes can create any admitted type.</remarks>
+/// <summary>Collects types and, transitively, the declared types of their fields.</summary>
+/// <remarks>It rejects every type that is more than plain data, because incoming bytes can instantiate any admitted
+/// type.</remarks>
 internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reach)
 {
-    // A generic type may hold itself with ever longer type arguments.
-    const int DeepestArguments = 32;
-    const int DeepestWithDerived = 4;
+    // A generic type may contain itself with ever more deeply nested type arguments.
+    const int MaxArgumentDepth = 32;
+    const int MaxDepthForDerived = 4;
 
     readonly OrderedDictionary<Type, bool> _found = [];
 
@@ -48,7 +47,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
             return;
         }
 
-        if (DepthOf(type) > DeepestArguments) throw Refused(path, type, "its type arguments are nested without end");
+        if (DepthOf(type) > MaxArgumentDepth) throw Refused(path, type, "its type arguments are nested without end");
         if (contracts.Converters.Find(type) is { } converter)
         {
             if (converter.MayUseFields) Try(() => WalkFields(type, path));
@@ -59,7 +58,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
         }
 
         WalkFields(type, path);
-        if (reach < TypeReach.DerivedTypes || DepthOf(type) > DeepestWithDerived) return;
+        if (reach < TypeReach.DerivedTypes || DepthOf(type) > MaxDepthForDerived) return;
         Try(() =>
         {
             foreach (var derived in DerivedTypes.Of(type)) Try(() => Walk(derived, path));
@@ -71,7 +70,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
         if (WhyNotData(type) is { } reason) throw Refused(path, type, reason);
         _found.Add(type, true);
 
-        // Wrong attributes must fail now, not when the first old data is read.
+        // Invalid attributes must fail at registration, not when old data is first read.
         if (type.IsEnum)
         {
             JsonForms.Of(contracts).Exact(type);
@@ -83,7 +82,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
             Walk(member.Type, $"{path}.{ContractMember.NameOf(member.Field.Name)}");
     }
 
-    // For types that the application did not ask for: one that cannot be stored, or loaded, is left out.
+    // For types that the application did not register explicitly: one that cannot be stored or loaded is omitted.
     void Try(Action walk)
     {
         var before = _found.Count;

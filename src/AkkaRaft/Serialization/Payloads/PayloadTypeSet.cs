@@ -2,19 +2,18 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Reflection.Metadata;
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
-using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>An immutable set of admitted types, with lookup by current or former name.</summary>
 internal sealed class PayloadTypeSet
 {
-    const int MostKept = 1000;
+    const int MaxCached = 1000;
 
-    // With former names, and the definitions of generic types.
+    // Includes former names, and the definitions of generic types.
     readonly FrozenDictionary<string, Type> _named;
 
-    // Only names as this library writes them: the number of others is unlimited.
+    // Caches only the spelling that this library writes, because there are infinitely many others.
     readonly ConcurrentDictionary<string, Type> _found = new();
 
     readonly bool _hasStandardConverters;
@@ -69,7 +68,7 @@ internal sealed class PayloadTypeSet
 
     public bool AdmitsName(string name) => Find(name) is not null;
 
-    /// <summary>The admitted type of a present or former name, or null. Never loads a type.</summary>
+    /// <summary>The admitted type with this current or former name, or null. Never loads a type.</summary>
     public Type? Find(string name)
     {
         if (_found.TryGetValue(name, out var known)) return known;
@@ -77,23 +76,25 @@ internal sealed class PayloadTypeSet
             return name.Split(TypeNames.Former).Select(Find).FirstOrDefault(found => found is not null);
         var type = TypeNames.Parse(name) is { } parsed ? Resolve(parsed) : null;
         if (type is null || !Admits(type)) return null;
-        if (_found.Count < MostKept && TypeNames.Of(type) == name) _found.TryAdd(name, type);
+        if (_found.Count < MaxCached && TypeNames.Of(type) == name) _found.TryAdd(name, type);
         return type;
     }
 
-    /// <summary>The error when <see cref="Find"/> returns null; the place is like " of Order.Lines".</summary>
-    public SerializationException Unknown(string name, string place = "")
+    /// <summary>
+    /// The error for a name that <see cref="Find"/> does not know. The location reads like " of Order.Lines".
+    /// </summary>
+    public SerializationException Unknown(string name, string location = "")
     {
         name = TypeNames.PresentIn(name);
         if (TypeNames.Parse(name) is not { } parsed) return new($"\"{name}\" is not the name of a type");
         var part = PartUnknown(parsed);
         var missing = part == parsed ? name : TypeNames.Comparable(part);
         return new(
-            $"the type \"{missing}\"{place} is not registered. {PayloadTypes.HowToRegister("it")}; if it has another "
-            + $"name now, write [Formerly(\"{missing}\")] before the type");
+            $"the type \"{missing}\"{location} is not registered. {PayloadTypes.HowToRegister("it")}; if it has "
+            + $"another name now, write [Formerly(\"{missing}\")] before the type");
     }
 
-    // For a list of an unknown type, that type.
+    // The innermost unknown part of a name, such as the element type of a list.
     TypeName PartUnknown(TypeName name)
     {
         if (name.IsArray) return PartUnknown(name.GetElementType());

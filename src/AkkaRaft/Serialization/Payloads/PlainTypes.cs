@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.ObjectModel;
 using System.Numerics;
-using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization;
 

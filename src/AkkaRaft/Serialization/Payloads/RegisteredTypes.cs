@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
-using AkkaRaft.Serialization.Contracts;
-using AkkaRaft.Serialization.Converters;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>What an application has registered, and all types that follow from it. Immutable.</summary>
-/// <remarks>The order of registrations does not matter: each one computes the sets anew.</remarks>
+/// <summary>The types that an application has registered, and all that follow from them. Immutable.</summary>
+/// <remarks>The order of registrations does not matter, because each one recomputes the sets.</remarks>
 internal sealed class RegisteredTypes
 {
     public static readonly RegisteredTypes None = new(TypeContracts.Shared, [], [], []);
 
-    // All that were named; those that AkkaRaft's serializers write; those with a serializer of the application.
+    // In order: all types registered by name, those that AkkaRaft's serializers write, and those with an application
+    // serializer.
     readonly ImmutableHashSet<Type> _named;
     readonly ImmutableList<Type> _roots;
     readonly ImmutableList<Type> _bound;
@@ -23,23 +22,23 @@ internal sealed class RegisteredTypes
         (Contracts, _named, _roots, _bound) = (contracts, named, roots, bound);
         (Data, All) = SetsOf(Closure(TypeReach.DerivedTypes));
 
-        // A derived type that nobody named must not make the registration fail.
+        // A derived type that was not registered explicitly must not make the registration fail.
         if (All.Contradiction is not null) (Data, All) = SetsOf(Closure(TypeReach.Converters));
         if (All.Contradiction is { } reason) throw new ArgumentException($"{reason}. Nothing was registered.");
         Compatible = new PayloadTypeSet(Closure(TypeReach.Fields), contracts.Changes, hasStandardConverters: false);
     }
 
-    RegisteredTypes(RegisteredTypes whole, HashSet<Type> data, ImmutableList<Type> bound)
+    RegisteredTypes(RegisteredTypes original, HashSet<Type> data, ImmutableList<Type> bound)
     {
-        (Contracts, _named, _roots, _bound) = (whole.Contracts, whole._named, whole._roots, bound);
+        (Contracts, _named, _roots, _bound) = (original.Contracts, original._named, original._roots, bound);
         (Data, All) = SetsOf(data);
         Compatible = new PayloadTypeSet(
-            whole.Compatible.Types.Where(data.Contains), Contracts.Changes, hasStandardConverters: false);
+            original.Compatible.Types.Where(data.Contains), Contracts.Changes, hasStandardConverters: false);
     }
 
     public TypeContracts Contracts { get; }
 
-    /// <summary>Those of <see cref="Data"/> that formats before 5 hold.</summary>
+    /// <summary>The subset of <see cref="Data"/> that payloads can hold without <see cref="ExtendedJson"/>.</summary>
     public PayloadTypeSet Compatible { get; }
 
     /// <summary>The types that AkkaRaft's own serializers may write and read.</summary>
@@ -48,14 +47,17 @@ internal sealed class RegisteredTypes
     /// <summary>The types that have a serializer of the application.</summary>
     public ImmutableList<Type> Bound => _bound;
 
-    /// <summary>Also the types that have a serializer of the application.</summary>
+    /// <summary>The union of <see cref="Data"/> and <see cref="Bound"/>.</summary>
     public PayloadTypeSet All { get; }
 
     /// <inheritdoc cref="RoundTripProof" path="/summary" />
     public bool AlwaysReadsBack(Type type) =>
         _proven.GetOrAdd(type, static (type, self) => new RoundTripProof(self).HoldsFor(type), this);
 
-    /// <summary>False for a type that is only admitted as derived from another: older formats need its name.</summary>
+    /// <summary>
+    /// Whether registering the type would change nothing. False for one that is admitted only as a subtype, because
+    /// older formats need it registered explicitly.
+    /// </summary>
     public bool Has(Type type) =>
         Compatible.Admits(type) || _named.Contains(type) || (All.Admits(type) && !Data.Admits(type));
 
@@ -68,7 +70,8 @@ internal sealed class RegisteredTypes
         var (roots, bound) = (_roots, _bound);
         foreach (var type in added.Where(type => !Converter.In(type).Any()))
         {
-            // The application's serializer decides what it writes. With a converter the type can be in others too.
+            // The fields of a type with an application serializer are not examined. If it also has a converter, it can
+            // be nested in other types.
             var hasSerializer = isBound(type);
             if (hasSerializer) bound = bound.Add(type);
             if (!hasSerializer || contracts.Converters.Find(type) is not null) roots = roots.Add(type);
@@ -80,11 +83,11 @@ internal sealed class RegisteredTypes
     /// <exception cref="ArgumentException">The changes contradict each other.</exception>
     public RegisteredTypes With(TypeContracts contracts) => new(contracts, _named, _roots, _bound);
 
-    /// <summary>As if only these had been registered, with all converters and changes.</summary>
+    /// <summary>A registry of only these types, with all converters and changes.</summary>
     public RegisteredTypes Only(ImmutableHashSet<Type> named) => named.SetEquals(_named)
         ? this : new(Contracts, named, _roots.FindAll(named.Contains), _bound.FindAll(named.Contains));
 
-    /// <summary>With exactly these types, and none that follow from them.</summary>
+    /// <summary>A registry of exactly these types, without those that follow from them.</summary>
     public RegisteredTypes Exactly(HashSet<Type> data, ImmutableList<Type> bound) => new(this, data, bound);
 
     (PayloadTypeSet Data, PayloadTypeSet All) SetsOf(IEnumerable<Type> types)

@@ -1,18 +1,16 @@
-using AkkaRaft.Serialization.Contracts;
-
 namespace AkkaRaft.Serialization;
 
-/// <summary>Proves for a type that each of its values that can be written can also be read.</summary>
-/// <remarks>Reading fails only in the application's code (serializers, converters, callbacks), where two keys that
-/// were different are read as equal, or where a type is not found by its name.</remarks>
+/// <summary>Proves that every value of a type that can be written can also be read back.</summary>
+/// <remarks>Reading can fail only in application code (serializers, converters, callbacks), when two distinct keys are
+/// read as equal, or when a type is not found by its name.</remarks>
 internal sealed class RoundTripProof(RegisteredTypes types)
 {
-    readonly HashSet<Type> _met = [];
+    readonly HashSet<Type> _visited = [];
 
     public bool HoldsFor(Type type)
     {
-        // If it fails for a type that was met before, the whole answer is false anyway.
-        if (IsSingleValue(type) || !_met.Add(type)) return true;
+        // If the proof fails for a type that was already visited, the overall result is false anyway.
+        if (IsScalar(type) || !_visited.Add(type)) return true;
         if (!type.IsInterface && !IsFoundByName(type)) return false;
         if (type.IsArray) return HoldsFor(type.GetElementType()!);
         if (PlainTypes.IsContainer(type) || PlainTypes.IsContainerInterface(type))
@@ -29,7 +27,7 @@ internal sealed class RoundTripProof(RegisteredTypes types)
     // Any collection interface may hold a set. A local DateTime is read as UTC.
     static bool MayMergeKeys(Type container) =>
         (container.IsInterface || (container.GetProperty("Comparer") ?? container.GetProperty("KeyComparer")) != null)
-        && container.GenericTypeArguments[0] is var key && (!IsSingleValue(key) || key == typeof(DateTime));
+        && container.GenericTypeArguments[0] is var key && (!IsScalar(key) || key == typeof(DateTime));
 
-    static bool IsSingleValue(Type type) => type.IsEnum || PlainTypes.Values.Contains(type);
+    static bool IsScalar(Type type) => type.IsEnum || PlainTypes.Values.Contains(type);
 }

@@ -1,12 +1,11 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
-using AkkaRaft.Serialization.Contracts;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Names of types without versions, "Ns.Type, Assembly": they survive updates.</summary>
-/// <remarks>.NET moves types between its assemblies; comparable names treat these as one.</remarks>
+/// <summary>Formats and parses type names without versions, "Ns.Type, Assembly", which survive upgrades.</summary>
+/// <remarks>.NET moves types between its own assemblies, so comparable names treat those assemblies as one.</remarks>
 internal static class TypeNames
 {
     /// <summary>Separates a type's name from its former ones, which older nodes know.</summary>
@@ -26,13 +25,13 @@ internal static class TypeNames
         return name.ToString();
     });
 
-    /// <summary>For readers with an older version of the application.</summary>
+    /// <summary>Appends the type's former names, for readers with an older version of the application.</summary>
     public static string WithFormer(Type type, TypeChanges changes) => type.IsConstructedGenericType
         ? Of(type) : string.Join(Former, changes.FormerNames(type).Prepend(Of(type)));
 
     public static string PresentIn(string names) => names.IndexOf(Former) is var end and > 0 ? names[..end] : names;
 
-    /// <summary>For errors.</summary>
+    /// <summary>The name for error messages.</summary>
     public static string Readable(Type type) => type.IsGenericParameter ? type.Name : type.ToString();
 
     public static string Comparable(Type type)

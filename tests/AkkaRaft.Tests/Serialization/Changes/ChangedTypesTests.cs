@@ -21,8 +21,10 @@ public sealed class ChangedTypesTests : IDisposable
     {
         PayloadTypes.Get(_before).Register([.. Samples.Values.Select(sample => sample.GetType()).Distinct()]);
         PayloadTypes.Get(_after).Register(
-            typeof(Reordered), typeof(Added), typeof(Extended), typeof(AddedWithoutDefault), typeof(Shortened), typeof(PerhapsRenamed),
-            typeof(RemovedAndAdded), typeof(Renamed), typeof(Widened), typeof(Narrowed), typeof(Whole), typeof(Listed), typeof(Painted),
+            typeof(Reordered), typeof(Added), typeof(Extended), typeof(AddedWithoutDefault), typeof(Shortened),
+            typeof(PerhapsRenamed),
+            typeof(RemovedAndAdded), typeof(Renamed), typeof(Widened), typeof(Narrowed), typeof(Whole), typeof(Listed),
+            typeof(Painted),
                 typeof(Basket),
             typeof(MovedHere));
     }
@@ -72,7 +74,7 @@ public sealed class ChangedTypesTests : IDisposable
     public void Renamed_property_is_found_by_its_old_name() => Read("renamed").ShouldBe(new Renamed(100, "a"));
 
     [Fact]
-    public void Wider_type_takes_the_value_and_a_narrower_one_what_it_has_room_for()
+    public void Wider_type_takes_any_value_and_a_narrower_one_those_in_its_range()
     {
         var widened = Read("widened").ShouldBeOfType<Widened>();
         (widened.Count, widened.Price, widened.Weight).ShouldBe((int.MaxValue, -5m, 7));
@@ -108,7 +110,7 @@ public sealed class ChangedTypesTests : IDisposable
     public void Type_is_found_in_another_assembly() => Read("moved").ShouldBe(new MovedHere("m"));
 
     [Fact]
-    public void Command_for_both_versions_has_what_both_know()
+    public void Command_for_both_versions_has_only_their_common_members()
     {
         Shared(new Added("a", null, 3)).ShouldBe(Samples["added"]);
         Shared(new Reordered(Fee: 1, Amount: 100)).ShouldBe(Samples["reordered"]);
@@ -117,7 +119,8 @@ public sealed class ChangedTypesTests : IDisposable
         Shared(new Painted(Shop.Colour.Green)).ShouldBe(Samples["green"]);
         Shared(new Painted(Shop.Colour.Gray)).ShouldBe(Samples["grey"]);
         Shared(new Item("i")).ShouldBe(Samples["type renamed"]);
-        Shared(new Basket(new Item("a"), [new Item("b")], new() { [new("c")] = 3 })).GetType().FullName.ShouldBe("Shop.Basket");
+        Shared(new Basket(new Item("a"), [new Item("b")], new() { [new("c")] = 3 })).GetType()
+            .FullName.ShouldBe("Shop.Basket");
         Shared(new MovedHere("m")).ShouldBe(Samples["moved"]);
     }
 
@@ -133,7 +136,8 @@ public sealed class ChangedTypesTests : IDisposable
 
         before.Decode(written).ShouldBe(Samples["removed and added"]);
         after.Decode(written).ShouldBe(new RemovedAndAdded("a", null));
-        Should.Throw<PayloadUnwritableException>(() => before.Encode(Samples["removed"], both)).Message.ShouldContain("Shortened.Fee");
+        Should.Throw<PayloadUnwritableException>(() => before.Encode(Samples["removed"], both))
+            .Message.ShouldContain("Shortened.Fee");
     }
 
     [Fact]
@@ -142,21 +146,23 @@ public sealed class ChangedTypesTests : IDisposable
         NotShared(new Added("a", "note", 3)).ShouldContain("Added.Note\" cannot be read everywhere");
         NotShared(new AddedWithoutDefault("a", 5)).ShouldContain("Count");
         NotShared(new Shortened("a")).ShouldContain("has no member \"Fee\" any more");
-        NotShared(new Widened(int.MaxValue + 1L, -5, 7, [1, 2])).ShouldContain("Widened.Count\" does not fit everywhere");
+        NotShared(new Widened(int.MaxValue + 1L, -5, 7, [1, 2]))
+            .ShouldContain("Widened.Count\" does not fit everywhere");
         NotShared(new Widened(1, 1.5m, 7, [1, 2])).ShouldContain("Widened.Price");
         NotShared(new Widened(1, 1, null, [1, 2])).ShouldContain("Widened.Weight");
         NotShared(new Painted(Shop.Colour.Blue)).ShouldContain("Colour.Blue\" cannot be read everywhere");
     }
 
-    /// <summary>It would apply half of the command.</summary>
+    /// <summary>Otherwise the older version would apply only part of the command.</summary>
     [Fact]
-    public void What_an_older_version_would_leave_out_is_named()
+    public void Members_that_an_older_version_would_drop_are_reported()
     {
         LeftOut(new Added("a", null, 3)).ShouldBeEmpty("its default");
         LeftOut(new Added("a", "note", 0)).ShouldBe(["Note", "Priority"]);
         LeftOut(new Extended("a")).ShouldBeEmpty();
         LeftOut(new Extended("a", Limit: 0)).ShouldBe(["Limit"], "0 is not the same as null");
-        LeftOut(new Extended("a", null, true, " ", 0.5m, Shop.Colour.Blue)).ShouldBe(["Fast", "Note", "Price", "Colour"]);
+        LeftOut(new Extended("a", null, true, " ", 0.5m, Shop.Colour.Blue))
+            .ShouldBe(["Fast", "Note", "Price", "Colour"]);
         LeftOut(Samples["removed and added"], _before, _after).ShouldBeEmpty("the type says that it is removed");
         LeftOut(Samples["removed"], _before, _after).ShouldBe(["Fee"]);
     }
@@ -169,7 +175,8 @@ public sealed class ChangedTypesTests : IDisposable
         ReadBefore(new Painted(Shop.Colour.Gray)).ShouldBe(Samples["grey"]);
         ReadBefore(new Item("i")).ShouldBe(Samples["type renamed"]);
         ReadBefore(new MovedHere("m")).ShouldBe(Samples["moved"]);
-        ReadBefore(new Basket(new Item("a"), [new Item("b")], new() { [new("c")] = 3 })).GetType().FullName.ShouldBe("Shop.Basket");
+        ReadBefore(new Basket(new Item("a"), [new Item("b")], new() { [new("c")] = 3 })).GetType()
+            .FullName.ShouldBe("Shop.Basket");
     }
 
     object ReadBefore(object command)
@@ -192,9 +199,11 @@ public sealed class ChangedTypesTests : IDisposable
     object Shared(object command)
     {
         var (before, after) = (PayloadCodec.Get(_before), PayloadCodec.Get(_after));
-        var both = Known(after, [command.GetType()]).Intersect(Known(before, Samples.Values.Select(sample => sample.GetType())));
+        var both = Known(after, [command.GetType()])
+            .Intersect(Known(before, Samples.Values.Select(sample => sample.GetType())));
         var written = after.Encode(command, both);
-        after.Encode(after.Decode(written), Formats.Upgrades).ShouldBe(after.Encode(command, Formats.Upgrades), "who wrote it reads the same");
+        after.Encode(after.Decode(written), Formats.Upgrades)
+            .ShouldBe(after.Encode(command, Formats.Upgrades), "who wrote it reads the same");
         return before.Decode(written);
     }
 
@@ -212,7 +221,7 @@ public sealed class ChangedTypesTests : IDisposable
 
     static IReadOnlyDictionary<string, object> LoadSamples()
     {
-        // bin/Release/net10.0, as of this assembly.
+        // The same configuration and framework folder as this assembly's, such as bin/Release/net10.0.
         var build = Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory);
         var path = RepositoryRoot.PathOf("tests", "Shop", "Before", build, "Shop.dll");
         var assembly = new AssemblyLoadContext("before").LoadFromAssemblyPath(path);

@@ -1,4 +1,4 @@
-using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Serialization.Contracts;
 

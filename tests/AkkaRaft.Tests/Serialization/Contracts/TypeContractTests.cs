@@ -1,5 +1,5 @@
 using System.Runtime.Serialization;
-using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Serialization.Contracts;
 
@@ -126,7 +126,7 @@ public sealed class TypeContractTests
     public void Added_field_of_a_plain_struct_is_zero() => Make<Point>(("X", 1)).ShouldBe(new Point { X = 1 });
 
     [Fact]
-    public void Constructor_that_refuses_is_told() =>
+    public void Exception_from_a_constructor_is_reported() =>
         Should.Throw<SerializationException>(() => Make<Checking>(("Id", "a"))).Message.ShouldContain("too short");
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class TypeContractTests
         Make<Payment>(("Id", "a"), ("Amount", 5m), ("Priority", 1), ("Note", null)).ShouldBe(new Payment("a", 5m, 1));
 
     [Fact]
-    public void Name_that_went_over_to_another_member_means_what_it_meant()
+    public void Name_reused_by_another_member_keeps_its_old_meaning_in_old_data()
     {
         Make<Shifted>(("A", "1"), ("B", "2")).ShouldBe(new Shifted("1", "2"));
         Make<Shifted>(("B", "1"), ("C", "2")).ShouldBe(new Shifted("1", "2"));
@@ -162,13 +162,13 @@ public sealed class TypeContractTests
             () => Make<Payment>(("Id", "a"), ("Amount", 5m), ("Total", 6m))).Message.ShouldContain("\"Total\"");
 
     [Fact]
-    public void Member_twice_is_refused() =>
+    public void Duplicate_member_is_refused() =>
         Should.Throw<SerializationException>(
             () => Make<Strict>(("Id", "a"), ("Count", 5), ("Id", "b"))).Message.ShouldContain("twice");
 
     [Theory, InlineData(typeof(Swapped), "each other's names"), InlineData(typeof(Twice), "both were formerly \"X\""),
      InlineData(typeof(Back), "[Removed(\"A\")]")]
-    public void Contradiction_is_told_at_once(Type type, string because) =>
+    public void Contradictory_attributes_are_reported_at_once(Type type, string because) =>
         Should.Throw<ArgumentException>(() => TypeContracts.Shared.Of(type)).Message.ShouldContain(because);
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class TypeContractTests
     }
 
     [Fact]
-    public void An_object_can_lack_what_its_type_makes_up_for()
+    public void Data_may_lack_a_member_that_its_type_has_a_default_for()
     {
         var contract = TypeContracts.Shared.Of(typeof(Journal));
 
@@ -194,19 +194,20 @@ public sealed class TypeContractTests
     }
 
     [Fact]
-    public void A_new_member_may_be_lacking_though_the_constructor_minds_what_it_gets()
+    public void Data_may_lack_a_new_member_although_the_constructor_validates_its_arguments()
     {
         foreach (var (type, level) in new[] { (typeof(Minding), 3), (typeof(Strictest), 7) })
         {
             var contract = TypeContracts.Shared.Of(type);
-            contract.Members.Select((member, place) => (member.Name, contract.CanLack(place), contract.ValueWithout(place)))
+            contract.Members.Select((member, place) =>
+                (member.Name, contract.CanLack(place), contract.ValueWithout(place)))
                 .ShouldBe([("Id", false, null), ("Level", true, level)], ignoreOrder: true);
         }
     }
 
     /// <summary>User code must not stop a node that only checks the type.</summary>
     [Fact]
-    public void A_member_of_which_nothing_can_be_made_is_no_trouble()
+    public void A_member_without_a_sample_value_causes_no_error()
     {
         var contract = TypeContracts.Shared.Of(typeof(Holding));
 

@@ -41,7 +41,7 @@ public sealed class HostileJsonTests : IDisposable
     public void Dispose() => TestSystems.Stop(_system);
 
     [Fact]
-    public void Hundred_objects_may_be_inside_each_other_and_no_more()
+    public void Objects_may_be_nested_at_most_a_hundred_deep()
     {
         _codec.Decode(_codec.Encode(Deep(100), Formats.Upgrades)).ShouldBe(Deep(100));
         foreach (var depth in new[] { 101, 200_000 })
@@ -53,7 +53,7 @@ public sealed class HostileJsonTests : IDisposable
 
     /// <summary>An object with its type's name counts once.</summary>
     [Fact]
-    public void Named_objects_may_be_as_deep()
+    public void Objects_with_type_names_have_the_same_depth_limit()
     {
         ILink? link = null;
         for (var i = 0; i < 100; i++) link = new Link(new List<ILink?> { link });
@@ -84,7 +84,7 @@ public sealed class HostileJsonTests : IDisposable
     [InlineData(typeof(Holder), """[["List,Map,Part"],[],""", """{"a":""")]
     [InlineData(typeof(Holder), """[["List,Map,Part"],[],""", """{"=o":""")]
     [InlineData(typeof(Holder), """[["List,Map,Part"],[],[],""", $$"""{"{{ScrewName}}":""")]
-    public void Bytes_without_end_of_nesting_end_no_process(Type type, string start, string? again = null)
+    public void Unbounded_nesting_does_not_overflow_the_stack(Type type, string start, string? again = null)
     {
         var json = start + string.Concat(Enumerable.Repeat(again ?? start, 100_000));
 
@@ -112,7 +112,8 @@ public sealed class HostileJsonTests : IDisposable
     [InlineData(typeof(Holder), """[["List,Map,Part"],[],[],[]]""", "Holder.Part")]
     [InlineData(typeof(Holder), $$"""[["List,Map,Part"],[],[],{"{{FileName}}":[""]}]""", "not registered")]
     [InlineData(typeof(Holder), $$"""[["List,Map,Part"],[],[],{"{{ChainName}}":[""]}]""", "wanted")]
-    [InlineData(typeof(Holder), """[["List,Map,Part"],{"System.Collections.ArrayList, System":[]}]""", "not registered")]
+    [InlineData(typeof(Holder), """[["List,Map,Part"],{"System.Collections.ArrayList, System":[]}]""",
+        "not registered")]
     [InlineData(typeof(int[,]), "[2147483647,2147483647]", "Int32[,]")]
     [InlineData(typeof(int[,]), "[2,2,1,2,3]", "Int32[,]")]
     [InlineData(typeof(int[,]), "[-1,-1,1]", "Int32[,]")]
@@ -135,7 +136,7 @@ public sealed class HostileJsonTests : IDisposable
             .Message.ShouldContain("not registered");
 
     [Fact]
-    public void Older_data_deep_inside_itself_is_read()
+    public void Deeply_nested_data_of_an_older_version_is_read()
     {
         var tree = "null";
         for (var i = 0; i < 100; i++) tree = $"""[["Left,Right"],{tree},null]""";
@@ -146,7 +147,7 @@ public sealed class HostileJsonTests : IDisposable
     }
 
     [Fact, Trait("Category", "Properties")]
-    public void No_damaged_bytes_throw_anything_else_or_allocate_wildly()
+    public void Corrupt_bytes_cause_no_unexpected_exception_or_large_allocation()
     {
         var valid = Gen.OneOf(
             WholeGen.Whole.Select(whole => (object)whole), Gen.Const((object)PayloadSamples.Order),

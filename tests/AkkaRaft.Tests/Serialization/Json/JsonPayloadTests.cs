@@ -21,7 +21,7 @@ public sealed class JsonPayloadTests : IDisposable
     public void Dispose() => TestSystems.Stop(_system);
 
     [Fact]
-    public void Any_object_comes_back_whole_and_to_the_same_bytes() => WholeGen.Whole.Sample(
+    public void Any_object_round_trips_intact_and_to_the_same_bytes() => WholeGen.Whole.Sample(
         written =>
         {
             var payload = _codec.Encode(written, Formats.Upgrades);
@@ -35,12 +35,12 @@ public sealed class JsonPayloadTests : IDisposable
 
     /// <summary>Hyperion cannot write a default ImmutableArray.</summary>
     [Fact]
-    public void Any_object_comes_back_whole_by_hyperion() => WholeGen.Whole
+    public void Any_object_round_trips_intact_with_Hyperion() => WholeGen.Whole
         .Where(written => written is { Lists.MoreBytes: not { IsDefault: true }, Inner: null })
         .Sample(written => _codec.Decode(_codec.Encode(written, 2)).ShouldBeWhole(written), iter: 200);
 
     [Fact]
-    public void Samples_come_back()
+    public void Samples_round_trip()
     {
         foreach (
             var sample in PayloadSamples.Collections.Append(PayloadSamples.Order).Append(PayloadSamples.Everything))
@@ -69,18 +69,20 @@ public sealed class JsonPayloadTests : IDisposable
     {
         object[] all =
         [
-            new List<string> { "a", "b" }, new Dictionary<string, string> { ["a"] = "b" }, new Customer("a", Colour.Green),
+            new List<string> { "a", "b" }, new Dictionary<string, string> { ["a"] = "b" },
+            new Customer("a", Colour.Green),
         ];
         foreach (var written in all)
         {
             var bytes = _codec.Encode(written, Formats.Upgrades).Bytes;
             foreach (var wanted in all.Where(other => other != written))
-                Should.Throw<PayloadUnreadableException>(() => _codec.Decode(new Payload(7463, TypeNames.Of(wanted.GetType()), bytes)));
+                Should.Throw<PayloadUnreadableException>(() =>
+                    _codec.Decode(new Payload(7463, TypeNames.Of(wanted.GetType()), bytes)));
         }
     }
 
     [Fact]
-    public void Standard_comparers_come_back()
+    public void Standard_comparers_round_trip()
     {
         foreach (var comparer in new[]
         {
@@ -122,7 +124,7 @@ public sealed class JsonPayloadTests : IDisposable
     }
 
     [Fact]
-    public void Local_time_comes_back_as_the_same_moment_in_utc()
+    public void Local_time_round_trips_as_the_same_moment_in_utc()
     {
         var local = new DateTime(2026, 7, 1, 12, 0, 0, DateTimeKind.Local);
 
@@ -132,7 +134,7 @@ public sealed class JsonPayloadTests : IDisposable
     }
 
     [Fact]
-    public void Half_a_surrogate_pair_comes_back()
+    public void Unpaired_surrogate_round_trips()
     {
         RoundTrips("a\ud800b");
         RoundTrips("\udc00\ud800");

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
-using AkkaRaft.Serialization.Contracts;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Serialization.Json;
 

@@ -7,7 +7,7 @@ namespace AkkaRaft.Tests.Serialization.Types;
 public sealed class ConverterTests : CodecTest
 {
     [Fact]
-    public void A_converted_type_comes_back_alone_and_inside_others()
+    public void A_converted_type_round_trips_alone_and_inside_others()
     {
         Should.Throw<ArgumentException>(() => Types.Register<Ban>()).Message.ShouldContain("IPayloadConverter");
         Types.Register(typeof(Ban), typeof(AddressConverter));
@@ -77,7 +77,7 @@ public sealed class ConverterTests : CodecTest
     }
 
     [Fact]
-    public void A_converter_that_never_ends_is_an_error()
+    public void An_infinitely_recursive_converter_is_an_error()
     {
         Types.Register<EndlessConverter>();
 

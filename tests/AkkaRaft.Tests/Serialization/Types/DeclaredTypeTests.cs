@@ -9,7 +9,7 @@ public sealed class DeclaredTypeTests : CodecTest
     static readonly SortedSet<int> Seats = [1, 2, 3];
 
     [Fact]
-    public void Cases_of_an_abstract_record_and_implementations_of_an_interface_come_back()
+    public void Cases_of_an_abstract_record_and_implementations_of_an_interface_round_trip()
     {
         RoundTrip<Outcome>(new Outcome.Done()).ShouldBe(new Outcome.Done());
         RoundTrip<Outcome>(new Late(3)).ShouldBe(new Late(3));
@@ -18,7 +18,7 @@ public sealed class DeclaredTypeTests : CodecTest
     }
 
     [Fact]
-    public void Types_that_JsonDerivedType_names_come_back() => RoundTrip<Animal>(new Dog()).ShouldBe(new Dog());
+    public void Types_that_JsonDerivedType_names_round_trip() => RoundTrip<Animal>(new Dog()).ShouldBe(new Dog());
 
     [Fact]
     public void A_derived_type_that_cannot_be_stored_does_not_prevent_the_others()
@@ -48,7 +48,7 @@ public sealed class DeclaredTypeTests : CodecTest
     }
 
     [Fact]
-    public void Collection_expressions_and_queries_come_back_as_lists()
+    public void Collection_expressions_and_queries_round_trip_as_lists()
     {
         RoundTrip<IReadOnlyList<int>>([.. Seats]).ShouldBe([1, 2, 3]);
         RoundTrip<IReadOnlyList<int>>([1]).ShouldBe([1]);
@@ -59,7 +59,7 @@ public sealed class DeclaredTypeTests : CodecTest
     }
 
     [Fact]
-    public void Queries_inside_an_object_come_back_as_lists()
+    public void Queries_inside_an_object_round_trip_as_lists()
     {
         var read = RoundTrip(new Report(Seats.Skip(1), Iterate(), new ArraySegment<int>([1, 2, 3], 1, 1)));
 
@@ -100,7 +100,8 @@ public sealed class DeclaredTypeTests : CodecTest
     public void A_case_that_another_node_lacks_is_refused()
     {
         Types.Register<Outcome>();
-        var readers = new Capabilities { Members = Codec.ShapesOf([typeof(Outcome)]).Remove(TypeNames.Of(typeof(Late))) };
+        var readers = new Capabilities
+            { Members = Codec.ShapesOf([typeof(Outcome)]).Remove(TypeNames.Of(typeof(Late))) };
 
         Codec.EncodeState(new List<Outcome> { new Outcome.Done() }, Formats.Newest, readers);
         Should.Throw<PayloadUnwritableException>(

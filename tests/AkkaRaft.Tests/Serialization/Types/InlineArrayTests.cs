@@ -6,7 +6,7 @@ namespace AkkaRaft.Tests.Serialization.Types;
 public sealed class InlineArrayTests : CodecTest
 {
     [Fact]
-    public void All_elements_come_back()
+    public void All_elements_round_trip()
     {
         var names = default(Names);
         (names[0], names[1]) = ("a", "b");

@@ -15,7 +15,7 @@ public sealed class StandardTypeTests : CodecTest
 
     [Theory]
     [InlineData("https://example.org/a%20b?c#d", UriKind.Absolute), InlineData("/relative", UriKind.Relative)]
-    public void Uri_comes_back(string text, UriKind kind)
+    public void Uri_round_trips(string text, UriKind kind)
     {
         var read = Inside(new Uri(text, kind));
 
@@ -23,7 +23,7 @@ public sealed class StandardTypeTests : CodecTest
     }
 
     [Fact]
-    public void JsonElement_comes_back()
+    public void JsonElement_round_trips()
     {
         const string Text = """{ "a": [1.50, null, ], /* lenient */ "b": "é" }""";
         var options = new JsonDocumentOptions
@@ -36,7 +36,7 @@ public sealed class StandardTypeTests : CodecTest
     }
 
     [Fact]
-    public void Memory_comes_back()
+    public void Memory_round_trips()
     {
         Inside<ReadOnlyMemory<byte>>(new byte[] { 1, 2, 3 }.AsMemory(1)).ToArray().ShouldBe([2, 3]);
         Inside(new Customer[] { new("Ann", null) }.AsMemory()).ToArray().ShouldBe([new("Ann", null)]);
@@ -60,7 +60,7 @@ public sealed class StandardTypeTests : CodecTest
     });
 
     [Fact]
-    public void Collections_come_back_with_their_comparers()
+    public void Collections_round_trip_with_their_comparers()
     {
         var comparer = StringComparer.OrdinalIgnoreCase;
         var set = new HashSet<string>(["a"], comparer);
@@ -76,7 +76,7 @@ public sealed class StandardTypeTests : CodecTest
     }
 
     [Fact]
-    public void Collections_come_back_behind_an_interface()
+    public void Collections_round_trip_behind_an_interface()
     {
         IReadOnlyDictionary<string, int>[] all =
         [
@@ -103,7 +103,7 @@ public sealed class StandardTypeTests : CodecTest
     }
 
     [Fact]
-    public void Protobuf_messages_come_back()
+    public void Protobuf_messages_round_trip()
     {
         var message = new Struct { Fields = { ["a"] = Value.ForList(Value.ForNumber(1)) } };
 
@@ -112,7 +112,7 @@ public sealed class StandardTypeTests : CodecTest
     }
 
     [Fact]
-    public void FSharp_collections_and_unions_come_back()
+    public void FSharp_collections_and_unions_round_trip()
     {
         var list = ListModule.OfSeq([new Customer("Ann", null), new("Bob", null)]);
         var map = MapModule.OfSeq(

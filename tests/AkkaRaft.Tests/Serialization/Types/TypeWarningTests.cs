@@ -11,11 +11,11 @@ public sealed class TypeWarningTests(ITestOutputHelper output) : Akka.TestKit.Xu
     [InlineData(typeof(Phase), "Phase.Paid")]
     [InlineData(typeof(Login), "Login.Pin")]
     [InlineData(typeof(Card), "Card.Number")]
-    public void A_type_that_comes_back_changed_is_registered_with_one_warning(Type type, string member) =>
+    public void A_type_that_round_trips_changed_is_registered_with_one_warning(Type type, string member) =>
         WarningsOf(type, type, typeof(Customer)).ShouldHaveSingleItem().ShouldContain(member);
 
     [Fact]
-    public void Types_that_come_back_as_they_were_get_none() => WarningsOf(
+    public void Types_that_round_trip_as_they_were_get_none() => WarningsOf(
         typeof(Order), typeof(Checksum), typeof(RecomputesHash), typeof(Currency), typeof(Note)).ShouldBeEmpty();
 
     List<string> WarningsOf(params Type[] types)

@@ -1,11 +1,14 @@
-using AkkaRaft.Serialization.Json;
-
 namespace AkkaRaft.Serialization;
 
-/// <summary>Format 5 stores any unregistered sequence as a list, even if the declared type cannot hold one.</summary>
+/// <summary>
+/// Handles data of format 5, which stores any unregistered sequence as a list, even if the declared type cannot hold a
+/// list.
+/// </summary>
 internal static class FlattenedValues
 {
-    /// <summary>Whether such a list was read. Any other mismatch is a change of the declared type.</summary>
+    /// <summary>
+    /// Whether the value was read as such a list. Any other mismatch means that the declared type changed.
+    /// </summary>
     public static bool Includes(Payload stored, object read, Type declared) =>
         !declared.IsInstanceOfType(read) && !declared.IsSealed && ExtendedJson.IsMarked(stored.Manifest)
         && read.GetType() is { IsGenericType: true } list && list.GetGenericTypeDefinition() == typeof(List<>)
@@ -13,9 +16,12 @@ internal static class FlattenedValues
             ? declared.IsAssignableTo(typeof(IEnumerable<>).MakeGenericType(list.GenericTypeArguments))
             : DerivedTypes.HasSequence(declared, list.GenericTypeArguments[0]));
 
-    /// <summary>The elements in the declared collection; null if the type is none, so that data is lost.</summary>
+    /// <summary>
+    /// Decodes the elements as the declared collection type. Returns null if that is not a standard collection, in
+    /// which case data was lost.
+    /// </summary>
     public static object? Recover(Payload stored, Type declared, IPayloadCodec codec) => !PlainTypes.IsPlain(declared)
         ? null
         : codec.Decode(new Payload(stored.SerializerId,
-            ExtendedJson.Marked(TypeNames.Of(CollectionNames.UsualFor(declared) ?? declared)), stored.Bytes));
+            ExtendedJson.Marked(TypeNames.Of(CollectionNames.DefaultFor(declared) ?? declared)), stored.Bytes));
 }

@@ -2,16 +2,17 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Chooses the form in which a client gets a result.</summary>
+/// <summary>Converts a result to a format that the client reads, and that fits the size limit if any does.</summary>
 internal static class EncodedResult
 {
     /// <inheritdoc cref="IPayloadCodec.Rewrite"/>
     public static Payload Of(IPayloadCodec codec, Payload result, int format, int maxSize)
     {
         var written = codec.Rewrite(result, format, maxSize);
-        // Random numbers are shorter as Hyperion's bytes than as compressed JSON. A reply is never replayed.
-        return written.Size <= maxSize || format < ExtendedJson.Format || NeedsJson(result)
-            ? written : codec.Rewrite(result, Formats.Upgrades, maxSize);
+        // Random numbers are shorter with Hyperion than as compressed JSON. Falling back to it is safe for a reply,
+        // which is never replayed.
+        return written.Size <= maxSize || !new PayloadFormat(format).IsExtended || NeedsJson(result)
+            ? written : codec.Rewrite(result, PayloadFormat.FirstJson.Number, maxSize);
     }
 
     static bool NeedsJson(Payload result) => result.SerializerId == JsonPayloadSerializer.Id

@@ -3,32 +3,34 @@ using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace AkkaRaft.Serialization.Json;
+namespace AkkaRaft.Serialization;
 
-/// <summary>A member or element that is declared as a class or interface.</summary>
-/// <remarks>Unusual types get their name: {"Shop.Circle, Shop":[...]} or {"Stack":[...]}.</remarks>
-internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
+/// <summary>The JSON of a member or element whose declared type is a class or an interface.</summary>
+/// <remarks>A value of other than the default run-time type is wrapped with its type name: {"Shop.Circle, Shop":[...]}
+/// or {"Stack":[...]}.</remarks>
+internal sealed class PolymorphicForm<T> : JsonForm<T?> where T : class
 {
     readonly JsonForms _forms;
-    readonly Type? _usual;
+    readonly Type? _default;
     readonly bool _isCollection = PlainTypes.IsPlain(typeof(T));
     readonly ConcurrentDictionary<Type, (JsonEncodedText Name, JsonForm Form)> _others = new();
 
-    // Lazy: a type may have members of its own type.
-    JsonForm? _usualForm;
+    // Lazy, because a type may have members of its own type.
+    JsonForm? _defaultForm;
 
-    public PlaceForm(JsonForms forms)
+    public PolymorphicForm(JsonForms forms)
     {
         _forms = forms;
-        _usual = forms.Contracts.Converters.Find(typeof(T)) is null ? CollectionNames.UsualFor(typeof(T)) : typeof(T);
+        _default = forms.Contracts.Converters.Find(typeof(T)) is null
+            ? CollectionNames.DefaultFor(typeof(T)) : typeof(T);
     }
 
-    JsonForm UsualForm => _usualForm ??= _forms.Exact(_usual!);
+    JsonForm DefaultForm => _defaultForm ??= _forms.Exact(_default!);
 
     public override void Write(JsonOutput output, T? value)
     {
         if (value is null) output.Writer.WriteNullValue();
-        else if (value.GetType() == _usual) output.WriteExact(UsualForm, value);
+        else if (value.GetType() == _default) output.WriteExact(DefaultForm, value);
         else WriteWithName(output, value);
     }
 
@@ -47,8 +49,8 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
             }
         }
 
-        if (_usual is null) throw new UnfitValueException(ref reader, typeof(T));
-        return (T?)input.ReadExact(ref reader, UsualForm, _usual);
+        if (_default is null) throw new TypeMismatchException(ref reader, typeof(T));
+        return (T?)input.ReadExact(ref reader, DefaultForm, _default);
     }
 
     void WriteWithName(JsonOutput output, T value)
@@ -56,8 +58,8 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
         var (written, type) = StandInFor(output, value);
         var (name, form) = _others.GetOrAdd(type, Other);
 
-        // Which collection holds the elements depends on how the value was made or restored.
-        if (type == _usual || (output.IsCanonical && _isCollection))
+        // Canonical bytes omit the collection type, which depends on how the value was created or restored.
+        if (type == _default || (output.IsCanonical && _isCollection))
         {
             output.WriteExact(form, written);
             return;
@@ -69,7 +71,7 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
             return;
         }
 
-        // The name of a List<Dog> in an IEnumerable<Animal> needs Dog everywhere, even if the list is empty.
+        // Naming a List<Dog> in an IEnumerable<Animal> requires all readers to know Dog, even if the list is empty.
         if (_isCollection && output.Readers is { } all && CollectionNames.Of(type, typeof(T)) is null)
             all.ManifestOf(type, output.Types.Contracts);
         if (!_isCollection && output.Readers is { } readers)
@@ -98,15 +100,15 @@ internal sealed class PlaceForm<T> : JsonForm<T?> where T : class
         return (JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping), _forms.Exact(type));
     }
 
-    // Null: the name is none of a type, or is that of a collection that the place held in another version.
+    // Returns null if the name is not a type name, or names a collection that the member held in another version.
     Type? TypeNamed(ref Utf8JsonReader reader, JsonInput input)
     {
         var name = Wrapped.Name(ref reader, typeof(T));
-        if (name is [Wrapped.ComparerMark or Wrapped.StandInMark, ..] or IdentityReader.Reference) return null;
+        if (name is [Wrapped.ComparerPrefix or Wrapped.StandInPrefix, ..] or IdentityReader.Reference) return null;
         var type = CollectionNames.Find(name, typeof(T)) ?? input.Types.Data.Find(name)
             ?? throw input.Types.Data.Unknown(name);
         if (type.IsAssignableTo(typeof(T))) return type;
-        if (_isCollection && _usual is not null) return null;
+        if (_isCollection && _default is not null) return null;
         throw new SerializationException($"the data has a \"{type}\" where a \"{typeof(T)}\" is wanted");
     }
 }

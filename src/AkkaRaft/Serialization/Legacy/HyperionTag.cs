@@ -1,9 +1,9 @@
 using System.Runtime.Serialization;
 
-namespace AkkaRaft.Serialization.Legacy;
+namespace AkkaRaft.Serialization;
 
-/// <summary>The byte before each value.</summary>
-internal static class HyperionMark
+/// <summary>The byte that precedes each value and identifies its type.</summary>
+internal static class HyperionTag
 {
     public const byte Null = 0;
     public const byte Int64 = 2;
@@ -28,19 +28,19 @@ internal static class HyperionMark
     /// <summary>The first object of a type, with a manifest.</summary>
     public const byte Typed = 251;
 
-    /// <summary>One mark for all elements.</summary>
+    /// <summary>An array with a single tag for all elements.</summary>
     public const byte PlainArray = 252;
 
     /// <summary>A later object of a type.</summary>
     public const byte TypedAgain = 254;
 
-    /// <summary>Never written: each element has its own mark.</summary>
+    /// <summary>Never written. It means that each element has its own tag.</summary>
     public const byte None = 255;
 
-    public static SerializationException Unknown(byte mark) =>
-        new($"the bytes are not what Hyperion writes: {mark} is not a known value type");
+    public static SerializationException Unknown(byte tag) =>
+        new($"the bytes are not what Hyperion writes: {tag} is not a known value type");
 
-    public static Type TypeOf(byte mark) => mark switch
+    public static Type TypeOf(byte tag) => tag switch
     {
         Int64 => typeof(long),
         Int16 => typeof(short),
@@ -59,13 +59,13 @@ internal static class HyperionMark
         UInt32 => typeof(uint),
         UInt64 => typeof(ulong),
         SByte => typeof(sbyte),
-        _ => throw Unknown(mark),
+        _ => throw Unknown(tag),
     };
 
-    public static bool IsNumber(byte mark) =>
-        mark is Byte or SByte or Int16 or UInt16 or Int32 or UInt32 or Int64 or UInt64 or Single or Double;
+    public static bool IsNumber(byte tag) =>
+        tag is Byte or SByte or Int16 or UInt16 or Int32 or UInt32 or Int64 or UInt64 or Single or Double;
 
-    public static int LeastBytes(byte mark) => mark switch
+    public static int MinBytes(byte tag) => tag switch
     {
         Int16 or Char or UInt16 => 2,
         Int32 or UInt32 or Single => 4,

@@ -6,15 +6,15 @@ using Hyperion.ValueSerializers;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Lets Hyperion write only admitted types. <see cref="Serialization.Legacy.HyperionReader"/> reads.</summary>
-internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
+/// <summary>Restricts Hyperion to writing admitted types. <see cref="HyperionReader"/> does the reading.</summary>
+internal sealed class HyperionGate(IAdmittedTypes types) : ValueSerializerFactory
 {
     public override bool CanSerialize(Hyperion.Serializer serializer, Type type) => IsOurs(type);
 
     public override bool CanDeserialize(Hyperion.Serializer serializer, Type type) =>
         throw NestedObjectSerializer.NeverRead();
 
-    /// <summary>Hyperion's own serializer, with the depth counted.</summary>
+    /// <summary>Builds Hyperion's own serializer, and wraps it to limit the depth.</summary>
     public override ValueSerializer BuildSerializer(
         Hyperion.Serializer serializer, Type type, ConcurrentDictionary<Type, ValueSerializer> typeMapping)
     {
@@ -27,8 +27,8 @@ internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
         }
         catch
         {
-            // A half-made serializer would block the next caller for ever. Those of the containers around this type are
-            // half-made too, and finished ones may refer to either. So only the primitives' stay.
+            // A partly built serializer would block the next caller forever. Those of the enclosing containers are
+            // partly built too, and finished ones may refer to either. So remove all except those of primitives.
             foreach (var (known, made) in typeMapping)
             {
                 if (made is ObjectSerializer or NestedObjectSerializer) typeMapping.TryRemove(known, out _);
@@ -52,11 +52,13 @@ internal sealed class PayloadGate(IAdmittedTypes types) : ValueSerializerFactory
         throw types.Refusal(type);
     }
 
-    /// <summary>It writes values, not graphs: equal commands must have equal bytes.</summary>
-    /// <remarks>So a shared object comes back as two. Version tolerance adds the field names, which the reader
+    /// <summary>
+    /// Creates a serializer that ignores object identity, because equal commands must have equal bytes.
+    /// </summary>
+    /// <remarks>A shared object is therefore read as two. Version tolerance adds the field names, which the reader
     /// needs.</remarks>
     public static Hyperion.Serializer NewHyperion(IAdmittedTypes types) => new(new SerializerOptions(
         versionTolerance: true, preserveObjectReferences: false, surrogates: null,
-        serializerFactories: [new PayloadGate(types)], knownTypes: null, ignoreISerializable: false,
+        serializerFactories: [new HyperionGate(types)], knownTypes: null, ignoreISerializable: false,
         packageNameOverrides: null, disallowUnsafeTypes: true, typeFilter: DisabledTypeFilter.Instance));
 }

@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>The types that <see cref="HyperionGate"/> lets through, and the error for any other.</summary>
 internal interface IAdmittedTypes
 {
     PayloadTypeSet Compatible { get; }
@@ -10,14 +11,16 @@ internal interface IAdmittedTypes
     SerializationException Refusal(Type type);
 }
 
-/// <summary>One Hyperion for all systems of a simulation: it compiles code per type and serializer.</summary>
-/// <remarks>Its gate admits what any system admits; each system checks the outermost type itself.</remarks>
+/// <summary>
+/// Shares one Hyperion instance among the systems of a simulation, because each instance compiles code for every type.
+/// </summary>
+/// <remarks>Its gate admits whatever any system admits. Each system checks the outermost type itself.</remarks>
 internal sealed class SharedHyperion : Setup, IAdmittedTypes
 {
     readonly Lock _gate = new();
     PayloadTypeSet _data = new([]);
 
-    public SharedHyperion() => Hyperion = PayloadGate.NewHyperion(this);
+    public SharedHyperion() => Hyperion = HyperionGate.NewHyperion(this);
 
     public Hyperion.Serializer Hyperion { get; }
 

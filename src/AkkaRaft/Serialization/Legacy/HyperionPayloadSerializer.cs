@@ -1,18 +1,20 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaRaft.Serialization.Legacy;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Writes a byte for the format, then Hyperion's bytes, of admitted types only.</summary>
+/// <summary>
+/// The payload serializer of formats 1 and 2. Writes a version byte, then Hyperion's bytes, and only for admitted
+/// types.
+/// </summary>
 internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
 {
     public const int Id = 7462;
 
     const byte FormatVersion = 1;
 
-    // Lazy: Akka makes serializers before the system has extensions.
+    // Lazy, because Akka creates serializers before the system has extensions.
     readonly Lazy<(PayloadTypes Types, Hyperion.Serializer Hyperion)> _inner;
 
     readonly SharedHyperion? _shared;
@@ -29,7 +31,7 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
         _inner = new(() =>
         {
             var mine = types ?? PayloadTypes.Get(system);
-            return (mine, _shared?.Hyperion ?? PayloadGate.NewHyperion(mine));
+            return (mine, _shared?.Hyperion ?? HyperionGate.NewHyperion(mine));
         });
     }
 
@@ -43,7 +45,7 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
         stream.WriteByte(FormatVersion);
         var (types, hyperion) = _inner.Value;
         _shared?.Include(types.Compatible);
-        // Another thread could otherwise take a half-made serializer, and wait for ever if its making fails.
+        // Without the lock, another thread could get a partly built serializer, and block forever if building it fails.
         lock (hyperion) hyperion.Serialize(obj, stream);
         return stream.ToArray();
     }
@@ -66,7 +68,7 @@ internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
         throw new SerializationException($"the bytes hold a \"{TypeNames.Of(read.GetType())}\"");
     }
 
-    // Cached: types are seldom registered later.
+    // Cached, because types are seldom registered later.
     HyperionTypes StoredTypes(PayloadTypes types)
     {
         var (data, contracts) = (types.Data, types.Contracts);
