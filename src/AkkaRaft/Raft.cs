@@ -33,7 +33,7 @@ public sealed class Raft : IExtension
         _log = Logging.GetLogger(system, typeof(Raft));
         _groups = new RunningGroups(system.Name, system.WhenTerminated);
         _configured = new Lazy<GroupId>(() => RaftSettings.Create(system).GroupId);
-        _heartbeats = new Lazy<HeartbeatCoalescer>(BeginHeartbeats);
+        _heartbeats = new Lazy<HeartbeatCoalescer>(StartHeartbeats);
     }
 
     /// <summary>The extension of a system. The first call also registers the library's serializers there.</summary>
@@ -179,7 +179,7 @@ public sealed class Raft : IExtension
         }
     }
 
-    HeartbeatCoalescer BeginHeartbeats()
+    HeartbeatCoalescer StartHeartbeats()
     {
         var heartbeats = new HeartbeatCoalescer(Address, _setup.Entropy());
         _system.SystemActorOf(RaftDispatcher.Run(HeartbeatActor.Props(heartbeats, _setup.TimeProvider,

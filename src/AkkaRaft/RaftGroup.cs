@@ -161,7 +161,7 @@ public sealed class RaftGroup
 
     internal Task<RaftNodeStopped> StopWithoutTransfer()
     {
-        _group.Tell(new StopNode { MayTransfer = false });
+        _group.Tell(StopNode.WithoutTransfer);
         return WhenStopped;
     }
 

@@ -57,7 +57,7 @@ internal sealed class MachineDriver(NodeContext context)
     }
 
     /// <summary>Throws if the machine has a type that cannot be sent or stored.</summary>
-    public void Admit(MachineStarted machine)
+    public void Validate(MachineStarted machine)
     {
         try
         {
@@ -94,6 +94,13 @@ internal sealed class MachineDriver(NodeContext context)
                 + $"snapshots: {QuotedError.WithoutOutcome(why)} Nothing was changed.");
     }
 
+    // Akka's own message for a constructor that throws does not include the cause.
+    public Exception WhyEnded(Exception? cause) => cause is null or ActorInitializationException
+        ? new RaftNodeException(RaftNodeFailure.MachineEnded, $"Node \"{context.Id}\" stops: its state machine "
+            + (cause is null ? "ended by itself" : $"cannot be made: {cause.GetBaseException().Message.TrimEnd('.')}")
+            + ". Its journals are kept.", cause)
+        : cause;
+
     public void Apply(CommittedEntry[] entries)
     {
         if (entries.Length <= MaxEntriesAtOnce) Send(new ApplyEntries(entries));
@@ -113,10 +120,10 @@ internal sealed class MachineDriver(NodeContext context)
     public void Capture(SnapshotMeta at) => Send(new CaptureSnapshot(at));
 
     /// <param name="snapshot">What to restore.</param>
-    /// <param name="coming">The transfer, if the snapshot is still being received.</param>
-    public void Restore(StoredSnapshot snapshot, TransferId? coming = null)
+    /// <param name="transfer">The transfer, if the snapshot is still being received.</param>
+    public void Restore(StoredSnapshot snapshot, TransferId? transfer = null)
     {
-        Store.Tell(new BeginReading(snapshot, Machine, coming));
+        Store.Tell(new BeginReading(snapshot, Machine, transfer));
         Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath));
     }
 
@@ -124,7 +131,7 @@ internal sealed class MachineDriver(NodeContext context)
     public void Replace()
     {
         Store.Tell(new EndReading(Machine, null));
-        context.Children.GiveUpMachine();
+        context.Children.StopMachine();
         Start();
     }
 

@@ -30,9 +30,6 @@ internal sealed class NodeContext
             HasDiverged = () => Machine.Check.Divergence is not null,
         };
         Traced = new TracedCommands(Settings, () => Now);
-        Connections = new ClientConnections(Settings.MaxInflightAnswerBytes, Settings.AppendMaxBytes,
-            2 * Settings.MaxPendingReads);
-        MembershipEvents = new MembershipEvents(this);
         StartedAt = Now;
     }
 
@@ -72,38 +69,16 @@ internal sealed class NodeContext
 
     public AddressHints Hints { get; }
 
-    public PeerMemory Memory { get; } = new();
-
-    public MembershipEvents MembershipEvents { get; }
-
-    public ClientConnections Connections { get; }
-
-    public LeaderSubscribers Askers { get; } = new();
-
-    /// <summary>Outbox attempts canceled by a loss of leadership, not a crash; reported to the next leader.</summary>
-    public SortedSet<ActionOrdinal> SurvivedAttempts { get; } = [];
-
-    /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
-    public string? SnapshotTrouble { get; set; }
-
-    /// <summary>What was known to be committed when the node last started over to replay its log.</summary>
-    public EntryId KnownCommitted { get; set; } = EntryId.Zero;
-
-    public ReplayHistory Replays { get; } = new();
-
-    /// <summary>How the last resync ended. One that succeeds makes the node start over.</summary>
-    public Model.ResyncReply? LastResync { get; set; }
-
     /// <summary>Sends a message of a client's kind to another node.</summary>
     public void Tell(string? address, object message)
     {
         if (address is not null) Options.NodeAt(address).Tell(message, Self);
     }
 
-    public void Publish(RaftEvent happened)
+    public void Publish(RaftEvent raftEvent)
     {
-        var told = happened with { Cluster = Settings.ClusterId, Group = Settings.GroupId, Node = Id, At = Now.Utc };
-        Options.Activity.Note(told);
-        System.EventStream.Publish(told);
+        var stamped = raftEvent with { Cluster = Settings.ClusterId, Group = Settings.GroupId, Node = Id, At = Now.Utc };
+        Options.Activity.Note(stamped);
+        System.EventStream.Publish(stamped);
     }
 }

@@ -29,6 +29,7 @@ internal sealed record StopOverdue : INoSerializationVerificationNeeded
 internal sealed record StopNode : INoSerializationVerificationNeeded
 {
     public static readonly StopNode Instance = new();
+    public static readonly StopNode WithoutTransfer = new() { MayTransfer = false };
 
     /// <summary>Whether a leader transfers leadership first.</summary>
     public bool MayTransfer { get; init; } = true;
@@ -59,9 +60,9 @@ internal sealed record TransferOverdue : INoSerializationVerificationNeeded
 }
 
 /// <summary>A leader whose journal failed has ended its transfer, and starts over.</summary>
-internal sealed record LedWithFailure : INoSerializationVerificationNeeded
+internal sealed record RestartAfterTransfer : INoSerializationVerificationNeeded
 {
-    public static readonly LedWithFailure Instance = new();
+    public static readonly RestartAfterTransfer Instance = new();
 }
 
 internal sealed record NodeIsReady(RaftNodeReady Ready) : INoSerializationVerificationNeeded;

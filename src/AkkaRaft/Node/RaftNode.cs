@@ -1,40 +1,54 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Metrics;
+using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
+/// <summary>The data of the node's FSM. <c>Startup</c> is null unless the journals are being read.</summary>
+internal sealed record NodeData(Startup? Startup)
+{
+    public static readonly NodeData Idle = new(Startup: null);
+
+    public static NodeData Starting(RaftNodeOptions options, RecoveredLog? remembered = null, int failures = 0) =>
+        new(new Startup(options.Settings, options.Address, options.DataPath, options.SnapshotStore is not null,
+            options.Entropy)
+            { Claim = options.Claim, Codec = options.Codec, Remembered = remembered, Failures = failures });
+}
+
 /// <summary>
-/// A Raft node as an actor. Its FSM states are the roles: it recovers, takes the role that the core of its
-/// <see cref="ActiveNode"/> decides on, starts over after a fault, and stops. No rule of Raft is here.
+/// A Raft node as an actor. It owns the lifecycle: it recovers from its journals, runs its
+/// <see cref="NodeFeatures"/>, restarts from storage after a fault, and stops. While it runs, its FSM state mirrors the
+/// core's role. It contains no rule of Raft.
 /// </summary>
-internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
+internal sealed class RaftNode : FSM<RaftRole, NodeData>
 {
     const string ReopenTimer = "reopen";
     const string OpenLogTimer = "open-log";
     const string OverdueTimer = "overdue";
+    const string StopDelayTimer = "stop-delay";
 
     readonly RaftNodeOptions _options;
     readonly RaftSettings _settings;
     readonly ILoggingAdapter _log = Context.GetLogger();
     readonly StopStrategy _strategy = new();
     readonly NodeContext _context;
+    readonly RetainedState _retained;
     readonly NodeChildren _children;
-    readonly NodeRepairs _repairs;
-    readonly JournalOutage _trouble;
+    readonly JournalFailures _failures;
     readonly NodeReports _reports;
 
     // Null while the node recovers or stops.
-    ActiveNode? _active;
+    NodeFeatures? _active;
 
     public RaftNode(RaftNodeOptions options)
     {
         (_options, _settings) = (options, options.Settings);
         _context = new NodeContext(options, Context, this, _log);
-        (_children, _repairs) = (_context.Children, _context.Repairs);
-        _trouble = new JournalOutage(_settings);
-        _reports = new NodeReports(_context, _trouble);
+        (_children, _retained) = (_context.Children, new RetainedState(_context));
+        _failures = new JournalFailures(_context);
+        _reports = new NodeReports(_context, _retained, _failures.Outage);
         options.Activity.Started(_context.StartedAt);
 
         StartWith(RaftRole.Recovering, NodeData.Starting(options));
@@ -44,12 +58,14 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         When(RaftRole.Candidate, Drive);
         When(RaftRole.Leader, Drive);
         When(RaftRole.InstallingSnapshot, Drive);
-        When(RaftRole.Stopping, FinishStopping);
+        When(RaftRole.Stopping, e => InAnyState(e.FsmEvent));
         OnTransition((_, role) => _context.Metrics.Became(role));
         Initialize();
     }
 
     public static Props Props(RaftNodeOptions options) => Akka.Actor.Props.Create(typeof(RaftNode), options);
+
+    TimeSpan Now => _context.Now.Monotonic;
 
     protected override void PreStart()
     {
@@ -58,140 +74,286 @@ internal sealed partial class RaftNode : FSM<RaftRole, NodeData>
         if (_options.Marker is { LastCrash: { } crash } marker)
             _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
                 _settings.NodeId, crash);
-        // Loggers are asynchronous, and the replay is about to end this process too.
+        // The replay will probably crash this process too, so give the asynchronous logger time to write.
         if (_options.Marker is { IsRepeated: true })
             SetTimer(ReopenTimer, ReopenJournals.Instance, TimeSpan.FromSeconds(1), repeat: false);
         else OpenChildren();
     }
 
-    // A node that throws skips LeaveProtocol.
+    // After an exception, LeaveProtocol has not run.
     protected override void PostStop()
     {
-        _active?.Close("it broke or was stopped from outside");
+        _active?.All.Close("it broke or was stopped from outside");
         RaftMeter.Remove(_context.Metrics);
         base.PostStop();
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => _strategy;
 
-    Instant Now => _context.Now;
+    /// <summary>Both journals replay and the machine starts; then the node joins as a follower (Raft 5.2).</summary>
+    State<RaftRole, NodeData> Recover(Event<NodeData> e)
+    {
+        switch (e.FsmEvent)
+        {
+            case TermJournalRecovered when Sender.Equals(_children.TermJournal) && _children.LogJournal.IsNobody():
+                SetTimer(OpenLogTimer, OpenLog.Instance, _options.Claim.OthersSpeakFor, repeat: false);
+                return Advance(e.StateData.Startup!, e.FsmEvent);
+            case TermJournalRecovered { Floor: not null } when Sender.Equals(_children.TermJournal):
+                _children.LogJournal.Tell(KeepOldData.Instance);
+                return Advance(e.StateData.Startup!, e.FsmEvent);
+            case OpenLog:
+                _children.OpenLog();
+                return Stay();
+            case TermJournalRecovered or IdentityStored or LossStored when Sender.Equals(_children.TermJournal):
+            case LogJournalRecovered or LogCreated when Sender.Equals(_children.LogJournal):
+            case MachineStarted or SnapshotRestored when Sender.Equals(_children.Machine):
+            case SnapshotsRecovered or SnapshotUnreadable when Sender.Equals(_children.SnapshotStore):
+            case Rewritten when _children.IsStorage(Sender):
+                return Advance(e.StateData.Startup!, e.FsmEvent);
+            case Written { Input: EntriesPersisted restarted } when Sender.Equals(_children.LogJournal):
+                return Advance(e.StateData.Startup!, restarted);
+            case StorageFailed failed when _children.IsStorage(Sender):
+                return OnJournalFailed(failed.Fault);
+            case ReopenJournals:
+                _failures.Outage.OnRetry();
+                OpenChildren();
+                return Stay().Using(
+                    NodeData.Starting(_options, _context.Repairs.Remembered, _failures.Outage.Failures));
+            case StopNode:
+                return BeginStopping(null);
+            default:
+                return InAnyState(e.FsmEvent);
+        }
+    }
 
+    State<RaftRole, NodeData> Advance(Startup startup, object answer)
+    {
+        try
+        {
+            return StartupDriver.Advance(_context, startup, answer) switch
+            {
+                StartupStep.Ready ready => Join(ready),
+                StartupStep.Retry retry => Restart(retry.Fault),
+                StartupStep.Reopen => ReopenAfterRepair(),
+                _ => Stay(),
+            };
+        }
+        catch (RaftNodeException refused)
+        {
+            return BeginStopping(refused);
+        }
+    }
+
+    void OpenChildren()
+    {
+        _children.Open();
+        _context.Machine.Start();
+    }
+
+    State<RaftRole, NodeData> Join(StartupStep.Ready ready)
+    {
+        _active = new NodeFeatures(_context, _retained, ready);
+        _active.All.Start();
+        var state = _active.Node.State;
+        var found = new RaftNodeReady(_settings.NodeId, _options.Address, state.Log.Last, state.Term);
+        // During an outage, JournalFailures logs the recovery once the journals have proved to work.
+        if (!_failures.Outage.IsOngoing)
+            _log.Info("ready: node {0} at {1}, {2}, last index {3}, term {4}", found.Node, found.Address,
+                _options.DataPath, found.LastEntry.Index, found.Term);
+        _retained.MembershipEvents.ReportOwnMembership(state);
+        if (!ready.TakesSnapshots && !_failures.Outage.IsOngoing)
+            _log.Info("node {0}: its state machine takes no snapshots, so that its log only grows", _settings.NodeId);
+        _context.Publish(new Events.RoleChanged(RaftRole.Recovering, state.Role, found.Term, "its journals are read"));
+        _context.Publish(new Events.NodeReady(found.Address, found.Term, found.LastEntry));
+        Context.Parent.Tell(new NodeIsReady(found));
+        return GoTo(state.Role).Using(NodeData.Idle);
+    }
+
+    /// <summary>The features get each message, except for those that may restart or stop the node.</summary>
     State<RaftRole, NodeData> Drive(Event<NodeData> e)
     {
-        if (_active is not { } node) throw new RaftInvariantException($"a {StateName} takes no part in its group");
-        if (e.FsmEvent is Tick && node.Quiescence.SkipsTick) return Stay();
-        if (node.Quiescence.Rests || e.FsmEvent is Tick) node.Quiescence.HearHeartbeats();
+        if (_active is not { Node: var node } active)
+            throw new RaftInvariantException($"a {StateName} takes no part in its group");
+        if (e.FsmEvent is Tick && active.Quiescence.SkipsTick) return Stay();
+        if (active.Quiescence.IsQuiescent || e.FsmEvent is Tick) active.Quiescence.ReadHeartbeats();
         switch (e.FsmEvent)
         {
             case Tick:
-                node.OnTick();
-                TellWhenJournalsWork(node);
+                node.Step(Tick.Instance);
+                active.All.OnTick();
+                if (active.Transfers.JournalFault is null) _failures.EndOutageIfHealthy(node);
                 break;
-            case Handshake handshake when node.FromPeers.WhyLeftBehind(handshake.Header) is { } why:
-                // The sender then logs why.
-                node.Peers.TellHistory(handshake.Header, Now.Monotonic, Self);
+            case Handshake handshake when active.PeerTraffic.WhyLeftBehind(handshake.Header) is { } why:
+                active.Peers.SendOwnHistory(handshake.Header, Now, Self);
                 return BeginStopping(why);
             case Handshake handshake:
-                if (node.FromPeers.OnHandshake(handshake) is { } missing)
-                    return StartOver(new NodeFault(JournalKind.Log, FaultType.Transient, missing));
+                if (active.PeerTraffic.OnHandshake(handshake) is { } missing)
+                    return Restart(new NodeFault(JournalKind.Log, FaultType.Transient, missing));
                 break;
             case IdentityRefused refused:
-                if (node.FromPeers.WhyReplaced(refused) is { } replaced) return BeginStopping(replaced);
+                if (active.PeerTraffic.WhyReplaced(refused) is { } replaced) return BeginStopping(replaced);
                 break;
-            case IGroupRequest stray when IsStray(stray):
-                OnStray(stray);
+            case IGroupRequest stray when _reports.IsStray(stray):
+                _reports.RefuseStray(stray, Sender, active);
                 break;
-            case var message when node.Receive(message, Sender):
+            case var message when active.All.OnMessage(message, Sender):
                 break;
             case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):
                 var replaceable = unreadable.IsBeingRestored ? null : unreadable.Snapshot;
-                if (OnCorruption(node, unreadable.Fault, replaceable) is { } next) return next;
+                if (!_failures.Tolerates(node, unreadable.Fault, replaceable)) return OnJournalFailed(unreadable.Fault);
                 break;
             case NodeFault found when Sender.Equals(_children.Scrubber):
-                if (OnCorruption(node, found, null) is { } following) return following;
+                if (!_failures.Tolerates(node, found, null)) return OnJournalFailed(found);
                 break;
             case StorageFailed failed when _children.IsStorage(Sender):
                 _children.Forget(Sender);
                 return OnJournalFailed(failed.Fault);
-            case LedWithFailure when node.Transfers.Failed is { } failure:
-                return StartOver(failure);
-            case Terminated gone:
-                return OnChildGone(gone.ActorRef);
+            case RestartAfterTransfer when active.Transfers.JournalFault is { } fault:
+                return Restart(fault);
             case StopNode:
-                return BeginStopping(null);
+                if (active.All.DelayStop(ResumeStop) is not { } delay) return BeginStopping(null);
+                SetTimer(StopDelayTimer, StopNode.WithoutTransfer, delay, repeat: false);
+                break;
             default:
-                return OnAnyTime(e.FsmEvent);
+                return InAnyState(e.FsmEvent);
         }
 
-        if (node.Resync.IsStored) return Replay(node, "its state was replaced by another node's");
+        if (active.Resync.IsStored) return Replay(node, "its state was replaced by another node's");
         // Another node may be able to serve.
-        if (node.State.Buffers.AreStuck && node.Transfers is { LeadsOthers: true, Failed: null })
+        if (node.State.Buffers.AreStuck && active.Transfers is { LeadsOthers: true, JournalFault: null })
             return OnJournalFailed(new NodeFault(JournalKind.Snapshots, FaultType.Transient,
                 "it cannot flush its tables"));
-        node.Settle();
-        if (node.Doubt.WhyReplay() is { } doubt) return Replay(node, doubt);
-        var shown = node.State is { Role: RaftRole.Follower, IsInstalling: true }
+        active.All.AfterMessage();
+        if (active.Doubt.WhyReplay() is { } doubt) return Replay(node, doubt);
+        var role = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;
-        return shown == StateName ? Stay() : GoTo(shown);
+        return role == StateName ? Stay() : GoTo(role);
     }
 
-    /// <summary>Messages that the node answers in every state.</summary>
-    State<RaftRole, NodeData> OnAnyTime(object message)
+    State<RaftRole, NodeData> InAnyState(object message)
     {
         switch (message)
         {
-            case IGroupRequest stray when IsStray(stray):
-                OnStray(stray);
+            case Terminated gone:
+                return OnChildTerminated(gone.ActorRef);
+            case StopOverdue when _active is null:
+                _log.Warning("node {0}: {1} did not end within stop-timeout = {2}; the node stops it, and waits until "
+                    + "it has ended. A handler of the state machine that never returns blocks the node forever.",
+                    _settings.NodeId, _children.Overdue, _settings.StopTimeout);
+                _children.StopOverdue();
                 break;
-            case WhoLeadsRequest:
-                Sender.Tell(_active?.LeaderReply ?? new LeaderReply(_settings.NodeId, LeaderHint.Nobody()));
-                break;
-            case StatusRequest:
-                Sender.Tell(new StatusReply(_reports.Status(StateName, _active)));
-                break;
-            case ExplainRequest:
-                Sender.Tell(new ExplainReply(_reports.Explanation(StateName, _active)));
-                break;
-            case ActivityRequest:
-                Sender.Tell(new ActivityReply(_options.Activity.Report(_settings.NodeId, Now)));
-                break;
-            case TellProgress progress:
-                progress.Answer.TrySetResult(_reports.Progress(StateName, _active));
-                break;
-            case BackupChunkRequest when StateName != RaftRole.Stopping:
-                break;   // it may have the snapshot again in a moment
-            case IRefusable request:
-                Sender.Tell(request.Refuse(_settings.NodeId, _active?.Leader ?? LeaderHint.Nobody(),
-                    $"Node {_settings.NodeId} is {StateName.ToString().ToLowerInvariant()}."));
-                break;
-            case TransferBeforeStop handOver:
-                handOver.Done.TrySetResult();
+            case TransferBeforeStop transfer:
+                transfer.Done.TrySetResult();
                 break;
             case PeerAddressHint hint:
-                _context.Hints.Hear(hint.Node, hint.Address);
-                _active?.Peers.OnHint(hint.Node, Now.Monotonic, Self);
+                _context.Hints.Set(hint.Node, hint.Address);
+                _active?.Peers.OnHint(hint.Node, Now, Self);
                 break;
-            case UnreadableMessage unreadable:
-                _log.Debug("Node {0} got a message \"{1}\" that it cannot read: {2}", _settings.NodeId,
-                    unreadable.Manifest, unreadable.Reason);
-                _active?.Peers.Drop($"unreadable \"{unreadable.Manifest}\"",
-                    $"A message \"{unreadable.Manifest}\" could not be read and was dropped: {unreadable.Reason}");
+            default:
+                _reports.Answer(message, Sender, StateName, _active);
                 break;
         }
 
         return Stay();
     }
 
-    bool IsStray(IGroupRequest request) => StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId);
-
-    void OnStray(IGroupRequest request)
+    State<RaftRole, NodeData> OnChildTerminated(IActorRef child)
     {
-        _active?.Peers.Drop("request for another cluster",
-            $"{StrayRequest.What(request)}, sent by {Sender}, was refused: this is node {_settings.NodeId} of group "
-            + $"\"{_settings.GroupId}\" in cluster \"{_settings.ClusterId}\". Check the client's addresses and "
-            + "cluster id.");
-        if (StrayRequest.Answer(request, _settings.NodeId, _settings.ClusterId, _settings.GroupId) is { } answer)
-            Sender.Tell(answer);
+        var cause = _strategy.TakeCause(child);
+        if (_children.OnTerminated(child) is { } name)
+        {
+            if (cause is ReplayRequiredException && _active is not null) return Replay(_active.Node, cause.Message);
+            // If the file is corrupt, the next start detects and repairs that.
+            if (cause is TablesUnreadableException)
+                return Restart(new NodeFault(JournalKind.Snapshots, FaultType.Transient, "its tables cannot be read",
+                    cause.InnerException));
+            if (child.Equals(_children.Machine))
+                return _active?.Snapshots.TryRenewMachine(cause) == true
+                    ? Stay()
+                    : BeginStopping(_context.Machine.WhyEnded(cause));
+            return OnJournalFailed(NodeFault.Of(JournalKind.Log, $"{name} ended", cause));
+        }
+
+        if (!_children.AllGone) return Stay();
+        CancelTimer(OverdueTimer);
+        if (StateName == RaftRole.Stopping) return Stop();
+        SetTimer(ReopenTimer, ReopenJournals.Instance, _failures.Outage.ScheduleRetry(Now), repeat: false);
+        return Stay();
+    }
+
+    /// <summary>
+    /// A leader first transfers leadership, which saves its followers an election timeout. Meanwhile it leads without a
+    /// disk, which Raft allows: only what its followers store counts.
+    /// </summary>
+    State<RaftRole, NodeData> OnJournalFailed(NodeFault fault)
+    {
+        if (_active?.Transfers.JournalFault is not null) return Stay();
+        if (_active is not { Transfers.LeadsOthers: true } || fault.Cause is RaftInvariantException
+            || !_options.Claim.IsCurrent) return Restart(fault);
+
+        _active.Transfers.OnJournalFailed(fault);
+        return Stay();
+    }
+
+    /// <summary>
+    /// The failed write may or may not be on disk, so nothing in memory can be trusted: the node recovers from its
+    /// journals, as after a crash. It stops instead if the fault is permanent, or has recurred too often.
+    /// </summary>
+    State<RaftRole, NodeData> Restart(NodeFault fault) => _failures.Record(fault, _active?.Node) is { } fatal
+        ? BeginStopping(fatal)
+        : BeginRecovering("its journal failed");
+
+    State<RaftRole, NodeData> ReopenAfterRepair() => _context.Repairs.MayReopen()
+        ? BeginRecovering("it has rewritten corrupt data")
+        : Restart(new NodeFault(JournalKind.Log, FaultType.Transient, "what it repairs is corrupt again"));
+
+    /// <summary>The storage is intact, but the machine's state is not: the node restores it and replays.</summary>
+    State<RaftRole, NodeData> Replay(ActiveNode node, string why)
+    {
+        _log.Warning("node {0}: starts over from its snapshot and its log: {1}", _settings.NodeId, why);
+        if (node.State.Log.TryGetId(node.State.CommitIndex, out var committed)) _retained.KnownCommitted = committed;
+        return BeginRecovering(why);
+    }
+
+    State<RaftRole, NodeData> BeginRecovering(string why)
+    {
+        LeaveProtocol(why, RaftRole.Recovering);
+        return GoTo(RaftRole.Recovering).Using(NodeData.Idle);
+    }
+
+    void ResumeStop()
+    {
+        CancelTimer(StopDelayTimer);
+        Self.Tell(StopNode.WithoutTransfer);
+    }
+
+    /// <summary>Lets the journals finish their writes, and answers pending requests with what is known.</summary>
+    State<RaftRole, NodeData> BeginStopping(Exception? cause)
+    {
+        if (cause is not null)
+        {
+            Context.Parent.Tell(new NodeFailed(cause));
+            _active?.Peers.SendStopReason(cause.Message, Self);
+        }
+
+        LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot go on", RaftRole.Stopping);
+        CancelTimer(ReopenTimer);
+        return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);
+    }
+
+    /// <summary>Ends every request. From here on the node sends nothing to its peers.</summary>
+    void LeaveProtocol(string why, RaftRole next)
+    {
+        CancelTimer(OpenLogTimer);
+        var active = _active;
+        _active = null;
+        if (StateName != next)
+            _context.Publish(new Events.RoleChanged(StateName, next, active?.LeaderHints.Nobody.Term ?? Term.Zero,
+                why));
+        if (active is not null) _options.Observer?.Left();
+        active?.All.Close(why);
+        _children.Close();
+        SetTimer(OverdueTimer, StopOverdue.Instance, _settings.StopTimeout, repeat: false);
     }
 }

@@ -2,39 +2,39 @@ namespace AkkaRaft.Tests.Node;
 
 public sealed class JournalOutageTests
 {
-    readonly JournalOutage _trouble = new(RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft")));
+    readonly JournalOutage _outage = new(RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft")));
 
     [Fact]
     public void An_outage_of_a_day_is_told_at_doubling_intervals_and_at_least_every_hour()
     {
-        var told = new List<double>();
+        var logged = new List<double>();
         for (var second = 0; second < 24 * 3600; second += 5)
         {
-            if (_trouble.Failed("down", TimeSpan.FromSeconds(second), openSince: null) is { } time)
-                told.Add(time.TotalMinutes);
+            if (_outage.Failed("down", TimeSpan.FromSeconds(second), openSince: null) is { } time)
+                logged.Add(time.TotalMinutes);
         }
 
-        told.Take(7).ShouldBe([0, 1, 3, 7, 15, 31, 63]);
-        told.Count.ShouldBeInRange(25, 31);
+        logged.Take(7).ShouldBe([0, 1, 3, 7, 15, 31, 63]);
+        logged.Count.ShouldBeInRange(25, 31);
     }
 
     /// <summary>It can be read, so only the first write fails.</summary>
     [Fact]
     public void A_full_disk_is_one_trouble()
     {
-        var told = 0;
+        var logged = 0;
         for (var second = 10; second < 60; second += 5)
         {
             var now = TimeSpan.FromSeconds(second);
-            if (_trouble.Failed("full", now, openSince: now - TimeSpan.FromMilliseconds(100)) is not null) told++;
+            if (_outage.Failed("full", now, openSince: now - TimeSpan.FromMilliseconds(100)) is not null) logged++;
         }
 
-        told.ShouldBe(1);
-        _trouble.IsOn.ShouldBeTrue();
-        _trouble.IsOver(TimeSpan.FromSeconds(61), openSince: TimeSpan.FromSeconds(60)).ShouldBeNull();
-        _trouble.IsOver(TimeSpan.FromSeconds(65), openSince: TimeSpan.FromSeconds(60))
+        logged.ShouldBe(1);
+        _outage.IsOngoing.ShouldBeTrue();
+        _outage.IsOver(TimeSpan.FromSeconds(61), openSince: TimeSpan.FromSeconds(60)).ShouldBeNull();
+        _outage.IsOver(TimeSpan.FromSeconds(65), openSince: TimeSpan.FromSeconds(60))
             .ShouldBe(TimeSpan.FromSeconds(50));
-        _trouble.IsOn.ShouldBeFalse();
+        _outage.IsOngoing.ShouldBeFalse();
     }
 
     [Fact]
@@ -43,14 +43,14 @@ public sealed class JournalOutageTests
         var pauses = new List<double>();
         for (var second = 0; second < 8; second++)
         {
-            _trouble.Failed("down", TimeSpan.FromSeconds(second), openSince: null);
-            pauses.Add(_trouble.Pause.TotalMilliseconds);
+            _outage.Failed("down", TimeSpan.FromSeconds(second), openSince: null);
+            pauses.Add(_outage.Pause.TotalMilliseconds);
         }
 
         pauses.ShouldBe([200, 400, 800, 1600, 3200, 5000, 5000, 5000]);
-        _trouble.IsOver(TimeSpan.FromSeconds(20), openSince: TimeSpan.FromSeconds(10))
+        _outage.IsOver(TimeSpan.FromSeconds(20), openSince: TimeSpan.FromSeconds(10))
             .ShouldBe(TimeSpan.FromSeconds(10));
-        _trouble.Failed("down", TimeSpan.FromSeconds(100), openSince: TimeSpan.FromSeconds(10)).ShouldBe(TimeSpan.Zero);
-        _trouble.Pause.ShouldBe(TimeSpan.FromMilliseconds(200));
+        _outage.Failed("down", TimeSpan.FromSeconds(100), openSince: TimeSpan.FromSeconds(10)).ShouldBe(TimeSpan.Zero);
+        _outage.Pause.ShouldBe(TimeSpan.FromMilliseconds(200));
     }
 }

@@ -419,15 +419,36 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void Whatever_a_peer_calls_its_address_it_breaks_no_node()
+    public void A_malformed_peer_address_neither_throws_nor_breaks_remoting()
     {
-        using var system = ActorSystem.Create("other", Akka.Configuration.ConfigurationFactory.ParseString("""
+        using var sender = InMemorySystem(port: 1);
+        using var peer = InMemorySystem(port: 2);
+        string[] malformed = ["a:b:80", "%%:80", "[::1:80", "host:0", "a\\b:80", "[]:80", "..:80", "<>\"{}|^`:80"];
+
+        foreach (var address in malformed)
+            Should.NotThrow(() => Send(address, new WhoLeadsRequest(Cluster, GroupName), ActorRefs.NoSender), address);
+
+        var answers = CreateTestProbe(sender);
+        Send("localhost:2", new Identify("after"), answers);
+        answers.ExpectMsg<ActorIdentity>(TimeSpan.FromSeconds(20)).MessageId.ShouldBe("after");
+
+        void Send(string address, object message, IActorRef? from) =>
+            NodePath.Resolve((ExtendedActorSystem)sender, address, GroupName).Tell(message, from);
+
+        // Akka's test transport opens no socket, so the malformed names are never looked up.
+        static ActorSystem InMemorySystem(int port) => ActorSystem.Create("other", $$"""
             akka.stdout-loglevel = OFF
             akka.actor.provider = remote
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-            """));
-        foreach (var address in new[] { "a:b:80", "%%:80", "[::1:80", "host:0", "a\\b:80", "[]:80", "..:80", "<>\"{}|^`:80" })
-            NodePath.Resolve((ExtendedActorSystem)system, address, GroupName).Tell(new WhoLeadsRequest(Cluster, GroupName), ActorRefs.NoSender);
+            akka.remote.enabled-transports = ["akka.remote.test"]
+            akka.remote.test {
+                transport-class = "Akka.Remote.Transport.TestTransport, Akka.Remote"
+                applied-adapters = []
+                registry-key = malformed-addresses
+                scheme-identifier = test
+                local-address = "test://other@localhost:{{port}}"
+                maximum-payload-bytes = 128000b
+            }
+            """);
     }
 
     [Fact]

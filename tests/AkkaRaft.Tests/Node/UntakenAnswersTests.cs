@@ -41,7 +41,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
         while (other.TakeAll(node)) Serve();
 
         other.Answers.Count.ShouldBe(200);
-        _clients.Sum(client => client.Bytes).ShouldBeLessThan(20_000_000 + (100 * (ValueBytes + ClientConnections.AskEvery)) + (200 * (ValueBytes + 1000)));
+        _clients.Sum(client => client.Bytes).ShouldBeLessThan(20_000_000 + (100 * (ValueBytes + ClientConnections.ProbeEvery)) + (200 * (ValueBytes + 1000)));
     }
 
     [Fact]

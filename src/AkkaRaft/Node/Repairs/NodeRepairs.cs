@@ -31,7 +31,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     bool HasFiles => options.BeginScrub is not null;
 
     /// <summary>A running node goes on in spite of a fault.</summary>
-    public void Found(NodeFault fault, Recovery recovery)
+    public void OnTolerated(NodeFault fault, Recovery recovery)
     {
         if (fault.Kind != FaultType.Transient) Count(fault);
         log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery switch
@@ -57,9 +57,9 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
         held.Slice(held.Base.Index.Next, held.Last.Index, int.MaxValue, long.MaxValue), MustRestart: false);
 
     /// <summary>False if the storage does not seem to keep what is written.</summary>
-    public bool Rewrote() => ++_inARow <= MaxInARow;
+    public bool MayReopen() => ++_inARow <= MaxInARow;
 
-    public void Joined(StartupStep.Ready ready)
+    public void OnReady(StartupStep.Ready ready)
     {
         (_basis, Remembered, _inARow) = (ready.Basis, null, 0);
         children.StartScrub();
@@ -80,7 +80,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
     /// its data or leads it. During a repair its log is too old to tell the basis.
     /// </summary>
-    public void KeepBasis(NodeState state, ulong history)
+    public void UpdateBasis(NodeState state, ulong history)
     {
         if (!HasFiles || state.Repair is not null
             || state.MomentOf(LogIndex.Min(state.CommitIndex, state.Log.Durable)).Format < Formats.SelfRepair) return;

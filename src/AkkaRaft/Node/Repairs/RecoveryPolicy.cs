@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 internal enum Recovery
 {
     /// <summary>It closes its journals, waits, and reads them again, as after a crash.</summary>
-    StartOver,
+    Restart,
 
     /// <summary>It goes on, and takes a snapshot in place of the corrupt one.</summary>
     NewSnapshot,
@@ -39,7 +39,7 @@ internal static class RecoveryPolicy
 {
     public static Recovery For(NodeFault fault, Circumstances now)
     {
-        var retry = now.Failures < now.MaxFailures ? Recovery.StartOver : Recovery.Stop;
+        var retry = now.Failures < now.MaxFailures ? Recovery.Restart : Recovery.Stop;
         return fault switch
         {
             { Kind: FaultType.Permanent } => Recovery.Stop,

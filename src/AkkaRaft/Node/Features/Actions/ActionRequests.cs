@@ -7,7 +7,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.Node;
 
 /// <summary>A leader's answers to operators: lists of timers and outbox messages, and orders.</summary>
-internal sealed class ActionRequests(NodeContext context, ActiveNode node)
+internal sealed class ActionRequests(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints)
 {
     const int MaxShownBytes = 2048;
 
@@ -15,20 +15,20 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node)
 
     public void OnRequest(ActionsRequest request, IActorRef client)
     {
-        if (!node.MayPropose || _orders.Count >= context.Settings.MaxPendingReads)
+        if (!proposals.MayPropose || _orders.Count >= context.Settings.MaxPendingReads)
         {
-            client.Tell(request.Refuse(context.Id, node.Leader, ""));
+            client.Tell(request.Refuse(context.Id, hints.Current, ""));
         }
         else if (request.Order is { } order && node.State.LastMoment.Format >= Formats.Actions)
         {
-            node.Propose(new Proposal { Note = order }, outcome =>
+            proposals.Propose([order], appended =>
             {
-                if (outcome is ProposalAppended appended) _orders.Add(appended.Entry, (client, request.RequestId));
+                if (appended is { } entry) _orders.Add(entry, (client, request.RequestId));
             });
         }
         else
         {
-            client.Tell(new ActionsReply(context.Id, node.Leader, request.RequestId)
+            client.Tell(new ActionsReply(context.Id, hints.Current, request.RequestId)
             {
                 Rows = Page(request),
                 UtcTicks = context.Now.Utc.UtcTicks,
@@ -42,14 +42,14 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node)
         foreach (var (entry, selected) in orders)
         {
             if (_orders.Remove(entry, out var asked))
-                asked.Client.Tell(new ActionsReply(context.Id, node.Leader, asked.RequestId) { Changed = selected });
+                asked.Client.Tell(new ActionsReply(context.Id, hints.Current, asked.RequestId) { Changed = selected });
         }
     }
 
     public void OnLeadershipLost()
     {
         foreach (var (client, requestId) in _orders.Values)
-            client.Tell(new ActionsReply(context.Id, node.Nobody, requestId) { IsRefused = true }, context.Self);
+            client.Tell(new ActionsReply(context.Id, hints.Nobody, requestId) { IsRefused = true }, context.Self);
         _orders.Clear();
     }
 

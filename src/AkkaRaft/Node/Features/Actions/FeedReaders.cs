@@ -7,21 +7,20 @@ namespace AkkaRaft.Node;
 /// Serves the readers of change feeds, on any node. A request waits here until there is something to send. The node
 /// keeps nothing else for a reader, so one that stalls costs it no memory.
 /// </summary>
-internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDeclarations declared)
+internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLinks peers, ActionDeclarations declared)
 {
     /// <summary>Replies to one request: with fewer, a reader would lose a round trip for each.</summary>
     const int Window = 8;
 
     const int RowOverhead = 8;
 
-    /// <summary>Then an empty reply tells the reader that the node is alive, and whether it has a leader.</summary>
-    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan LongestWait = FeedProtocol.LongestWait;
 
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
     (Term Term, TimeSpan At) _notified;
 
     /// <summary>A node that was removed still names its last leader, and would keep its readers for good.</summary>
-    bool IsInTouch => node.State.Role == RaftRole.Leader
+    bool HasLiveLeader => node.State.Role == RaftRole.Leader
         || (node.State.Leader is not null && !node.State.IsLeaderlessAt(context.Now.Monotonic));
 
     public void OnRequest(ChangesRequest request, IActorRef reader)
@@ -41,7 +40,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         NotifyLeader();
         if (context.Now.Monotonic - first.Since < LongestWait) return;
         OnChanged();
-        var isCurrent = IsInTouch && !node.State.IsStateSuspect && node.State.Applied >= node.State.LeaderCommit;
+        var isCurrent = HasLiveLeader && !node.State.IsStateSuspect && node.State.Applied >= node.State.LeaderCommit;
         _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
             && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
     }
@@ -56,7 +55,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         if (state.Leader is not { } leader || leader == context.Id || state.LastMoment.Format < Formats.Actions
             || (_notified.Term == state.Term && now - _notified.At < LongestWait)) return;
         _notified = (state.Term, now);
-        context.Tell(node.Peers.AddressOf(leader),
+        context.Tell(peers.AddressOf(leader),
             new ReadersWaiting(context.Settings.ClusterId, context.Settings.GroupId));
     }
 
@@ -68,7 +67,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, ActionDe
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
         // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
         // has passed its leader's first entry.
-        var knowsHistory = view.History != 0 && IsInTouch
+        var knowsHistory = view.History != 0 && HasLiveLeader
             && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
         if (request.History != view.History)
         {

@@ -3,25 +3,26 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Within one leadership: appends an entry that trims a feed, when that exceeds the leader's limits.</summary>
-internal sealed class FeedRetention(NodeContext context, ActiveNode node)
+internal sealed class FeedRetention(NodeContext context, ActiveNode node, ProposalQueue proposals)
 {
     /// <summary>A feed may exceed each limit by this part, so that not every change costs a second entry.</summary>
     const int Slack = 16;
 
+    int _unappended;
     LogIndex _lastTrim;
-    TimeSpan _lookAtAges;
+    TimeSpan _nextAgeCheck;
 
-    public void Look(ImmutableSortedDictionary<string, FeedView> feeds)
+    public void TrimIfDue(ImmutableSortedDictionary<string, FeedView> feeds)
     {
-        if (feeds.IsEmpty || !node.MayPropose || node.State.Applied < _lastTrim) return;
+        if (feeds.IsEmpty || !proposals.MayPropose || _unappended > 0 || node.State.Applied < _lastTrim) return;
         var (settings, now) = (context.Settings, context.Now.Monotonic);
         var oldest = (GroupClock.Next(node.State).Clock - settings.FeedMaxAge).Ticks;
-        var looksAtAges = now >= _lookAtAges;
-        if (looksAtAges) _lookAtAges = now + (settings.FeedMaxAge / Slack);
+        var checksAge = now >= _nextAgeCheck;
+        if (checksAge) _nextAgeCheck = now + (settings.FeedMaxAge / Slack);
         foreach (var (name, feed) in feeds)
         {
             var (count, bytes) = (feed.Rows.Count, feed.Rows.Bytes);
-            if (!looksAtAges && count - (count / Slack) <= settings.FeedMaxChanges
+            if (!checksAge && count - (count / Slack) <= settings.FeedMaxChanges
                 && bytes - (bytes / Slack) <= settings.FeedMaxBytes) continue;
 
             ActionOrdinal? through = null;
@@ -33,8 +34,9 @@ internal sealed class FeedRetention(NodeContext context, ActiveNode node)
             }
 
             if (through is null) continue;
-            node.Propose(new Proposal { Note = new FeedTrimmed(name, through.Value) });
-            _lastTrim = node.State.Log.Last.Index;
+            _unappended++;
+            proposals.Propose([new FeedTrimmed(name, through.Value)],
+                appended => (_unappended, _lastTrim) = (_unappended - 1, appended?.Index ?? _lastTrim));
         }
     }
 }

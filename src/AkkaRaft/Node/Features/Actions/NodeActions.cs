@@ -4,9 +4,10 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>A node's part in timers, outbox and feeds. Any node serves readers; only a leader acts.</summary>
-internal sealed class NodeActions
+internal sealed class NodeActions(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
+    LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, SortedSet<ActionOrdinal> survivedAttempts)
+    : INodeFeature
 {
-    const string StopTimer = "actions-stop";
     const string WakeTimer = "wake";
 
     /// <summary>Anything later waits for a tick, which even a quiescent node gets each second.</summary>
@@ -17,36 +18,29 @@ internal sealed class NodeActions
     /// <summary>After a batch of so many entries, another append is likely to follow at once.</summary>
     const int BusyBatch = 16;
 
-    readonly NodeContext _context;
-    readonly ActiveNode _node;
-    readonly MachineTypes _types;
-    readonly FeedReaders _readers;
-    readonly ActionRequests _requests;
+    readonly FeedReaders _readers = new(context, node, peers, types.Machine.Actions);
+    readonly ActionRequests _requests = new(context, node, proposals, hints);
 
     // Null unless the node leads and has had something to do.
     (TimerFiring Timers, OutboxDelivery Outbox, FeedRetention Feeds)? _leading;
     TimeSpan _wakeAt = TimeSpan.MaxValue;
     TimeSpan _announcesUntil = TimeSpan.MinValue;
-    bool _mustLook;
+    bool _mustRun;
     bool _hasPublished;
     bool _isBusy;
     bool _isStopping;
     LogIndex _applied;
-    LogIndex? _stopsAfter;
 
-    public NodeActions(NodeContext context, ActiveNode node, MachineTypes types)
-    {
-        (_context, _node, _types) = (context, node, types);
-        _readers = new FeedReaders(context, node, types.Machine.Actions);
-        _requests = new ActionRequests(context, node);
-    }
+    // While a stop is delayed: it resumes when all reports are appended, and the log is committed up to this index.
+    Action? _resumeStop;
+    int _unappendedReports;
+    LogIndex _stopsAfter;
 
-    ActionView View => _context.Machine.Actions;
+    ActionView View => context.Machine.Actions;
 
-    TimeSpan Now => _context.Now.Monotonic;
+    TimeSpan Now => context.Now.Monotonic;
 
-    /// <returns>False if the message is of another kind.</returns>
-    public bool Receive(object message, IActorRef sender)
+    public bool OnMessage(object message, IActorRef sender)
     {
         switch (message)
         {
@@ -57,7 +51,7 @@ internal sealed class NodeActions
                 _requests.OnRequest(request, sender);
                 return true;
             case ClockRequest:
-                sender.Tell(new ClockReply(_context.Id, _context.Now.Utc.UtcTicks));
+                sender.Tell(new ClockReply(context.Id, context.Now.Utc.UtcTicks));
                 return true;
             case ClockReply reply:
                 _leading?.Timers.OnClock(reply);
@@ -66,11 +60,11 @@ internal sealed class NodeActions
                 _leading?.Outbox.OnEnded(ended);
                 break;
             case AttemptSurvived survived:
-                if (_node.State.Role == RaftRole.Leader) _context.SurvivedAttempts.Add(survived.Message);
+                if (node.State.Role == RaftRole.Leader) survivedAttempts.Add(survived.Message);
                 break;
             case ReadersWaiting:
                 // Long enough for a lost notice. After more, a reader only waits for the next heartbeat.
-                _announcesUntil = Now + (5 * FeedReaders.LongestWait);
+                _announcesUntil = Now + (5 * FeedProtocol.LongestWait);
                 break;
             case Wake:
                 _wakeAt = TimeSpan.MaxValue;
@@ -79,114 +73,111 @@ internal sealed class NodeActions
                 return false;
         }
 
-        _mustLook = true;
+        _mustRun = true;
         return true;
     }
 
-    public void OnApplied(ActionView view, ApplyOutput? output = null)
+    public void OnApplied(EntriesApplied applied) => OnViewChanged(applied.Actions, applied.Output);
+
+    public void OnRestored(SnapshotRestored restored) => OnViewChanged(restored.Actions, null);
+
+    void OnViewChanged(ActionView view, ApplyOutput? output)
     {
         var before = View;
-        _context.Machine.Actions = view;
+        context.Machine.Actions = view;
         if (output is { Orders.IsEmpty: false }) _requests.OnApplied(output.Orders);
         if (!ReferenceEquals(before, view)) _readers.OnChanged();
         _hasPublished |= !ReferenceEquals(before.Feeds, view.Feeds);
-        (_isBusy, _applied) = (_node.State.Applied - _applied >= BusyBatch, _node.State.Applied);
+        (_isBusy, _applied) = (node.State.Applied - _applied >= BusyBatch, node.State.Applied);
         // Also without a change: an obsolete firing has ended, or a new leader has applied its first entry.
-        _mustLook |= _leading is not null || !view.IsEmpty;
+        _mustRun |= _leading is not null || !view.IsEmpty;
     }
 
     public void OnTick()
     {
         _readers.OnTick();
         _isBusy = false;
-        _mustLook |= _leading is not null;
+        _mustRun |= _leading is not null;
     }
 
-    /// <summary>Runs after a step, never within one.</summary>
-    public void Settle()
+    public void AfterMessage()
     {
-        if (_context.SurvivedAttempts.Count > 0) ReportSurvived();
-        if (_stopsAfter is { } last && last <= _node.State.CommitIndex)
+        if (node.State.IsStateSuspect) return;
+        if (survivedAttempts.Count > 0) ReportSurvived();
+        if (_resumeStop is { } resume && _unappendedReports == 0 && _stopsAfter <= node.State.CommitIndex)
         {
-            EndDelay();
-            _context.Self.Tell(new StopNode { MayTransfer = false }, _context.Self);
+            _resumeStop = null;
+            resume();
         }
 
-        if (!_mustLook || _isStopping || !_node.MayPropose) return;
-        _mustLook = false;
+        if (!_mustRun || _isStopping || !proposals.MayPropose) return;
+        _mustRun = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
-        if (_hasPublished && !_isBusy && Now < _announcesUntil && _node.State.Applied == _node.State.Log.Last.Index)
+        if (_hasPublished && !_isBusy && Now < _announcesUntil && node.State.Applied == node.State.Log.Last.Index)
         {
             _hasPublished = false;
-            _node.Step(AnnounceCommit.Instance);
-            if (!_node.MayPropose) return;
+            node.Step(AnnounceCommit.Instance);
+            if (!proposals.MayPropose) return;
         }
 
-        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(_context, _node),
-            new OutboxDelivery(_context, _node, _types), new FeedRetention(_context, _node));
+        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(context, node, proposals, peers),
+            new OutboxDelivery(context, node, proposals, upgrades, types), new FeedRetention(context, node, proposals));
         // Each of them may step the core, which may end the leadership. A timer's command may send messages, so it has
         // the same backpressure as a client's.
-        var first = View.Outbox.IsFullUnder(_context.Settings) ? TimeSpan.MaxValue : timers.Look(View.Timers);
-        var second = _node.MayPropose ? outbox.Look(View.Outbox) : TimeSpan.MaxValue;
-        feeds.Look(View.Feeds);
+        var first = View.Outbox.IsFullUnder(context.Settings) ? TimeSpan.MaxValue : timers.FireDue(View.Timers);
+        var second = proposals.MayPropose ? outbox.Advance(View.Outbox) : TimeSpan.MaxValue;
+        feeds.TrimIfDue(View.Feeds);
         var next = first < second ? first : second;
-        if (!_node.MayPropose || next >= _wakeAt || next - Now > LongestSleep) return;
+        if (!proposals.MayPropose || next >= _wakeAt || next - Now > LongestSleep) return;
         _wakeAt = next;
-        _context.Timers.SetTimer(WakeTimer, Wake.Instance, next - Now > ShortestSleep ? next - Now : ShortestSleep);
+        context.Timers.SetTimer(WakeTimer, Wake.Instance, next - Now > ShortestSleep ? next - Now : ShortestSleep);
     }
 
-    public void OnLeadershipLost()
+    public void OnLeadershipLost(string why)
     {
-        _context.SurvivedAttempts.UnionWith(_leading?.Outbox.CancelAll() ?? []);
+        survivedAttempts.UnionWith(_leading?.Outbox.CancelAll() ?? []);
         (_leading, _wakeAt) = (null, TimeSpan.MaxValue);
-        _context.Timers.CancelTimer(WakeTimer);
+        context.Timers.CancelTimer(WakeTimer);
         _requests.OnLeadershipLost();
     }
 
     /// <summary>
     /// A leader that stops without a successor first commits that its attempts did not crash it, and starts no more.
     /// </summary>
-    /// <returns>Whether another <see cref="StopNode"/> follows.</returns>
-    public bool TryDelayStop()
+    public TimeSpan? DelayStop(Action resume)
     {
-        if (_stopsAfter is not null) EndDelay();
-        _isStopping = true;
-        if (_leading is not { } leading || !_node.MayPropose) return false;
+        (_resumeStop, _isStopping) = (null, true);
+        if (_leading is not { } leading || !proposals.MayPropose) return null;
         _leading = null;
-        _context.SurvivedAttempts.UnionWith(leading.Outbox.CancelAll());
-        if (_context.SurvivedAttempts.Count == 0) return false;
+        survivedAttempts.UnionWith(leading.Outbox.CancelAll());
+        if (survivedAttempts.Count == 0) return null;
+        (_resumeStop, _stopsAfter) = (resume, node.State.Log.Last.Index);
         ReportSurvived();
-        _stopsAfter = _node.State.Log.Last.Index;
-        _context.Timers.SetTimer(
-            StopTimer, new StopNode { MayTransfer = false }, _context.Settings.ElectionTimeoutMax, repeat: false);
-        return true;
+        return context.Settings.ElectionTimeoutMax;
     }
 
-    public void Close()
-    {
-        OnLeadershipLost();
-        _readers.Close();
-    }
-
-    void EndDelay()
-    {
-        _stopsAfter = null;
-        _context.Timers.CancelTimer(StopTimer);
-    }
+    public void Close(string why) => _readers.Close();
 
     // Sent once: if it is lost, one failover counts as a crash, and a later report clears that too.
     void ReportSurvived()
     {
-        if (_node.State is not { Leader: { } leader } state || state.Leadership is { Transfer: not null }) return;
-        var (places, settings) = (_context.SurvivedAttempts.ToList(), _context.Settings);
-        _context.SurvivedAttempts.Clear();
+        if (node.State is not { Leader: { } leader } state || state.Leadership is { Transfer: not null }) return;
+        var messages = survivedAttempts.ToList();
+        survivedAttempts.Clear();
         if (state.LastMoment.Format < Formats.Containment) return;
-        foreach (var place in places)
+        foreach (var message in messages)
         {
-            if (leader == _context.Id) _node.Propose(new Proposal { Note = new AttemptMarked(place, Begins: false) });
-            else _context.Tell(_node.Peers.AddressOf(leader),
-                new AttemptSurvived(settings.ClusterId, settings.GroupId, place));
+            if (leader == context.Id) AppendSurvived(message);
+            else context.Tell(peers.AddressOf(leader),
+                new AttemptSurvived(context.Settings.ClusterId, context.Settings.GroupId, message));
         }
+    }
+
+    void AppendSurvived(ActionOrdinal message)
+    {
+        _unappendedReports++;
+        proposals.Propose([new AttemptMarked(message, Begins: false)], appended =>
+            (_unappendedReports, _stopsAfter) = (_unappendedReports - 1, appended?.Index ?? _stopsAfter));
     }
 
     sealed class Wake : INoSerializationVerificationNeeded

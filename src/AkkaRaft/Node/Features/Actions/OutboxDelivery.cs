@@ -20,7 +20,8 @@ namespace AkkaRaft.Node;
 /// follows the outcomes of the others in the log, so no further crash counts against them.
 /// </para>
 /// </remarks>
-internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, MachineTypes types)
+internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, ProposalQueue proposals,
+    GroupUpgrades upgrades, MachineTypes types)
 {
     /// <summary>
     /// From here on an outbox runs one such message at a time. So a crash takes at most one of its messages to
@@ -33,41 +34,40 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     /// <summary>Not max-attempts: with a limit of 1, any crash of a leader would make dead letters.</summary>
     const int MaxLostAttempts = 4;
 
-    static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan BetweenOffers = TimeSpan.FromSeconds(1);
+    readonly Throttle _warnings = new(TimeSpan.FromSeconds(10));
+    readonly Throttle _reoffers = new(TimeSpan.FromSeconds(1));
 
     // Each message is in one of these, or waits in the line of its key.
     readonly DeliveryLanes<Delivery> _ready = new(context.Settings.OutboxMaxConcurrent);
     readonly List<Delivery> _unmarked = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _marked = [];
     readonly List<Running> _running = [];
-    readonly PriorityQueue<Delivery, (TimeSpan At, ActionOrdinal Place)> _backingOff = new();
+    readonly PriorityQueue<Delivery, (TimeSpan At, ActionOrdinal Ordinal)> _backingOff = new();
     readonly List<(Delivery Delivery, DeliveryEnded Outcome)> _ended = [];
     readonly List<(Delivery Delivery, object Result)> _unagreed = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _appended = [];
     readonly List<Delivery> _parked = [];
 
     // For each key of one of those: the messages behind it.
-    readonly Dictionary<string, Queue<Delivery>> _lines = [];
+    readonly Dictionary<string, Queue<Delivery>> _keyQueues = [];
 
     readonly Dictionary<(int Serializer, string Manifest), Type> _outboxes = [];
     readonly List<ActionOrdinal> _survived = [];
 
     OutboxView _view = ActionView.Empty.Outbox;
     ActionOrdinal _lastSeen;
-    TimeSpan? _warnedAt;
-    TimeSpan _reofferAt;
+    bool _awaitsAppend;
 
     RaftSettings Settings => context.Settings;
 
     /// <returns>When to look again, by the monotonic clock.</returns>
-    public TimeSpan Look(OutboxView view)
+    public TimeSpan Advance(OutboxView view)
     {
         var now = context.Now.Monotonic;
         if (Settings.OutboxMaxConcurrent == 0) return StayPaused(view);
-        if (!ReferenceEquals(view, _view)) Learn(view);
+        if (!ReferenceEquals(view, _view)) OnViewChanged(view);
         while (_appended.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
-            Reconsider(_appended.Dequeue().Delivery);
+            Schedule(_appended.Dequeue().Delivery);
         while (_running is [var first, ..] && first.Deadline <= now)
         {
             _ = first.Cancellation.CancelAsync();
@@ -75,7 +75,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
                 $"The handler did not return within outbox.timeout, {Diagnosis.In(Settings.OutboxTimeout)}.")));
         }
 
-        while (_backingOff.TryPeek(out _, out var retry) && retry.At <= now) Reconsider(_backingOff.Dequeue());
+        while (_backingOff.TryPeek(out _, out var retry) && retry.At <= now) Schedule(_backingOff.Dequeue());
         while (_marked.TryPeek(out var mark) && mark.Index <= node.State.Applied)
             Start(_marked.Dequeue().Delivery, now);
         while (_ready.TryStart(out var next))
@@ -106,7 +106,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         _running.ForEach(running => _ = running.Cancellation.CancelAsync());
         return _running.Select(running => running.Delivery).Concat(_marked.Select(mark => mark.Delivery))
             .Concat(_appended.Select(outcome => outcome.Delivery)).Where(delivery => delivery.IsMarked)
-            .Select(delivery => delivery.Place).Union(_survived);
+            .Select(delivery => delivery.Ordinal).Union(_survived);
     }
 
     public static InvalidOperationException NoCommand(object result) => new("The handler has returned a "
@@ -120,16 +120,16 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         return TimeSpan.MaxValue;
     }
 
-    bool NeedsMark(Delivery delivery) => delivery.Place.Index < node.State.Leadership!.FirstIndex.Value
+    bool NeedsMark(Delivery delivery) => delivery.Ordinal.Index < node.State.Leadership!.FirstIndex.Value
         && node.State.LastMoment.Format >= Formats.Containment;
 
     void Release(Delivery delivery)
     {
         _ready.Release(delivery);
-        if (delivery.IsMarked) _survived.Add(delivery.Place);
+        if (delivery.IsMarked) _survived.Add(delivery.Ordinal);
     }
 
-    void Learn(OutboxView view)
+    void OnViewChanged(OutboxView view)
     {
         var hasOrders = view.Orders != _view.Orders;
         _view = view;
@@ -144,20 +144,20 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
                 waiting.Add(early);
             }
 
-            waiting.ForEach(Reconsider);
+            waiting.ForEach(Schedule);
         }
 
         foreach (var row in view.Rows.Scan(_lastSeen.KeyAfter))
         {
             var message = ActionRows.MessageIn(row);
             var delivery = new Delivery(_lastSeen = ActionOrdinal.Of(row.Key), message.HasKey ? message.Key : null);
-            if (delivery.Key is { } key && !_lines.TryAdd(key, [])) _lines[key].Enqueue(delivery);
-            else Reconsider(delivery);
+            if (delivery.Key is { } key && !_keyQueues.TryAdd(key, [])) _keyQueues[key].Enqueue(delivery);
+            else Schedule(delivery);
         }
     }
 
     /// <summary>Files the first message of a line by its state; one that is gone makes way for the next.</summary>
-    void Reconsider(Delivery delivery)
+    void Schedule(Delivery delivery)
     {
         for (var next = delivery; next is not null; next = Successor(next))
         {
@@ -181,7 +181,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         var what = $"The leader's process ended during each of the last {lost} attempts";
         var isFatal = lost >= MaxLostAttempts;
         context.Log.Warning("node {0}: outbox message {1} of type {2} {3}. {4}; its handler may be the cause.",
-            context.Id, OutboxSection.IdOf(delivery.Place, stored), TypeNames.PresentIn(stored.Message.Manifest),
+            context.Id, OutboxSection.IdOf(delivery.Ordinal, stored), TypeNames.PresentIn(stored.Message.Manifest),
             isFatal ? "has failed, and is kept for akkaraft outbox retry" : "is delivered alone", what);
         if (!isFatal)
         {
@@ -190,7 +190,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         }
 
         context.Metrics.DeliveryFailed();
-        _ended.Add((delivery, new DeliveryEnded(delivery.Place, null,
+        _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, null,
             $"{what}. Check the handler for a stack overflow or for running out of memory.")));
     }
 
@@ -221,24 +221,24 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
     Delivery? Successor(Delivery gone)
     {
         if (gone.Key is null) return null;
-        if (_lines[gone.Key].TryDequeue(out var next)) return next;
-        _lines.Remove(gone.Key);
+        if (_keyQueues[gone.Key].TryDequeue(out var next)) return next;
+        _keyQueues.Remove(gone.Key);
         return null;
     }
 
     Proto.OutboxMessage? Find(Delivery delivery) =>
-        _view.Rows.Find(delivery.Place.Key) is { Exists: true } row ? ActionRows.MessageIn(row) : null;
+        _view.Rows.Find(delivery.Ordinal.Key) is { Exists: true } row ? ActionRows.MessageIn(row) : null;
 
     void Start(Delivery delivery, TimeSpan now)
     {
         if (Find(delivery) is not { State: Proto.ActionState.Pending } stored)
         {
             _ready.Release(delivery);
-            Reconsider(delivery);
+            Schedule(delivery);
             return;
         }
 
-        (delivery.Id, delivery.Attempts) = (OutboxSection.IdOf(delivery.Place, stored), delivery.Attempts + 1);
+        (delivery.Id, delivery.Attempts) = (OutboxSection.IdOf(delivery.Ordinal, stored), delivery.Attempts + 1);
         try
         {
             var (message, outbox) = Decode(stored.Message);
@@ -264,7 +264,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
             var (command, whyNot) = result is null ? default : Encode(result);
             if (whyNot is null)
             {
-                _ended.Add((delivery, new DeliveryEnded(delivery.Place, command, null)));
+                _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, command, null)));
                 return;
             }
 
@@ -284,13 +284,12 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
 
     void Reoffer(TimeSpan now)
     {
-        if (_unagreed.Count == 0 || now < _reofferAt) return;
-        _reofferAt = now + BetweenOffers;
+        if (_unagreed.Count == 0 || !_reoffers.TryPass(now)) return;
         var waiting = _unagreed.ToList();
         _unagreed.Clear();
         foreach (var (delivery, result) in waiting)
         {
-            if (Find(delivery) is null) Reconsider(delivery);
+            if (Find(delivery) is null) Schedule(delivery);
             else Succeed(delivery, result);
         }
     }
@@ -305,18 +304,13 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         if (written.Bytes.Length > Settings.MaxCommandSize)
             throw new InvalidOperationException($"The handler's result has {written.Bytes.Length} bytes, and "
                 + $"max-command-size allows {Settings.MaxCommandSize}.");
-        var offered = node.Upgrades.ForAllMembers(written, codec.Inspect(written));
+        var offered = upgrades.ForAllMembers(written, codec.Inspect(written));
         return offered.Command?.Bytes.Length > Settings.MaxCommandSize
             ? (null, "In the form that all members read, it exceeds max-command-size.")
             : offered;
     }
 
-    bool MayWarn()
-    {
-        if (context.Now.Monotonic - _warnedAt < BetweenWarnings) return false;
-        _warnedAt = context.Now.Monotonic;
-        return true;
-    }
+    bool MayWarn() => _warnings.TryPass(context.Now.Monotonic);
 
     void Fail(Delivery delivery, Exception cause, bool mayRetry = true)
     {
@@ -333,48 +327,59 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Machi
         if (isLast)
         {
             var failure = CommandFailure.Of(FailureEffect.RolledBack, cause);
-            _ended.Add((delivery, new DeliveryEnded(delivery.Place, null, $"{failure.Type}: {failure.Message}")));
+            _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, null, $"{failure.Type}: {failure.Message}")));
             return;
         }
 
         // The jitter, of up to a quarter, keeps messages that failed together from being retried together.
         var doubled = Settings.OutboxBackoffMin.Ticks * Math.Pow(2, Math.Min(delivery.Attempts - 1, 62));
-        var jitter = 1 - (((delivery.Place.Index * 7) + delivery.Place.Ordinal + delivery.Attempts) % 16 / 64.0);
+        var (index, position) = (delivery.Ordinal.Index, delivery.Ordinal.Ordinal);
+        var jitter = 1 - (((index * 7) + position + delivery.Attempts) % 16 / 64.0);
         var backoff = new TimeSpan((long)(Math.Min(doubled, Settings.OutboxBackoffMax.Ticks) * jitter));
-        _backingOff.Enqueue(delivery, (now + backoff, delivery.Place));
+        _backingOff.Enqueue(delivery, (now + backoff, delivery.Ordinal));
     }
 
     void Append()
     {
-        if (_ended.Count + _survived.Count + _unmarked.Count == 0) return;
+        if (_awaitsAppend || _ended.Count + _survived.Count + _unmarked.Count == 0) return;
         // A result may be of a type on which the members have yet to agree.
-        node.Upgrades.Agree();
-        var notes = _ended.Select(MachineNote (ended) => ended.Outcome)
-            .Concat(_survived.Except(_ended.Select(ended => ended.Delivery.Place))
-                .Select(place => new AttemptMarked(place, Begins: false)))
-            .Concat(_unmarked.Select(delivery => new AttemptMarked(delivery.Place, Begins: true)));
-        node.Step(new Propose(
-            [.. notes.Select(note => new Proposal { Note = note, ProposalId = node.Own.Add(null) })]));
-        foreach (var (delivery, _) in _ended)
+        upgrades.Agree();
+        var notes = _ended.Select(MachineNote (each) => each.Outcome)
+            .Concat(_survived.Except(_ended.Select(each => each.Delivery.Ordinal))
+                .Select(ordinal => new AttemptMarked(ordinal, Begins: false)))
+            .Concat(_unmarked.Select(delivery => new AttemptMarked(delivery.Ordinal, Begins: true)));
+        // They stay in their lists until they are appended, so a refusal loses none. Later ones are added behind them.
+        var (ended, survived, unmarked) = (_ended.Count, _survived.Count, _unmarked.Count);
+        _awaitsAppend = true;
+        proposals.Propose([.. notes], appended =>
         {
-            (delivery.Attempts, delivery.LostAttempts) = (0, 0);
-            _appended.Enqueue((node.State.Log.Last.Index, delivery));
-        }
-
-        foreach (var delivery in _unmarked)
-        {
-            delivery.IsMarked = true;
-            _marked.Enqueue((node.State.Log.Last.Index, delivery));
-        }
-
-        _ended.Clear();
-        _survived.Clear();
-        _unmarked.Clear();
+            _awaitsAppend = false;
+            if (appended is { } last) OnAppended(last.Index, ended, survived, unmarked);
+        });
     }
 
-    sealed class Delivery(ActionOrdinal place, string? key)
+    void OnAppended(LogIndex last, int ended, int survived, int unmarked)
     {
-        public ActionOrdinal Place => place;
+        foreach (var (delivery, _) in _ended.Take(ended))
+        {
+            (delivery.Attempts, delivery.LostAttempts) = (0, 0);
+            _appended.Enqueue((last, delivery));
+        }
+
+        foreach (var delivery in _unmarked.Take(unmarked))
+        {
+            delivery.IsMarked = true;
+            _marked.Enqueue((last, delivery));
+        }
+
+        _ended.RemoveRange(0, ended);
+        _survived.RemoveRange(0, survived);
+        _unmarked.RemoveRange(0, unmarked);
+    }
+
+    sealed class Delivery(ActionOrdinal ordinal, string? key)
+    {
+        public ActionOrdinal Ordinal => ordinal;
 
         public string? Key => key;
 

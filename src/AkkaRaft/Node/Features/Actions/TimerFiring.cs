@@ -10,13 +10,13 @@ namespace AkkaRaft.Node;
 /// has come when a majority of the voters have each reported a reading of their wall clock at or after it, so no
 /// minority of wrong clocks can fire a timer early, or keep it from firing.
 /// </remarks>
-internal sealed class TimerFiring(NodeContext context, ActiveNode node)
+internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers)
 {
     /// <summary>Bounds the leader's memory, and leaves room for commands when many timers are due at once.</summary>
     const int MaxInFlight = 1024;
 
     /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
-    static readonly TimeSpan Seldom = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(10);
 
     readonly HashSet<TimerFired> _inFlight = [];
     readonly Queue<(LogIndex Index, TimerFired Firing)> _byIndex = [];
@@ -29,7 +29,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
     public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
 
     /// <returns>When to look again, by the monotonic clock.</returns>
-    public TimeSpan Look(TimerView view)
+    public TimeSpan FireDue(TimerView view)
     {
         while (_byIndex.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
             _inFlight.Remove(_byIndex.Dequeue().Firing);
@@ -77,8 +77,18 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
     void Append(List<TimerFired> due)
     {
         if (due.Count == 0) return;
-        node.Step(new Propose([.. due.Select(note => new Proposal { Note = note, ProposalId = node.Own.Add(null) })]));
-        foreach (var firing in due) _byIndex.Enqueue((node.State.Log.Last.Index, firing));
+        proposals.Propose(due, appended =>
+        {
+            if (appended is { } last)
+            {
+                foreach (var firing in due) _byIndex.Enqueue((last.Index, firing));
+                return;
+            }
+
+            // The next pass collects them again.
+            _inFlight.ExceptWith(due);
+            _next.View = null;
+        });
     }
 
     /// <returns>When a reading is next of use.</returns>
@@ -87,13 +97,13 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
         // An estimate lags the true clocks by the way of a reply, so the readings that it prompts are not too early.
         var estimate = WallOfMajority(now, isEstimate: true);
         var wait = estimate < 0 ? TimeSpan.Zero : new TimeSpan(_next.Wall - estimate);
-        var pause = wait > TimeSpan.Zero ? Seldom : context.Settings.TickInterval;
+        var pause = wait > TimeSpan.Zero ? IdlePollInterval : context.Settings.TickInterval;
         if (!(now - _askedAt < pause))
         {
             _askedAt = now;
             foreach (var voter in node.State.Configuration.Quorum.Voters.Where(voter => voter != context.Id))
             {
-                context.Tell(node.Peers.AddressOf(voter),
+                context.Tell(peers.AddressOf(voter),
                     new ClockRequest(context.Settings.ClusterId, context.Settings.GroupId));
             }
         }
@@ -103,6 +113,6 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node)
 
     long WallOfMajority(TimeSpan now, bool isEstimate) => node.State.Configuration.Quorum.ReachedByMajority(voter =>
         voter == context.Id ? context.Now.Utc.UtcTicks
-        : !_readings.TryGetValue(voter, out var reading) || now - reading.At > 3 * Seldom ? -1
+        : !_readings.TryGetValue(voter, out var reading) || now - reading.At > 3 * IdlePollInterval ? -1
         : reading.Ticks + (isEstimate ? (now - reading.At).Ticks : 0), none: -1);
 }

@@ -1,0 +1,114 @@
+using Akka.Actor;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// A linearizable read finds the index that a backup must reach (thesis 6.4); then the core finds or takes a snapshot.
+/// Clients repeat their request, and give up a silent node.
+/// </summary>
+internal sealed class BackupRequests(NodeId me, int pieceBytes)
+{
+    /// <summary>One snapshot, or the next, serves all of them.</summary>
+    public const int MaxRequests = 16;
+
+    /// <summary>Clients wait some seconds, so a busy node says earlier that it is at work.</summary>
+    static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(1);
+
+    static readonly TimeSpan MaxIdle = TimeSpan.FromSeconds(30);
+
+    // Sorted: answers must leave in the same order in each run.
+    readonly SortedDictionary<long, Request> _requests = [];
+    readonly Queue<(long Id, LogIndex AtLeast)> _wanted = [];
+
+    long _last;
+
+    /// <returns>The id of a new request, which needs a read first.</returns>
+    public long? Ask(BackupRequest request, IActorRef client, TimeSpan now, IActorRef self)
+    {
+        if (_requests.Values.FirstOrDefault(each => each.RequestId == request.RequestId
+            && each.Client.Equals(client)) is { } known)
+        {
+            // The client repeats its request more often than it is answered.
+            (known.AskedAt, known.HeardAt) = (known.AskedAt ?? now, now);
+            if (known.Ready is not null) Answer(known, known.Ready, self);
+            return null;
+        }
+
+        // It is kept only in case its client missed the answer.
+        if (_requests.Count >= MaxRequests
+            && _requests.FirstOrDefault(
+                each => each.Value.Ready is not null) is { Key: > 0 and var finished }) _requests.Remove(finished);
+        if (_requests.Count >= MaxRequests)
+        {
+            client.Tell(new BackupReply(me, request.RequestId, BackupOutcome.NotNow,
+                $"node {me} has {MaxRequests} requests for backups already"), self);
+            return null;
+        }
+
+        _requests.Add(++_last, new Request(client, request.RequestId) { AskedAt = now, HeardAt = now });
+        return _last;
+    }
+
+    /// <summary>The core gets the request after its current step.</summary>
+    public void OnRead(long id, LogIndex index) => _wanted.Enqueue((id, index));
+
+    public (long Id, LogIndex AtLeast)? TakeWanted()
+    {
+        while (_wanted.TryDequeue(out var wanted))
+        {
+            if (_requests.ContainsKey(wanted.Id)) return wanted;
+        }
+
+        return null;
+    }
+
+    public void OnReady(long id, StoredSnapshot snapshot, DateTimeOffset? lastTime, IActorRef self)
+    {
+        if (!_requests.TryGetValue(id, out var pending)) return;
+        pending.Ready = new BackupReply(me, pending.RequestId, BackupOutcome.Ready, "")
+            { Snapshot = snapshot, LastTime = lastTime, PieceBytes = pieceBytes };
+        if (pending.AskedAt is not null) Answer(pending, pending.Ready, self);
+    }
+
+    public void OnRefused(long id, string why, IActorRef self)
+    {
+        if (_requests.Remove(id, out var pending))
+            Answer(pending, new BackupReply(me, pending.RequestId, BackupOutcome.NotNow, why), self);
+    }
+
+    public void OnTick(TimeSpan now, IActorRef self)
+    {
+        if (_requests.Count == 0) return;
+        foreach (var (id, pending) in _requests.ToArray())
+        {
+            if (now - pending.HeardAt > MaxIdle) _requests.Remove(id);
+            else if (now - pending.AskedAt >= KeepAliveInterval)
+                Answer(pending, new BackupReply(me, pending.RequestId, BackupOutcome.Working, ""), self);
+        }
+    }
+
+    public void RefuseAll(string why, IActorRef self)
+    {
+        foreach (var id in _requests.Keys.ToArray()) OnRefused(id, why, self);
+    }
+
+    static void Answer(Request pending, BackupReply reply, IActorRef self)
+    {
+        pending.AskedAt = null;
+        pending.Client.Tell(reply, self);
+    }
+
+    sealed class Request(IActorRef client, long requestId)
+    {
+        public IActorRef Client => client;
+
+        public long RequestId => requestId;
+
+        /// <summary>Null if the client was answered since.</summary>
+        public TimeSpan? AskedAt { get; set; }
+
+        public TimeSpan HeardAt { get; set; }
+
+        public BackupReply? Ready { get; set; }
+    }
+}

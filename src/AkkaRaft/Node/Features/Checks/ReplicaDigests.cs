@@ -1,0 +1,73 @@
+using Akka.Actor;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Every member's part in a state check: it keeps the captured state, and answers the leader from it.
+/// </summary>
+internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INodeFeature
+{
+    CapturedState? _captured;
+    (DigestRange Range, IActorRef Leader)? _asked;
+    DigestRange? _making;
+    DigestReply? _made;
+
+    /// <summary>The time that this node has spent on the latest check.</summary>
+    public TimeSpan Took { get; private set; }
+
+    /// <summary>Whether a check has seen this replica's state since the node started.</summary>
+    public bool WasChecked { get; private set; }
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        if (applied.Output?.Captured is { } captured) (_captured, Took) = (captured, captured.Took);
+        // It holds on to rows that have been replaced since.
+        if (_captured is { Check: var check }
+            && (applied.Check.CheckedAt >= check.Index || node.State.Term > check.Term))
+            _captured = null;
+        Answer();
+    }
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is DigestRequest request) OnRequest(request.Range, sender);
+        else if (message is DigestMade made) OnMade(made);
+        else return false;
+        return true;
+    }
+
+    public void OnRequest(DigestRange range, IActorRef leader)
+    {
+        _asked = (range, leader);
+        Answer();
+    }
+
+    void OnMade(DigestMade made)
+    {
+        (_made, Took) = (made.Digest, Took + made.Took);
+        Answer();
+    }
+
+    void Answer()
+    {
+        if (_asked is not var (range, leader) || node.State.Applied < range.Check.Index) return;
+        var empty = new DigestReply(context.Id, range);
+        var reply = _made?.Range == range ? _made
+            : _captured is not { } captured || captured.Check != range.Check
+                ? empty with { WhyNone = "passed the check's entry by a snapshot" }
+            : captured.State is null ? empty with { WhyNone = QuotedError.Short(captured.WhyNone!) }
+            : null;
+        if (reply is not null)
+        {
+            _asked = null;
+            WasChecked |= _captured?.Check == range.Check;
+            leader.Tell(reply, context.Self);
+        }
+        else if (_making != range)
+        {
+            _making = range;
+            context.Children.OpenDigester().Tell(new MakeDigest(empty, _captured!.Value.State!.Value), context.Self);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using Akka.Actor;
+using AkkaRaft.Serialization;
+using AkkaRaft.Settings;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Admission control: decodes each client request and checks it against the limits. It refuses the request, or adds it
+/// to <see cref="PendingWrites"/> or <see cref="PendingReads"/>.
+/// </summary>
+internal sealed class Admission(NodeContext context, MachineTypes types, ClientConnections connections,
+    ClientReplies replies, PendingWrites writes, PendingReads reads, LargeRequests large, GroupUpgrades upgrades)
+    : INodeFeature
+{
+    readonly RaftSettings _settings = context.Settings;
+    long _lastId;
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not Piece piece) return false;
+        // If this node has lost its leadership during the download, the core refuses the request.
+        if (large.OnPiece(piece, sender) is { } complete) Admit(complete, sender);
+        return true;
+    }
+
+    public void Admit(IClientBatch batch, IActorRef client)
+    {
+        if (batch is ProposeBatch commands) AdmitCommands(commands, client);
+        else AdmitQueries((QueryBatch)batch, client);
+    }
+
+    // A command that this node cannot read must not reach the log, where it would stop every node at every restart.
+    void AdmitCommands(ProposeBatch batch, IActorRef client)
+    {
+        connections.OnRequest(client, batch.HighestFormat);
+        foreach (var request in batch.Requests)
+        {
+            if (!HasBody(batch, request, client)) continue;
+            // LargeRequests bounds the bytes of large commands.
+            var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
+            if (Decode(request.Body, isQuery: false, out var decoded) is { } error)
+            {
+                if (upgrades.WhyNotYet(request.Body) is { } notYet)
+                    replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);
+                else replies.Refuse(client, request.RequestId, error);
+            }
+            else if (types.IsRetired(decoded.Value.GetType()))
+                replies.Refuse(client, request.RequestId, "The application has retired commands of type "
+                    + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
+                    + "it.");
+            else if (context.Machine.Actions.Outbox.IsFullUnder(_settings))
+                replies.Refuse(client, request.RequestId, $"The outbox has reached {SettingKeys.OutboxMaxMessages} or "
+                    + $"{SettingKeys.OutboxMaxBytes}. Nothing was done. Retry later; akkaraft outbox shows what is "
+                    + "not delivered.", ClientOutcome.Overloaded, _settings.OutboxBackoffMin);
+            else if (writes.Count >= _settings.MaxPendingProposals)
+                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals);
+            else if (writes.BatchBytes + bytes > _settings.MaxPendingProposalBytes)
+                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes);
+            else if (FitsBuffer(client, request.RequestId))
+                writes.Add(Pending(request, client, decoded, batch.HighestFormat, terms: null),
+                    new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request) }, bytes);
+        }
+
+        if (batch.Call is { } call) AdmitSessionCall(call, batch.Session, client);
+    }
+
+    // A copy may be in the log already. Only the replicated session table can tell, when the entry is applied.
+    static SessionStamp? StampOf(ProposeBatch batch, ClientRequest request) =>
+        batch.Session is { } session ? new SessionStamp(session.Id, request.Sequence, session.LowestUnanswered) : null;
+
+    void AdmitSessionCall(SessionCall call, BatchSession? session, IActorRef client)
+    {
+        if (call.RequestId == 0) client = ActorRefs.Nobody;
+        if (writes.Count >= _settings.MaxPendingProposals)
+            replies.RefuseOverload(client, call.RequestId, SettingKeys.MaxPendingProposals);
+        else if (FitsBuffer(client, call.RequestId))
+            writes.Add(new PendingRequest(++_lastId, client, call.RequestId, default),
+                new Proposal(_lastId, null) { Session = SessionReplies.ProposalOf(call, session, _settings) }, 0);
+    }
+
+    void AdmitQueries(QueryBatch batch, IActorRef client)
+    {
+        var connection = connections.OnRequest(client, batch.HighestFormat);
+        foreach (var request in batch.Requests)
+        {
+            if (!HasBody(batch, request, client)) continue;
+            if (Decode(request.Body, isQuery: true, out var decoded) is { } error)
+                replies.Refuse(client, request.RequestId, error, isQuery: true);
+            else if (decoded.Unknown is [var unknown, ..])
+                replies.Refuse(client, request.RequestId,
+                    $"{Agreement.WhyNot(unknown, $"node {context.Id}")} This query was not answered.",
+                    batch.HighestFormat < Formats.Tables ? ClientOutcome.Rejected : ClientOutcome.NotAgreed,
+                    isQuery: true);
+            else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
+                || !connections.MayDelay(connection))
+                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
+            else if (FitsBuffer(client, request.RequestId, isQuery: true))
+                reads.Add(Pending(request, client, decoded, batch.HighestFormat, batch.Terms));
+        }
+    }
+
+    PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, int format,
+        QueryTerms? terms) => new(++_lastId, client, request.RequestId, decoded)
+        { HighestFormat = format, Terms = terms, Trace = context.Traced.Arrived(request.Trace) };
+
+    /// <summary>Refuses a request that is too large, and starts the download of one that has a reference.</summary>
+    bool HasBody(IClientBatch batch, ClientRequest request, IActorRef client)
+    {
+        if (PayloadReference.In(request.Body) is { } reference) large.Begin(batch, request, reference, client);
+        else if (request.Body.Bytes.Length <= _settings.LargestRequest) return true;
+        else replies.RefuseTooLarge(client, request.RequestId, request.Body.Bytes.Length, batch is QueryBatch);
+        return false;
+    }
+
+    /// <returns>The error if the body is unreadable or has no handler; otherwise null.</returns>
+    string? Decode(Payload body, bool isQuery, out DecodedPayload decoded)
+    {
+        decoded = default;
+        try
+        {
+            decoded = context.Options.Codec.Inspect(body);
+            var type = decoded.Value.GetType();
+            return (isQuery ? types.IsQuery(type) : types.IsCommand(type)) ? null
+                : $"The state machine has no handler for the {(isQuery ? "query" : "command")} {type}. Nothing was "
+                  + "changed. Register one in its constructor.";
+        }
+        catch (PayloadUnreadableException unreadable)
+        {
+            return unreadable.Message;
+        }
+    }
+
+    /// <summary>Refuses the request if the next batch is full.</summary>
+    bool FitsBuffer(IActorRef client, long requestId, bool isQuery = false)
+    {
+        if (writes.Batch.Length + reads.BatchCount < _settings.MaxBufferedRequests) return true;
+        replies.Refuse(client, requestId, $"Node {context.Id} has buffered {_settings.MaxBufferedRequests} requests, "
+            + "the limit of max-buffered-requests. Nothing was done. Retry later.", ClientOutcome.Overloaded,
+            replies.RetryAfter, isQuery);
+        return false;
+    }
+}

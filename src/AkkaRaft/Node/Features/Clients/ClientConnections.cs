@@ -1,0 +1,228 @@
+using Akka.Actor;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Bounds the answers that clients do not take: Akka.Remote keeps them in memory, and never says so. After every
+/// <see cref="ProbeEvery"/> bytes the node sends a probe, <see cref="Identify"/>, which Akka answers for any actor:
+/// then the client has taken everything before it. Queries run only while there is room for their answers.
+/// </summary>
+/// <remarks>
+/// A connection may use as many bytes as all together leave free of <paramref name="maxBytes"/>: one alone gets half, and
+/// the next one always as much as each of the others.
+/// </remarks>
+internal sealed class ClientConnections(long maxBytes, int largestAnswer, int maxDelayed)
+{
+    /// <summary>Larger: that much more memory per connection, beside the bound.</summary>
+    public const int ProbeEvery = 64 * 1024;
+
+    /// <summary>A broken connection may lose a probe.</summary>
+    public static readonly TimeSpan ReprobeAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>Then the queries of a client that takes nothing are given up.</summary>
+    public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(10);
+
+    const string ProbePrefix = "akka-raft-";
+
+    readonly Dictionary<Address, ClientConnection> _remote = [];
+    readonly Dictionary<string, ClientConnection> _byProbe = [];
+
+    // In the order in which clients are answered.
+    readonly List<ClientConnection> _waiting = [];
+    long _inFlightBytes;
+    long _lastProbe;
+
+    // Requests come in batches of one client, and the hash of an address is dear.
+    (IActorRef Client, ClientConnection Connection) _last;
+
+    public int Delayed { get; private set; }
+
+    /// <summary>The same connection while the client's queries run or wait.</summary>
+    public ClientConnection Of(IActorRef client)
+    {
+        if (ReferenceEquals(client, _last.Client)) return _last.Connection;
+        if (client.IsNobody() || client.Path.Address is not { HasGlobalScope: true } address)
+            return ClientConnection.Local;
+        if (!_remote.TryGetValue(address, out var connection))
+            _remote.Add(address, connection = new ClientConnection($"{address.Host}:{address.Port}"));
+        _last = (client, connection);
+        return connection;
+    }
+
+    public ClientConnection OnRequest(IActorRef client, int highestFormat)
+    {
+        var connection = Of(client);
+        if (!connection.IsLocal) (connection.HasNewRequest, connection.HighestFormat) = (true, highestFormat);
+        return connection;
+    }
+
+    public bool MayDelay(ClientConnection connection) => connection.Delayed.Count < maxDelayed - Delayed;
+
+    /// <returns>False if the query waits for room.</returns>
+    public bool ReserveOrDelay(ClientConnection connection, RunQuery query)
+    {
+        if (connection.IsLocal) return true;
+        if (connection.Delayed.Count == 0 && HasRoomForAnswer(connection))
+        {
+            Count(connection, 1);
+            return true;
+        }
+
+        if (connection.Delayed.Count == 0) _waiting.Add(connection);
+        connection.Delayed.Enqueue(query);
+        Delayed++;
+        return false;
+    }
+
+    public void Release(ClientConnection connection)
+    {
+        if (!connection.IsLocal) Count(connection, -1);
+    }
+
+    /// <summary>Queries that have room now, and count as running.</summary>
+    public IReadOnlyList<RunQuery> TakeReady()
+    {
+        if (Delayed == 0) return [];
+        var ready = new List<RunQuery>();
+        foreach (var connection in _waiting)
+        {
+            while (connection.Delayed.Count > 0 && HasRoomForAnswer(connection))
+            {
+                ready.Add(connection.Delayed.Dequeue());
+                Delayed--;
+                Count(connection, 1);
+            }
+        }
+
+        if (ready.Count > 0) _waiting.RemoveAll(connection => connection.Delayed.Count == 0);
+        return ready;
+    }
+
+    /// <summary>For the result of a command: no room is reserved for it.</summary>
+    public bool HasRoomFor(ClientConnection connection, long bytes) =>
+        connection.IsLocal || connection.UnackedBytes == 0
+        || BytesOf(connection) + bytes <= maxBytes - _inFlightBytes;
+
+    /// <summary>For a refusal. Only a client that asks on and takes nothing gets none.</summary>
+    public bool HasRoomForRefusal(ClientConnection connection) => connection.UnackedBytes <= maxBytes;
+
+    /// <returns>The probe to send now, if one is due.</returns>
+    public Identify? OnSent(ClientConnection connection, IActorRef client, long bytes, TimeSpan now)
+    {
+        if (connection.IsLocal) return null;
+        connection.UnprobedBytes += bytes;
+        return connection.UnprobedBytes < ProbeEvery ? null : NewProbe(connection, client, now);
+    }
+
+    /// <summary>Unanswered questions to clients that wait for this node.</summary>
+    public IReadOnlyList<(IActorRef Client, Identify Probe)> Reprobe(TimeSpan now)
+    {
+        List<ClientConnection> due = [.. _remote.Values.Where(connection =>
+            connection.Probes.Count > 0 && (connection.HasNewRequest || connection.Delayed.Count > 0)
+            && now - connection.LastProbe.At >= ReprobeAfter)];
+        return [.. due.Select(connection =>
+            (connection.LastProbe.Client, NewProbe(connection, connection.LastProbe.Client, now)))];
+    }
+
+    Identify NewProbe(ClientConnection connection, IActorRef client, TimeSpan now)
+    {
+        (connection.LastProbe, connection.HasNewRequest) = ((client, now), false);
+        var probe = $"{ProbePrefix}{++_lastProbe}";
+        connection.Probes.Enqueue((probe, connection.UnprobedBytes, now));
+        _byProbe.Add(probe, connection);
+        connection.UnackedBytes += connection.UnprobedBytes;
+        _inFlightBytes += connection.UnprobedBytes;
+        connection.UnprobedBytes = 0;
+        return new Identify(probe);
+    }
+
+    public static bool IsProbe(string id) => id.StartsWith(ProbePrefix, StringComparison.Ordinal);
+
+    /// <summary>An answer to a probe also acknowledges all earlier ones.</summary>
+    public void OnAcknowledged(string probe, TimeSpan now)
+    {
+        if (!_byProbe.TryGetValue(probe, out var connection)) return;
+        connection.AckedAt = now;
+        string acknowledged;
+        do acknowledged = Acknowledge(connection);
+        while (acknowledged != probe);
+    }
+
+    /// <summary>Akka.Remote has dropped the connection's messages. Returns the queries that waited.</summary>
+    public IReadOnlyList<RunQuery> OnDisconnected(Address address)
+    {
+        if (!_remote.TryGetValue(address, out var connection)) return [];
+        while (connection.Probes.Count > 0) Acknowledge(connection);
+        connection.UnprobedBytes = 0;
+        if (connection.Running == 0) Remove(address);
+        return TakeDelayed(connection);
+    }
+
+    public (ClientConnection Connection, IReadOnlyList<RunQuery> Queries)? TakeSilent(TimeSpan now)
+    {
+        foreach (var connection in _waiting)
+        {
+            if (!connection.Probes.TryPeek(out var oldest)) continue;
+            var since = connection.AckedAt > oldest.At ? connection.AckedAt : oldest.At;
+            if (now - since >= SilenceTimeout) return (connection, TakeDelayed(connection));
+        }
+
+        return null;
+    }
+
+    /// <summary>The processes may be long gone.</summary>
+    public void RemoveIdle()
+    {
+        foreach (var (address, connection) in _remote)
+        {
+            if (BytesOf(connection) == 0 && connection.Delayed.Count == 0) Remove(address);
+        }
+    }
+
+    public void Clear()
+    {
+        _remote.Clear();
+        _last = default;
+        _byProbe.Clear();
+        _waiting.Clear();
+        (_inFlightBytes, Delayed) = (0, 0);
+    }
+
+    void Remove(Address address)
+    {
+        _remote.Remove(address);
+        _last = default;
+    }
+
+    long BytesOf(ClientConnection connection) => connection.UnackedBytes + ((long)connection.Running * largestAnswer);
+
+    // One query always runs, or nothing would go on.
+    bool HasRoomForAnswer(ClientConnection connection) =>
+        BytesOf(connection) is var own && (own == 0 || own + largestAnswer <= maxBytes - _inFlightBytes);
+
+    void Count(ClientConnection connection, int queries)
+    {
+        connection.Running += queries;
+        _inFlightBytes += (long)queries * largestAnswer;
+    }
+
+    string Acknowledge(ClientConnection connection)
+    {
+        var (probe, bytes, _) = connection.Probes.Dequeue();
+        _byProbe.Remove(probe);
+        connection.UnackedBytes -= bytes;
+        _inFlightBytes -= bytes;
+        return probe;
+    }
+
+    IReadOnlyList<RunQuery> TakeDelayed(ClientConnection connection)
+    {
+        if (connection.Delayed.Count == 0) return [];
+        RunQuery[] queries = [.. connection.Delayed];
+        connection.Delayed.Clear();
+        Delayed -= queries.Length;
+        _waiting.Remove(connection);
+        return queries;
+    }
+}

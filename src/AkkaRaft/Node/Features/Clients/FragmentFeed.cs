@@ -1,0 +1,78 @@
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Appends large commands as fragments, one command at a time and a few fragments at a time, so that small commands
+/// can interleave. The command's own entry comes last, and only in the same term, so it is applied atomically.
+/// </summary>
+internal sealed class FragmentFeed(NodeContext context, ActiveNode node, ProposalQueue proposals, PendingWrites writes)
+    : INodeFeature
+{
+    const int MaxInFlight = 16;
+
+    readonly Queue<Proposal> _commands = [];
+    readonly Queue<LogIndex> _inFlight = [];
+    int _offset;
+    bool _awaitsAppend;
+
+    int FragmentBytes => Math.Clamp(context.Settings.AppendMaxBytes - RaftSettings.EntryOverhead, 2048, 64 * 1024);
+
+    /// <returns>The remaining proposals, which fit into one entry each.</returns>
+    public ReadOnlySpan<Proposal> TakeLarge(ReadOnlySpan<Proposal> batch)
+    {
+        if (context.Settings.MaxPayloadSize == 0 || node.State.Role != RaftRole.Leader) return batch;
+        var before = _commands.Count;
+        foreach (var proposal in batch)
+        {
+            if (IsLarge(proposal)) _commands.Enqueue(proposal);
+        }
+
+        return _commands.Count == before ? batch : Array.FindAll(batch.ToArray(), proposal => !IsLarge(proposal));
+    }
+
+    public void AfterMessage()
+    {
+        while (!_awaitsAppend && _commands.TryPeek(out var next) && proposals.MayPropose && HasRoom())
+        {
+            if (_offset < next.Command!.Bytes.Length)
+            {
+                ProposeFragment(next.Command.Bytes);
+                continue;
+            }
+
+            _offset = 0;
+            proposals.Add([_commands.Dequeue() with { Command = PayloadReference.To(next.Command) }], writes);
+            proposals.Submit();
+        }
+    }
+
+    public void OnLeadershipLost(string why)
+    {
+        while (_commands.TryDequeue(out var lost)) writes.OnRefused(lost.ProposalId, RequestRefusal.NotLeader);
+        _inFlight.Clear();
+        _offset = 0;
+    }
+
+    void ProposeFragment(ReadOnlyMemory<byte> command)
+    {
+        var bytes = command.Slice(_offset, Math.Min(FragmentBytes, command.Length - _offset));
+        _awaitsAppend = true;
+        proposals.Propose([new Fragment(_offset, new Payload(0, "", bytes))], appended =>
+        {
+            _awaitsAppend = false;
+            if (appended is not { } entry) return;
+            _offset += bytes.Length;
+            _inFlight.Enqueue(entry.Index);
+        });
+    }
+
+    bool IsLarge(Proposal proposal) => proposal.Command?.Bytes.Length > context.Settings.MaxCommandSize;
+
+    // Fragments count toward max-pending-proposal-bytes, and must leave half of it to small commands.
+    bool HasRoom()
+    {
+        var completed = LogIndex.Min(node.State.Applied, node.State.Log.Durable);
+        while (_inFlight.TryPeek(out var oldest) && oldest <= completed) _inFlight.Dequeue();
+        return _inFlight.Count < Math.Clamp(context.Settings.MaxPendingProposalBytes / 2 / FragmentBytes, 1,
+            MaxInFlight);
+    }
+}

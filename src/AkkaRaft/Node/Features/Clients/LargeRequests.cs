@@ -1,0 +1,100 @@
+using Akka.Actor;
+using AkkaRaft.Settings;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Pulls large commands and queries from their clients. Once one is whole, it is checked and answered like any other.
+/// Nothing of it is in the log before, so a dead client leaves only memory behind, for some seconds.
+/// </summary>
+internal sealed class LargeRequests(NodeContext context, ClientReplies replies) : INodeFeature
+{
+    static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A client that takes no answers gets no reply, which would end its request here.</summary>
+    static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
+
+    // From the reference until the reply: a retry meanwhile would fetch and append it all again.
+    readonly List<Download> _downloads = [];
+
+    TimeSpan Now => context.Now.Monotonic;
+
+    public void Begin(IClientBatch batch, ClientRequest request, PayloadReference large, IActorRef client)
+    {
+        if (_downloads.Exists(known => known.Is(client, request.RequestId))) return;
+        var (settings, isQuery) = (context.Settings, batch is QueryBatch);
+        if (large.Length > settings.MaxPayloadSize)
+            replies.RefuseTooLarge(client, request.RequestId, large.Length, isQuery);
+        else if (_downloads.Count > 0
+            && _downloads.Sum(known => (long)known.Large.Length) + large.Length > settings.MaxPendingProposalBytes)
+            replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, isQuery);
+        else
+        {
+            _downloads.Add(new Download(client, batch, request, large,
+                new PiecePull(large.Length, PieceRequest.MaxLength, PieceRequest.Window, Now)));
+            replies.Batches.OnReply = OnReply;
+            Pull(_downloads[^1]);
+        }
+    }
+
+    /// <returns>A batch with the request, once its last piece has arrived.</returns>
+    public IClientBatch? OnPiece(Piece piece, IActorRef client)
+    {
+        if (_downloads.Find(known => known.Is(client, piece.Id)) is not { Bytes: { } body } download) return null;
+        if (piece.Bytes is not { Bytes: var bytes })
+        {
+            _downloads.Remove(download);
+            return null;
+        }
+
+        if (!download.Pull.Accept(piece.Offset, bytes.Length, Now)) return null;
+        bytes.CopyTo(body.AsMemory(piece.Offset));
+        Pull(download);
+        if (!download.Pull.IsComplete) return null;
+
+        download.Bytes = null;
+        ClientRequest[] request = [download.Request with { Body = download.Large.With(body) }];
+        return download.Batch is QueryBatch queries
+            ? queries with { Requests = request }
+            : (ProposeBatch)download.Batch with { Requests = request, Call = null };
+    }
+
+    public void OnTick()
+    {
+        if (_downloads.Count == 0) return;
+        foreach (var silent in _downloads.FindAll(known => known.Bytes is not null
+            && Now - known.Pull.LastProgress > PieceTimeout))
+        {
+            replies.Refuse(silent.Client, silent.Request.RequestId, $"Node {context.Id} got no piece of the "
+                + $"request for {Diagnosis.In(PieceTimeout)}. Nothing was done. Try again.", ClientOutcome.Overloaded,
+                isQuery: silent.Batch is QueryBatch);
+        }
+
+        _downloads.RemoveAll(known => Now - known.Pull.LastProgress > MaxAge);
+        _downloads.ForEach(Pull);
+    }
+
+    void OnReply(IActorRef client, long requestId)
+    {
+        _downloads.RemoveAll(known => known.Is(client, requestId));
+        if (_downloads.Count == 0) replies.Batches.OnReply = null;
+    }
+
+    void Pull(Download download)
+    {
+        foreach (var (offset, length) in download.Pull.NextRequests(Now))
+        {
+            download.Client.Tell(new PieceRequest(download.Batch.Cluster, download.Batch.Group, context.Id,
+                download.Request.RequestId, (int)offset, length), context.Self);
+        }
+    }
+
+    sealed record Download(IActorRef Client, IClientBatch Batch, ClientRequest Request, PayloadReference Large,
+        PiecePull Pull)
+    {
+        /// <summary>Null once it is whole.</summary>
+        public byte[]? Bytes { get; set; } = GC.AllocateUninitializedArray<byte>(Large.Length);
+
+        public bool Is(IActorRef client, long requestId) => Request.RequestId == requestId && Client.Equals(client);
+    }
+}

@@ -1,0 +1,175 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Tracks queries from admission to reply. A query runs when the core has confirmed its read, and its connection has
+/// memory for the answer (<see cref="ClientConnections"/>). Confirmed reads survive a loss of leadership.
+/// </summary>
+internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
+    ClientConnections connections) : INodeFeature
+{
+    readonly ReadBatch _batch = new();
+    readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
+    readonly Throttle _reprobes = new(ClientConnections.ReprobeAfter);
+    bool _mayResume;
+
+    public int Count => _pending.Count;
+
+    public int BatchCount => _batch.Count;
+
+    // Queries from before an internal restart have been refused.
+    public void Start() => connections.Clear();
+
+    public void Add(PendingRequest query)
+    {
+        _pending.Add(query.Id, query);
+        _batch.Add(query.Id, query.Terms!);
+    }
+
+    public IReadOnlyList<Input> TakeBatch() => _batch.Take();
+
+    public bool OnEffect(Effect effect)
+    {
+        if (effect is ReadReady { ReadId: > 0 } ready) OnReady(ready.ReadId);
+        else if (effect is ReadRefused { ReadId: > 0 } refused) OnRefused(refused);
+        else return false;
+        return true;
+    }
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case PieceRequest request:
+                sender.Tell(replies.Lent.Read(request));
+                return true;
+            case ActorIdentity { MessageId: string probe } when ClientConnections.IsProbe(probe):
+                connections.OnAcknowledged(probe, context.Now.Monotonic);
+                break;
+            case AssociationEvent lost:
+                Abandon(connections.OnDisconnected(lost.RemoteAddress), null);
+                break;
+            case QuarantinedEvent quarantined:
+                Abandon(connections.OnDisconnected(quarantined.Address), null);
+                break;
+            default:
+                return false;
+        }
+
+        _mayResume = true;
+        return true;
+    }
+
+    public void OnAnswered(QueryAnswered answered)
+    {
+        _mayResume = true;
+        if (!_pending.Remove(answered.ReadId, out var query)) return;
+        connections.Release(connections.Of(query.Client));
+        if (node.State.IsStateSuspect && !query.Terms!.AcceptsAnyState)
+            replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
+                + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
+        else if (answered.Error is { } error) replies.Fail(query, ClientOutcome.QueryFailed, error);
+        else replies.Succeed(query, answered.Index, answered.Value);
+    }
+
+    /// <summary>Runs the delayed queries that have memory now. Call it after sending replies, which use some.</summary>
+    /// <returns>Whether the next batch may have grown.</returns>
+    public bool ResumeDelayed()
+    {
+        if (!_mayResume) return false;
+        _mayResume = false;
+        if (connections.Delayed == 0) return false;
+        foreach (var run in connections.TakeReady())
+        {
+            var query = _pending[run.ReadId];
+            if (query.Terms!.MaxStaleness is null)
+            {
+                context.Machine.Add(run);
+                continue;
+            }
+
+            // The state may have become too stale meanwhile, so the core checks it again.
+            query.HasReservation = true;
+            _batch.Add(query.Id, query.Terms);
+        }
+
+        context.Machine.RunQueries();
+        return true;
+    }
+
+    public void OnTick()
+    {
+        var now = context.Now.Monotonic;
+        _mayResume = true;
+        replies.Lent.Expire();
+        while (connections.TakeSilent(now) is var (connection, queries))
+        {
+            var seconds = ClientConnections.SilenceTimeout.TotalSeconds;
+            context.Log.Warning(
+                "node {0}: the client at {1} has taken no answer for {2} s; {3} of its queries get no answer",
+                context.Id, connection.Address, seconds, queries.Count);
+            Abandon(queries,
+                $"Node {context.Id} has not answered, because this client took none of its answers for {seconds} s.");
+        }
+
+        if (!_reprobes.TryPass(now)) return;
+        foreach (var (client, probe) in connections.Reprobe(now)) client.Tell(probe, context.Self);
+        connections.RemoveIdle();
+    }
+
+    public void Close(string why) => replies.RefuseAll(_pending);
+
+    void OnReady(long id)
+    {
+        if (!_pending.TryGetValue(id, out var query)) return;
+        var run = new RunQuery(id, query.Decoded.Value);
+        if (query.HasReservation || connections.ReserveOrDelay(connections.Of(query.Client), run))
+            context.Machine.Add(run);
+    }
+
+    void OnRefused(ReadRefused refused)
+    {
+        if (!_pending.TryGetValue(refused.ReadId, out var query)) return;
+        if (refused.Reason == RequestRefusal.NotLeader && node.WasTransferring)
+        {
+            // It waits here until the next leader is known.
+            _batch.Add(query.Id, query.Terms!);
+            return;
+        }
+
+        _pending.Remove(query.Id);
+        if (query.HasReservation) connections.Release(connections.Of(query.Client));
+        if (refused.Reason is RequestRefusal.NotLeader or RequestRefusal.Overloaded)
+        {
+            replies.Refuse(query, refused.Reason);
+            return;
+        }
+
+        var (outcome, why) = refused.Reason switch
+        {
+            RequestRefusal.NotApplied => (ClientOutcome.TooStale,
+                $"has applied the log up to index {refused.Applied}, and did not reach the query's index in time"),
+            RequestRefusal.TooStale => (ClientOutcome.TooStale,
+                $"has applied the log up to index {refused.Applied}, and could not confirm with a leader in time that "
+                + "this is as recent as the query requires"),
+            _ => (ClientOutcome.NotLeader, "has heard no leader for an election timeout"),
+        };
+        replies.Fail(query, outcome,
+            $"Node {context.Id} {why}. The query was not answered. Ask again, or another node.", refused.Applied);
+    }
+
+    /// <summary>Queries change nothing, so the client may retry them. Without a reason, no reply is sent.</summary>
+    void Abandon(IReadOnlyList<RunQuery> queries, string? why)
+    {
+        for (var i = 0; i < queries.Count; i++)
+        {
+            if (!_pending.Remove(queries[i].ReadId, out var query) || why is null) continue;
+            replies.Batches.AddOrDrop(query.Client,
+                new ClientReply(query.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, i == 0 ? why : null));
+        }
+    }
+}

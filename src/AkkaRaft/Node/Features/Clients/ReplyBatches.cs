@@ -1,0 +1,86 @@
+using Akka.Actor;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Node;
+
+/// <summary>The replies that a node has not sent yet, batched by client.</summary>
+internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConnections connections)
+{
+    readonly Dictionary<IActorRef, List<ClientReply>> _replies = [];
+
+    // The client that got the last reply mostly gets the next one, and the hash of its path is expensive.
+    (IActorRef Client, List<ClientReply> Replies) _last;
+
+    /// <summary>Hears the client and the request id of each reply, also of one that is dropped.</summary>
+    public Action<IActorRef, long>? OnReply { get; set; }
+
+    public void Add(IActorRef client, ClientReply reply)
+    {
+        OnReply?.Invoke(client, reply.RequestId);
+        if (!ReferenceEquals(client, _last.Client))
+        {
+            if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
+            _last = (client, replies);
+        }
+
+        _last.Replies.Add(reply);
+    }
+
+    /// <summary>Drops the reply if the client has too many that it has not taken.</summary>
+    public void AddOrDrop(IActorRef client, ClientReply reply)
+    {
+        if (connections.HasRoomForRefusal(connections.Of(client))) Add(client, reply);
+        else OnReply?.Invoke(client, reply.RequestId);
+    }
+
+    /// <summary>Withdraws answers that were not sent: they may be stale.</summary>
+    public void WithdrawAnswers()
+    {
+        var why = $"Node {me} carried out the request, but then could not verify that no other process runs as this "
+            + "node. Ask again.";
+        foreach (var replies in _replies.Values)
+        {
+            for (var i = 0; i < replies.Count; i++)
+            {
+                if (replies[i] is { Outcome: ClientOutcome.Ok } answer)
+                    replies[i] = new ClientReply(answer.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, why);
+            }
+        }
+    }
+
+    /// <returns>Whether a client was hasProbed what it has taken.</returns>
+    public bool Send(LeaderHint leader, Bundler bundler, IActorRef self, TimeSpan now)
+    {
+        if (_replies.Count == 0) return false;
+        var hasProbed = false;
+        foreach (var (client, replies) in _replies)
+        {
+            var connection = connections.Of(client);
+            var from = 0;
+            while (from < replies.Count)
+            {
+                var bytes = 0;
+                var to = from;
+                while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
+                    bytes += SizeOf(replies[to++]);
+                var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from));
+                bundler.Tell(client, batch, self, connection.HighestFormat);
+                if (connections.OnSent(connection, client, bytes, now) is { } probe)
+                {
+                    bundler.Tell(client, probe, self, connection.HighestFormat);
+                    hasProbed = true;
+                }
+
+                from = to;
+            }
+        }
+
+        _replies.Clear();
+        _last = default;
+        return hasProbed;
+    }
+
+    static int SizeOf(ClientReply reply) =>
+        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
+        + (reply.Failure is { } failure ? failure.Size + 16 : 0);
+}

@@ -1,0 +1,174 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Storage;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// While a node with auto-join hears no leader, it probes its peers. That is its request to be added
+/// (<see cref="JoinRequests"/>), and carries the rounds of a bootstrap (<see cref="AutoBootstrap"/>). Every node
+/// answers probes, also without auto-join: its data forbids a bootstrap.
+/// </summary>
+internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
+    LeaderHints hints, StartupStep.Ready start, AutoBootstrap bootstrap, JoinRequests requests) : INodeFeature
+{
+    /// <summary>Akka.Remote logs each failed connection, so a silent address gets only one of so many probes.</summary>
+    const int RoundsPerSilentProbe = 5;
+
+    const int MaxAddresses = 256;
+
+    readonly Dictionary<string, long> _heardInRound = [];
+    readonly HashSet<string> _senders = [];
+
+    IReadOnlyList<string> _discovered = [];
+    string? _leader;
+    (NodeId From, string Text, long Round)? _verdict;
+    string? _logged;
+    TimeSpan _nextRound;
+    long _round;
+
+    /// <summary>Null for a member.</summary>
+    string? Waiting => IsMember ? null
+        : _verdict is var (leader, text, round) && _round - round <= RoundsPerSilentProbe
+            ? $"the leader, node {leader}, does not add it: {text}"
+        : node.State is { Leader: { } known, LeaderIsAlive: true } ? $"it gets the log from node {known}"
+        : bootstrap.Waiting;
+
+    // A founder's first configuration names no storage.
+    bool IsMember => admission.HasData && node.State.Configuration.Find(context.Id) is { } self
+        && (self.Storage is null ? admission.InitialMembers != 0 : self.Storage == start.Identity.Storage);
+
+    bool MustProbe
+    {
+        get
+        {
+            var state = node.State;
+            if (state.IsRemoved || state is { Leader: not null, LeaderIsAlive: true }) return false;
+            // Before format 5 no configuration remembers that such a node was removed.
+            if (state.LastMoment.Format < Formats.AutoJoin && admission.HasData
+                && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
+            return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);
+        }
+    }
+
+    public void Start() => bootstrap.Start();
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is JoinProbe probe) OnProbe(probe);
+        else if (message is Discovered found) OnDiscovered(found.Addresses);
+        else if (message is AttemptsStored stored && sender.Equals(context.Children.TermJournal)) OnStored(stored);
+        else return false;
+        return true;
+    }
+
+    public RaftStatus AddTo(RaftStatus status)
+    {
+        var known = admission.BootstrapAt(context.Now.Monotonic);
+        return status with
+        {
+            Bootstrap = !context.Settings.AutoJoin ? known : known with
+            {
+                Storage = start.Identity.Storage,
+                Waiting = node.State.IsRemoved ? null : Waiting,
+                IsNewGroup = bootstrap.IsNewGroup,
+                OtherGroups = context.Options.OtherGroups(),
+            },
+        };
+    }
+
+    public void OnTick()
+    {
+        var now = context.Now.Monotonic;
+        if (!context.Settings.AutoJoin || now < _nextRound || !MustProbe) return;
+        if (IsMember) _senders.Clear();
+        _nextRound = now + context.Settings.GreetingInterval;
+        context.Options.Discovery?.LookUp(context.Self, now);
+        bootstrap.OnRound();
+        Probe(all: _round < RoundsPerSilentProbe || _round % RoundsPerSilentProbe == 0);
+        if (_round++ > 0 && Waiting is { } waiting && waiting != _logged)
+            context.Log.Info("node {0}: it is not a member of group {1} yet: {2}", context.Id, context.Settings.GroupId,
+                _logged = waiting);
+    }
+
+    void OnDiscovered(IReadOnlyList<string> addresses)
+    {
+        var found = addresses.Except(_discovered).ToList();
+        _discovered = addresses;
+        if (!MustProbe) return;
+        foreach (var address in found) Send(address, ProbeFor(context.Id));
+    }
+
+    /// <summary>
+    /// The sender may mean this node's lost storage. It is then the only way to the leader if the other initial
+    /// members are empty or removed.
+    /// </summary>
+    public void OnDropped(PeerHeader header)
+    {
+        if (!context.Settings.AutoJoin || IsMember) return;
+        if (header.Cluster != context.Settings.ClusterId || header.Group != context.Settings.GroupId) return;
+        if (_senders.Count >= MaxAddresses) _senders.Clear();
+        _senders.Add(header.FromAddress);
+    }
+
+    void OnStored(AttemptsStored stored)
+    {
+        bootstrap.OnStored(stored);
+        Probe(all: false);
+    }
+
+    void OnProbe(JoinProbe probe)
+    {
+        var header = probe.Header;
+        if (header.Cluster != context.Settings.ClusterId || header.Group != context.Settings.GroupId)
+        {
+            if (admission.Of(header) is { Dropped: { } kind, Why: var why }) peers.Drop(kind, why);
+            return;
+        }
+
+        if (header.FromStorage == start.Identity.Storage) return;   // discovery has another name for this node
+        if (_heardInRound.Count >= MaxAddresses) _heardInRound.Clear();
+        _heardInRound[header.FromAddress] = _round;
+        if (header.From != context.Id) bootstrap.OnProbe(probe);
+        if (!probe.IsReply) Answer(header);
+        else if (probe.Leader == header.FromAddress)
+            _verdict = probe.Verdict is { } verdict ? (header.From, verdict, _round) : null;
+        if (probe.Leader is not { } leader || leader == _leader) return;
+        _leader = leader;
+        if (leader != header.FromAddress && MustProbe) Send(leader, ProbeFor(context.Id));
+    }
+
+    void Answer(PeerHeader asker)
+    {
+        var verdict = node.State.Role == RaftRole.Leader ? requests.OnRequest(asker) : null;
+        Send(asker.FromAddress, ProbeFor(asker.From) with
+        {
+            IsReply = true,
+            Leader = node.State.LeaderIsAlive ? hints.Current.Address : null,
+            Verdict = verdict,
+        });
+    }
+
+    void Probe(bool all)
+    {
+        var targets = context.Settings.Members.Select(member => (member.Id, member.Address))
+            .Concat(node.State.Configuration.Members.Select(member => (member.Id, member.Address)))
+            .Concat(_discovered.Concat(_senders.Order(StringComparer.Ordinal)).Concat(_leader is null ? [] : [_leader])
+                .Select(address => (context.Id, Address: address)));
+        foreach (var (id, address) in targets.DistinctBy(peer => peer.Address))
+        {
+            if (all || (_heardInRound.TryGetValue(address, out var round) && _round - round <= RoundsPerSilentProbe))
+                Send(address, ProbeFor(id));
+        }
+    }
+
+    JoinProbe ProbeFor(NodeId peer) => new(peers.HeaderTo(peer), IsReply: false, bootstrap.Report)
+        { Offer = peer == context.Id ? null : bootstrap.OfferTo(peer) };
+
+    // Another process may have gone on as this node.
+    void Send(string address, JoinProbe probe)
+    {
+        if (address != context.Address && context.Options.Claim.IsCurrent) context.Tell(address, probe);
+    }
+}

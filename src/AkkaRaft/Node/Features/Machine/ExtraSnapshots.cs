@@ -1,0 +1,53 @@
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Snapshots that the log's size does not call for: after a failed command, after tables on disk have shrunk, and
+/// before a clean stop.
+/// </summary>
+internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRequests requests,
+    CommandFailures failures) : INodeFeature
+{
+    /// <summary>
+    /// Tables up to this size, about a second of writing, get a snapshot at a stop: the tool reads a stopped node's
+    /// tables from its snapshot.
+    /// </summary>
+    const long SmallTables = 16 * 1024 * 1024;
+
+    readonly Throttle _snapshots = new(TimeSpan.FromSeconds(30));
+
+    LogIndex _shrunkAt;
+    LogIndex _lastRun;
+    long? _bytes;
+    ActionView? _actions;
+    bool _isStopping;
+
+    LogIndex Wanted => LogIndex.Max(_shrunkAt, failures.NeedsSnapshot);
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        (_bytes, _actions) = (applied.StateBytes, applied.Actions);
+        _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
+        if (applied.HasShrunk) _shrunkAt = _lastRun;
+    }
+
+    public void OnTick()
+    {
+        if (IsUncovered(Wanted) && _snapshots.TryPass(context.Now.Monotonic)) requests.Snapshot(Wanted);
+    }
+
+    public TimeSpan? DelayStop(Action resume)
+    {
+        var wanted = LogIndex.Max(Wanted, failures.LastUnrecorded);
+        if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
+            wanted = LogIndex.Max(wanted, _lastRun);
+        if (_isStopping || !IsUncovered(wanted) || node.State.Machine != RaftMachineCondition.Healthy) return null;
+        _isStopping = true;
+        requests.Snapshot(wanted, _ => resume());
+        return context.Settings.StopTimeout;
+    }
+
+    bool IsUncovered(LogIndex entry) => node.State is { Options.TakesSnapshots: true, IsInstalling: false } state
+        && entry > (state.Snapshot?.Last.Index ?? LogIndex.Zero) && entry <= state.Applied;
+}

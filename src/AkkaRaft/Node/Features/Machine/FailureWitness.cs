@@ -1,0 +1,63 @@
+using Akka.Actor;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Tells a peer what the commands that threw there did here (<see cref="FailureConfirmations"/>).</summary>
+internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerLinks peers,
+    FailureConfirmations confirmations, StateDoubt doubt) : INodeFeature
+{
+    // The latest request of each member, until all of it is answered.
+    readonly List<(OutcomeRequest Request, int Answered)> _waiting = [];
+
+    RecentWrites? _writes;
+    LogIndex _applied = node.State.Applied;
+
+    /// <summary>Also for what the gate holds: if all replicas wait for each other, all must answer.</summary>
+    public void OnProgress(LogIndex upTo, RecentWrites? writes) => (_applied, _writes) = (upTo, writes);
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not OutcomeRequest request) return false;
+        _waiting.RemoveAll(old => old.Request.From == request.From);
+        if (peers.AddressOf(request.From) is not null) _waiting.Add((request, 0));
+        return true;
+    }
+
+    public void AfterMessage()
+    {
+        for (var i = _waiting.Count - 1; i >= 0; i--)
+        {
+            var (request, answered) = _waiting[i];
+            answered = request.Term == node.State.Term ? Answer(request, answered) : request.Commands.Count;
+            if (answered == request.Commands.Count) _waiting.RemoveAt(i);
+            else _waiting[i] = (request, answered);
+        }
+    }
+
+    int Answer(OutcomeRequest request, int answered)
+    {
+        // It can answer after its replay. An abstention would let the leader decide alone.
+        if (doubt is { IsInDoubt: true, IsPersistent: false }) return answered;
+        var abstains = node.State.IsStateSuspect;
+        if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;
+        // After an unconfirmed failure this state proves nothing, unless the asking leader has that failure too: it
+        // decides in log order. A leader vouches only for what it has decided.
+        var leads = node.State.Role == RaftRole.Leader;
+        var unsure = leads ? confirmations.Unconfirmed : confirmations.Unconfirmed.Except(request.Commands);
+        var end = unsure.FirstOrDefault(_applied.Next);
+        List<(LogIndex, ReplicaOutcome)> outcomes = [.. request.Commands.Skip(answered)
+            .TakeWhile(command => abstains || command < end)
+            .Select(command => (command, abstains ? ReplicaOutcome.Abstained : OutcomeOf(command)))];
+        if (outcomes.Count > 0)
+            context.Tell(peers.AddressOf(request.From), new OutcomeReply(context.Id, request.Term, outcomes));
+        return answered + outcomes.Count;
+    }
+
+    ReplicaOutcome OutcomeOf(LogIndex command) => _writes?.HasWritten(command, node.State.Applying) switch
+    {
+        true => ReplicaOutcome.Changed,
+        false => ReplicaOutcome.Unchanged,
+        null => ReplicaOutcome.Forgotten,
+    };
+}

@@ -1,0 +1,112 @@
+using Akka.Event;
+using AkkaRaft.Settings;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Watches the state machine, reports its condition, and makes a leader that cannot serve hand over.</summary>
+/// <remarks>
+/// A slow handler must not cause one election after the other. A command is slow on every replica: so a leader waits
+/// twice as long as its followers take to report their own stall, and hands over only to one that has not. A query is
+/// slow on each leader in turn: so a node whose machine has come back waits twice that long the next time.
+/// </remarks>
+internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateDoubt doubt, StateChecks checks,
+    FailureConfirmations confirmations, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
+    ReplayHistory replays) : INodeFeature
+{
+    static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
+
+    int _steps;
+    TimeSpan _checkedAt = context.Now.Monotonic;
+    TimeSpan _stalledFor;
+    TimeSpan _transferAfter = 2 * context.Settings.StallTimeout;
+    TimeSpan _nextTransferAt;
+    TimeSpan _lastStall;
+    bool _hasTransferred;
+
+    RaftMachineCondition Condition => doubt.IsInDoubt ? RaftMachineCondition.InDoubt
+        : checks.IsInMinority ? RaftMachineCondition.Diverged
+        : _stalledFor >= context.Settings.StallTimeout ? RaftMachineCondition.Stalled
+        : RaftMachineCondition.Healthy;
+
+    bool IsReplaying => node.State.Applied < replays.Last;
+
+    public void OnTick()
+    {
+        var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
+        if (steps != _steps || !context.Machine.IsBusy)
+        {
+            if (_stalledFor >= context.Settings.StallTimeout) _lastStall = now;
+            if (now - _lastStall > BackoffResetAfter) _transferAfter = 2 * context.Settings.StallTimeout;
+            if (_hasTransferred && 2 * _stalledFor <= MaxTransferAfter) _transferAfter = 2 * _stalledFor;
+            (_stalledFor, _hasTransferred) = (TimeSpan.Zero, false);
+        }
+        else if (now - _checkedAt < (2 * HeartbeatCoalescer.QuiescentTick) + context.Settings.TickInterval)
+        {
+            // A longer gap was a pause of the whole process.
+            _stalledFor += now - _checkedAt;
+        }
+
+        (_checkedAt, _steps) = (now, steps);
+        Report(Condition);
+    }
+
+    public void AfterMessage() => Update();
+
+    /// <summary>Tells the core of a new condition, and starts a leadership transfer if one is due.</summary>
+    public void Update()
+    {
+        // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
+        // take the leadership after every replay, and hold all output as soon as it got to that command.
+        var condition = Condition;
+        var announced = condition == RaftMachineCondition.Healthy && IsReplaying && replays.IsRepeated
+            ? RaftMachineCondition.Stalled
+            : condition;
+        if (announced != node.State.Machine)
+        {
+            node.Step(new MachineChanged(announced));
+            Report(condition);
+        }
+
+        if ((node.State.IsStateSuspect || _stalledFor >= _transferAfter) && context.Now.Monotonic >= _nextTransferAt
+            && LeadershipTransfer.HasSuccessor(node.State)) TransferAway();
+    }
+
+    void TransferAway()
+    {
+        // A transfer that fails has blocked writes for an election timeout.
+        _nextTransferAt = context.Now.Monotonic + (3 * context.Settings.ElectionTimeoutMax);
+        _hasTransferred = _stalledFor >= _transferAfter;
+        // Its client would send the query to the next leader, and block that one too.
+        if (_hasTransferred && context.Machine.Activity is { Work: MachineWork.Query } running)
+            reads.OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
+                $"The query failed: {running} has blocked the leader, node {context.Id}, for "
+                + $"{Diagnosis.In(_stalledFor)}. Nothing was changed. Make the query do less, or raise "
+                + $"{context.Settings.PathOf(SettingKeys.StallTimeout)}."));
+        transfers.BeginTransfer(TransferLeadership.ByItself, null);
+    }
+
+    void Report(RaftMachineCondition condition)
+    {
+        var before = context.Machine.Status;
+        var problem = condition switch
+        {
+            RaftMachineCondition.InDoubt => doubt.Problem,
+            RaftMachineCondition.Diverged => "a state check has found this replica in the minority, so it serves no "
+                + "linearizable read and no snapshot. Run akkaraft verify, which says how to repair that.",
+            RaftMachineCondition.Stalled => before.Condition == condition ? before.Trouble
+                : $"its state machine has been stuck in {context.Machine.Activity} for more than "
+                + $"{Diagnosis.In(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
+                + "meanwhile. If that code never returns, fix it and restart the process.",
+            // The replay has yet to show whether the cause is gone.
+            _ when IsReplaying => before.Trouble,
+            _ => confirmations.Problem ?? snapshots.Problem ?? checks.Problem,
+        };
+        if ((condition, problem) == (before.Condition, before.Trouble)) return;
+        context.Machine.Status = new RaftMachineStatus(condition, problem);
+        if (problem == before.Trouble) return;
+        context.Log.Log(problem is null ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "node {0}: {1}", context.Id,
+            problem ?? "its state machine is running again");
+    }
+}

@@ -1,0 +1,75 @@
+using Akka.Actor;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Passes the state machine's output to the features, and holds it back after a failure that may be local to this
+/// replica.
+/// </summary>
+/// <remarks>
+/// A command that threw here may have succeeded elsewhere, and been acknowledged. Then every later result, answer,
+/// timer, outbox message, change and snapshot of this machine comes from a state that lacks a write. They all reach
+/// the node as messages of the machine, in order. So one queue is enough: while it holds the batch with the failure,
+/// the rest of the node sees only a slow machine, and the usual backpressure bounds the queue.
+/// </remarks>
+internal sealed class OutputGate(NodeContext context, FeatureSet features, FailureConfirmations confirmations,
+    FailureWitness witness, StateDoubt doubt, MachineHealth health, PendingReads reads) : INodeFeature
+{
+    readonly Queue<object> _held = [];
+
+    // It also waits while the replica is in doubt. The core begins no other snapshot meanwhile.
+    WriteSnapshot? _snapshot;
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not (EntriesApplied or QueriesAnswered or WriteSnapshot or SnapshotRestored)
+            || !sender.Equals(context.Children.Machine)) return false;
+        if (message is SnapshotRestored restored)
+        {
+            doubt.OnStateReplaced(hasHeldOutput: _held.Count > 0 || _snapshot is not null);
+            witness.OnProgress(restored.Last.Index, null);
+            features.OnRestored(restored);
+            return true;
+        }
+
+        if (message is EntriesApplied applied)
+        {
+            witness.OnProgress(applied.UpTo, applied.Writes);
+            if (applied.Output is { Thrown.IsEmpty: false } output) confirmations.OnThrown(output.Thrown);
+        }
+
+        _held.Enqueue(message);
+        return true;
+    }
+
+    public void AfterMessage()
+    {
+        while (!doubt.HoldsOutput && _held.TryPeek(out var next)
+            && !(next is EntriesApplied batch && confirmations.FirstUnconfirmed <= batch.UpTo))
+            Release(_held.Dequeue());
+
+        if (_snapshot is null || doubt.HoldsSnapshots) return;
+        context.Children.SnapshotStore.Tell(_snapshot, context.Self);
+        _snapshot = null;
+    }
+
+    void Release(object output)
+    {
+        if (output is EntriesApplied applied)
+        {
+            features.OnApplied(applied);
+            // The batch may have shown a divergence, which must take effect before the next output is released.
+            health.Update();
+        }
+        else if (output is QueriesAnswered answered)
+        {
+            foreach (var answer in answered.Answers) reads.OnAnswered(answer);
+        }
+        else
+        {
+            _snapshot = (WriteSnapshot)output;
+        }
+    }
+}

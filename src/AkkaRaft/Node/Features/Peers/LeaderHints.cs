@@ -1,0 +1,66 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Tells clients who leads, and logs and publishes changes of role and leader.</summary>
+internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLinks peers, Agreement agreement,
+    LeaderSubscribers subscribers) : INodeFeature
+{
+    public LeaderHint Current => node.State.Leader is { } leader
+        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader))
+            { Format = agreement.SharedFormat(node.State) }
+        : Nobody;
+
+    public LeaderHint Nobody => LeaderHint.Nobody(node.State.TermAndVote.DurableTerm);
+
+    // This node may know a new address before the log has it.
+    LeaderReply Reply => new(context.Id, Current)
+    {
+        Members = [.. node.State.Configuration.Members.Select(member =>
+            new RaftMember(member.Id, peers.HostAndPortOf(member.Id) ?? member.Address))],
+    };
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not WhoLeadsRequest) return false;
+        node.Step(CheckLeadership.Instance);
+        sender.Tell(Reply);
+        subscribers.Add(sender, context.Now.Monotonic);
+        return true;
+    }
+
+    public bool OnEffect(Effect effect)
+    {
+        if (effect is TellRole role) OnRoleChanged(role);
+        else if (effect is TellLeader leader) OnLeaderChanged(leader);
+        else return false;
+        return true;
+    }
+
+    void OnRoleChanged(TellRole changed)
+    {
+        if (changed.From == changed.To) return;
+        context.Log.Info("node {0}: {1} -> {2} in term {3}: {4}", context.Id, changed.From, changed.To, changed.Term,
+            changed.Reason);
+        context.Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
+        if (changed.To == RaftRole.Leader) peers.ExpectAnswers(context.Now.Monotonic);
+        // A client that learns of the next leader abandons its requests here, so the last replies must go out first.
+        if (changed.From == RaftRole.Leader) context.Bundler.Run();
+    }
+
+    void OnLeaderChanged(TellLeader changed)
+    {
+        if (changed.Leader is not { } leader)
+        {
+            context.Log.Info("node {0}: no leader is known in term {1}", context.Id, changed.Term);
+            context.Publish(new Events.LeaderChanged(null, changed.Term, null));
+            return;
+        }
+
+        context.Log.Info("node {0}: node {1} leads term {2}", context.Id, leader, changed.Term);
+        context.Publish(new Events.LeaderChanged(leader, changed.Term, peers.AddressOf(leader)));
+        context.Metrics.Follows(changed.Term);
+        foreach (var subscriber in subscribers.Take(context.Now.Monotonic)) subscriber.Tell(Reply);
+    }
+}

@@ -1,0 +1,223 @@
+namespace AkkaRaft.Node;
+
+/// <summary><c>Dropped</c> is the reason for <c>status</c>, null if accepted; <c>Why</c> is for the log.</summary>
+internal readonly record struct PeerVerdict(string? Dropped, string Why);
+
+/// <summary>
+/// Decides by a message's header whether this node accepts it. A node is its id and its storage (B71), and belongs to
+/// one history: that of the last recovery.
+/// </summary>
+internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
+{
+    /// <summary>Nodes that refuse each other try again at least every ten seconds.</summary>
+    static readonly TimeSpan OtherClusterIsRecentFor = TimeSpan.FromSeconds(30);
+
+    readonly Dictionary<NodeId, StorageId> _storages = [];
+    readonly HashSet<NodeId> _unnamed = [];
+
+    LogIndex _configurationIndex;
+    ulong _recoveryEpoch;
+
+    // The newest configuration by which a leader sent entries to this storage.
+    LogIndex _replicatedUnder;
+
+    RaftMember? _existingCluster;
+    (RaftMember Node, TimeSpan At)? _otherCluster;
+
+    /// <summary>The mark of the founding members; 0 if this node joined.</summary>
+    public uint InitialMembers { get; } = me.FirstConfiguration.Members.IsEmpty ? 0 : me.FirstConfiguration.Fingerprint;
+
+    /// <summary>As the log journal stores it; null if the configurations in the log tell it.</summary>
+    public ulong? History { get; set; }
+
+    public bool HasData { get; set; }
+
+    /// <inheritdoc cref="AcceptedAttempts.Follows" />
+    public ulong? Attempt { get; set; }
+
+    /// <summary>The configuration's index if it names this node with this storage, else 0.</summary>
+    public LogIndex NamedBy { get; private set; }
+
+    /// <summary>Whether this node is a founder, or the configuration names it with its storage.</summary>
+    public bool IsNamed => InitialMembers != 0 || NamedBy != LogIndex.Zero;
+
+    /// <summary>
+    /// The history of this node's data. An empty node has none until it is named, unless it is a founder or has
+    /// accepted a bootstrap.
+    /// </summary>
+    public ulong? OwnHistory => HasData ? History ?? _recoveryEpoch : IsNamed ? _recoveryEpoch : Attempt;
+
+    public void Follow(LogIndex index, Configuration configuration)
+    {
+        _configurationIndex = index;
+        _recoveryEpoch = configuration.RecoveryEpoch;
+        NamedBy = configuration.Find(me.Node)?.Storage == me.Storage ? index : LogIndex.Zero;
+        _storages.Clear();
+        _unnamed.Clear();
+        foreach (var member in configuration.Members)
+        {
+            if (member.Storage is { } storage) _storages.Add(member.Id, storage);
+            else _unnamed.Add(member.Id);
+        }
+    }
+
+    public StorageId? StorageOf(NodeId node) => _storages.TryGetValue(node, out var storage) ? storage : null;
+
+    /// <summary>Whether the configuration does not name the member's storage yet.</summary>
+    public bool IsUnnamed(PeerHeader sender) => _unnamed.Contains(sender.From);
+
+    public PeerVerdict Of(PeerHeader header)
+    {
+        var (kind, other) = header.Cluster != me.Cluster ? ("of another cluster", $"of cluster \"{header.Cluster}\"")
+            : header.Group != me.Group ? ("of another group", $"of group \"{header.Group}\"")
+            : header.To != me.Node ? ("for another node", $"for node \"{header.To}\"")
+            : header.From == me.Node ? ("of this node's own id", "of a node with this node's own id")
+            : HasOtherInitialMembers(header)
+                ? ("of other founders", "of a node whose cluster was bootstrapped with a different list of members")
+            : ("", "");
+        if (kind.Length > 0)
+        {
+            return new(kind, $"A message {other}, sent by node \"{header.From}\" at {header.FromAddress}, was dropped: "
+                + $"this is node \"{me.Node}\" of group \"{me.Group}\" in cluster \"{me.Cluster}\", bootstrapped with "
+                + $"{me.FirstConfiguration}. Check addresses, cluster id and the list of members on both sides: the "
+                + "list must be identical on every node.");
+        }
+
+        if (IsOfOtherHistory(header))
+        {
+            var own = OwnHistory ?? 0;
+            var (here, there) = (Configuration.IsRecovery(own), Configuration.IsRecovery(header.RecoveryEpoch));
+            if (!here && !there)
+            {
+                return new(RaftDroppedMessages.OfOtherHistory(header.From),
+                    $"{MessageOf(header)} was dropped: the two nodes belong to different bootstraps of group "
+                    + $"\"{me.Group}\". While a cluster forms, that passes. If all initial members have lost their "
+                    + "data, there are two clusters: keep one, and empty the folders of the other.");
+            }
+
+            var leftBehind = !there ? $"Node \"{header.From}\""
+                : !here ? "This node"
+                : "The node that was left behind";
+            return new(RaftDroppedMessages.OfOtherHistory(header.From),
+                $"{MessageOf(header)} was dropped: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered or "
+                + "restored, and the two nodes have different histories since then (the mark there is "
+                + $"{EpochText(header.RecoveryEpoch)}, here {EpochText(own)}). {leftBehind} must not go on with its data: "
+                + "empty its folder, start it with akka.raft.join = on, and add it to the members of the other one.");
+        }
+
+        if (header.ToStorage is { } meant && meant != me.Storage)
+        {
+            return new("for another storage",
+                $"{MessageOf(header)} was dropped: it is meant for node \"{me.Node}\" with storage {meant}, and this "
+                + $"one has storage {me.Storage}. Its disk was wiped, or its name is used twice, or the sender has "
+                + "not heard yet that it was removed and added again.");
+        }
+
+        if (StorageInsteadOf(header) is { } known)
+        {
+            return new("of another storage",
+                $"{MessageOf(header)}, with storage {header.FromStorage}, was dropped: that name has belonged to "
+                + $"storage {known} since entry {_configurationIndex}. Its disk was wiped, or its name is used twice. "
+                + $"Remove node \"{header.From}\" from the members and add it again with an empty folder.");
+        }
+
+        return default;
+    }
+
+    /// <summary>
+    /// Whether this is the first message to show an initial member without data that its cluster exists already
+    /// (<see cref="Bootstrapping"/>). A sender that joined has no mark, and proves that as well.
+    /// </summary>
+    public bool RevealsExistingCluster(PeerHeader header, TimeSpan now)
+    {
+        if (!header.HasData || InitialMembers == 0 || header.InitialMembers == InitialMembers || !IsOfGroup(header))
+            return false;
+        if (HasOtherInitialMembers(header)) _otherCluster = (new RaftMember(header.From, header.FromAddress), now);
+        if (HasData || _existingCluster is not null) return false;
+        _existingCluster = new RaftMember(header.From, header.FromAddress);
+        return true;
+    }
+
+    public RaftBootstrapStatus BootstrapAt(TimeSpan now) => new()
+    {
+        Checksum = InitialMembers == 0 ? null : InitialMembers,
+        PreventedBy = HasData ? null : _existingCluster,
+        OtherCluster = _otherCluster is var (node, at) && now - at < OtherClusterIsRecentFor ? node : null,
+    };
+
+    /// <summary>A newcomer without a mark has no history yet, and sends only answers.</summary>
+    public bool IsOfOtherHistory(PeerHeader header) =>
+        OwnHistory is { } own && header.RecoveryEpoch != own && header is not { IsNewcomer: true, RecoveryEpoch: 0 };
+
+    /// <summary>Then the sender logs why it is refused.</summary>
+    public bool NeedsOwnHistory(PeerHeader header) =>
+        IsOfGroup(header) && (IsOfOtherHistory(header) || HasOtherInitialMembers(header));
+
+    /// <summary>
+    /// The storage that the <paramref name="committed"/> configuration names instead of the sender's.
+    /// </summary>
+    public StorageId? CommittedStorageInsteadOf(PeerHeader header, LogIndex index, Configuration committed) =>
+        IsOfGroup(header) && header.To == me.Node && StorageInsteadOf(header) is not null
+        && header.Configuration <= index
+        && committed.Find(header.From)?.Storage is { } known && known != header.FromStorage ? known : null;
+
+    /// <summary>The leader means this storage: a peer that names another one lags.</summary>
+    public void OnAccepted(PeerHeader leader, RaftMessage message)
+    {
+        if (message is AppendEntries or InstallSnapshot && leader.ToStorage == me.Storage)
+            _replicatedUnder = LogIndex.Max(_replicatedUnder, leader.Configuration);
+    }
+
+    /// <summary>A recovery by mistake must not stop a living majority, not even during an election.</summary>
+    public RaftNodeException? WhyLeftBehind(PeerHeader header, bool isOfLivingMajority)
+    {
+        var isLeftBehind = (HasData || IsNamed) && !Configuration.IsRecovery(OwnHistory!.Value)
+            && Configuration.IsRecovery(header.RecoveryEpoch) && !HasOtherInitialMembers(header)
+            && IsOfGroup(header) && header.To == me.Node;
+        if (!isLeftBehind || isOfLivingMajority) return null;
+        return new RaftNodeException(RaftNodeFailure.RecoveredWithoutIt,
+            $"Node \"{me.Node}\" stops: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered without it, "
+            + $"according to node \"{header.From}\" at {header.FromAddress} (recovery {header.RecoveryEpoch:x16}), and "
+            + $"no earlier leader is heard. The data here ({dataPath}) belongs to the group before the recovery, and "
+            + "must not be mixed with newer data. Nothing was changed. Keep a copy of the entire data-dir if you may "
+            + "need something in it; then empty this group's folder, start the node with akka.raft.join = on, and add "
+            + $"it again. If the recovery was a mistake, stop node \"{header.From}\" before you start this one again.");
+    }
+
+    /// <summary>
+    /// While a leader feeds this node, a peer that names another storage lags, even with a higher index: after a start
+    /// from a snapshot it has the snapshot's.
+    /// </summary>
+    public RaftNodeException? WhyReplaced(IdentityRefused refused, bool hasLeader, LogIndex effective)
+    {
+        var header = refused.Header;
+        var isForMe = IsOfGroup(header) && header.To == me.Node && header.ToStorage == me.Storage;
+        var lags = hasLeader || refused.Index <= LogIndex.Max(effective, _replicatedUnder);
+        // In another history the name may stand for another storage.
+        if (!isForMe || lags || refused.Storage == me.Storage || IsOfOtherHistory(header)) return null;
+        return new RaftNodeException(RaftNodeFailure.StorageReplaced,
+            $"Node \"{me.Node}\" stops: in cluster \"{me.Cluster}\" its name has belonged to storage {refused.Storage} "
+            + $"since entry {refused.Index}, according to node \"{header.From}\" at {header.FromAddress}, but the "
+            + $"storage here is {me.Storage} ({dataPath}). Its disk was wiped, or another node uses the name, or this "
+            + "node was removed and its name given to another one. This storage lacks what the other one had "
+            + "acknowledged, so this node must not vote in its place. Nothing was changed. Remove the node from the "
+            + "members and add it again with an empty folder, or give it a name of its own.");
+    }
+
+    /// <summary>Null if the sender's configuration is newer: then it may know better.</summary>
+    StorageId? StorageInsteadOf(PeerHeader header) =>
+        StorageOf(header.From) is { } storage && storage != header.FromStorage
+        && header.Configuration <= _configurationIndex
+            ? storage
+            : null;
+
+    bool IsOfGroup(PeerHeader header) => header.Cluster == me.Cluster && header.Group == me.Group;
+
+    /// <summary>Clusters with different founders could undo what the other one acknowledged.</summary>
+    bool HasOtherInitialMembers(PeerHeader header) =>
+        header.InitialMembers != 0 && InitialMembers != 0 && header.InitialMembers != InitialMembers;
+
+    static string MessageOf(PeerHeader header) => $"A message of node \"{header.From}\" at {header.FromAddress}";
+
+    static string EpochText(ulong recovery) => recovery == 0 ? "none" : $"{recovery:x16}";
+}

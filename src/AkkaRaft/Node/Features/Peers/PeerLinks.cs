@@ -1,0 +1,427 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Events;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Sends messages to peers, and watches for silent ones.</summary>
+internal sealed class PeerLinks
+{
+    /// <summary>Far more than a group has members.</summary>
+    const int MaxReplyAddresses = 256;
+
+    const int MaxDroppedKinds = 64;
+
+    /// <summary>The longest that a learner waits for its leader after the network has healed.</summary>
+    static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
+
+    /// <summary>Between a messageId to a silent peer's ActorSystem and what follows from its answer.</summary>
+    static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>Between two warnings about one outage.</summary>
+    static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
+
+    /// <summary>Begins the id of such a messageId.</summary>
+    const string ProbePrefix = "peer-";
+
+    readonly NodeIdentity _me;
+    readonly PeerAdmission _admission;
+    readonly RaftSettings _settings;
+    readonly string _address;
+    readonly ulong _incarnation;
+    readonly ILoggingAdapter _log;
+    readonly Func<string, ICanTell> _nodeAt;
+    readonly Action<RaftEvent> _publish;
+    readonly SortedDictionary<NodeId, Peer> _peers = [];
+    readonly Dictionary<NodeId, string> _former = [];
+    readonly Dictionary<string, ICanTell> _nodes = [];
+    readonly Dictionary<NodeId, (string Address, StorageId Storage)> _repliesTo = [];
+    readonly Dictionary<NodeId, TimeSpan> _refusedAt = [];
+    readonly Dictionary<string, long> _dropped = [];
+
+    public PeerLinks(
+        NodeIdentity me, PeerAdmission admission, string address, ulong incarnation, RaftSettings settings,
+        Func<string, ICanTell> nodeAt, ILoggingAdapter log, Action<RaftEvent> publish)
+    {
+        _me = me;
+        _admission = admission;
+        _address = address;
+        _incarnation = incarnation;
+        _settings = settings;
+        _nodeAt = nodeAt;
+        _log = log;
+        _publish = publish;
+    }
+
+    public required Bundler Bundler { get; init; }
+
+    public Capabilities? Capabilities { get; init; }
+
+    public int HighestFormat { get; init; } = Formats.Newest;
+
+    public AddressHints Hints { get; init; } = new();
+
+    public Action<string> Reconnect { get; init; } = _ => { };
+
+    /// <summary>The silence before <see cref="Reconnect"/>, which also drops what the application has queued for the
+    /// peer. Less than twice <see cref="ProbeInterval"/> has no effect.</summary>
+    public TimeSpan ReconnectAfter { get; init; }
+
+    public Func<string, bool> IsFirstNotice { get; init; } = _ => true;
+
+    public TimeSpan? HeardAt(NodeId node) => _peers.TryGetValue(node, out var peer) ? peer.HeardAt : null;
+
+    /// <summary>By reason.</summary>
+    public IReadOnlyDictionary<string, long> Dropped => _dropped;
+
+    /// <summary>Keeps the addresses of removed members, so that they can learn of their removal.</summary>
+    public void Follow(Configuration configuration, TimeSpan now)
+    {
+        if (_former.Count >= MaxReplyAddresses) _former.Clear();
+        foreach (var (id, peer) in _peers.Where(known => configuration.Find(known.Key) is null).ToList())
+        {
+            _former[id] = peer.Address;
+            _peers.Remove(id);
+        }
+
+        foreach (var member in configuration.Members)
+        {
+            if (member.Id == _me.Node) continue;
+            if (_peers.TryGetValue(member.Id, out var known))
+            {
+                if (known.Address != member.Address)
+                    (known.FormerAddress, known.Address) = (known.Address, member.Address);
+            }
+            else _peers.Add(member.Id, new Peer { Address = member.Address, SilentSince = now });
+        }
+    }
+
+    public string? AddressOf(NodeId node) =>
+        node == _me.Node ? _address : _peers.TryGetValue(node, out var peer) ? RouteTo(node, peer) : null;
+
+    /// <summary>The address for clients: that of an operator's move until the member is heard.</summary>
+    public string? HostAndPortOf(NodeId node) =>
+        _peers.TryGetValue(node, out var peer) && !peer.EverHeard && Hints.MovedTo(node) is { } moved
+        ? moved
+        : AddressOf(node);
+
+    /// <summary>A peer may be rolled back to any release that sharedFormat <paramref name="format"/>, the group's.</summary>
+    public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self, int format)
+    {
+        var isReply = message is VoteReply or AppendEntriesReply or InstallSnapshotReply or ReadIndexReply;
+        _peers.TryGetValue(to, out var peer);
+        if (!isReply && peer is not null && (message is AppendEntries || !peer.EverHeard) && !MayTrySend(peer, now))
+            return;
+
+        var sharedFormat = Math.Min(format, peer?.HighestFormat ?? Formats.First);
+        // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
+        if (isReply && _repliesTo.TryGetValue(to, out var asker))
+            Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self,
+                sharedFormat);
+        else if ((peer is null ? _former.GetValueOrDefault(to) : RouteTo(to, peer)) is { } address)
+            Bundler.Tell(NodeAt(address), new PeerMessage(HeaderTo(to), message), self, sharedFormat);
+    }
+
+    /// <summary>
+    /// Akka.Remote opens a connection for each message to a dead peer, and logs the failure. So the longer a peer is
+    /// silent, the rarer this node tries. A voter that comes back speaks first.
+    /// </summary>
+    bool MayTrySend(Peer peer, TimeSpan now)
+    {
+        var silence = now - peer.SilentSince;
+        if (silence > _settings.ElectionTimeoutMax && now - peer.LastTryAt < BackoffAfter(silence)) return false;
+        peer.LastTryAt = now;
+        return true;
+    }
+
+    static TimeSpan BackoffAfter(TimeSpan silence) => silence / 3 < MaxBackoff ? silence / 3 : MaxBackoff;
+
+    /// <summary>Without it, a restarted node hears nothing until its peers' remoting opens the gates again.</summary>
+    public void SendHandshakes(TimeSpan now, IActorRef self)
+    {
+        foreach (var (id, peer) in _peers) SendHandshake(id, peer, now, self);
+    }
+
+    public void OnHint(NodeId id, TimeSpan now, IActorRef self)
+    {
+        if (_peers.TryGetValue(id, out var peer)) SendHandshake(id, peer, now, self);
+    }
+
+    public void RequestHandshake(NodeId id, TimeSpan now, IActorRef self)
+    {
+        if (_peers.TryGetValue(id, out var peer) && now - peer.LastHandshake >= _settings.GreetingInterval)
+            SendHandshake(id, peer, now, self);
+    }
+
+    /// <summary>Notes that the sender of an accepted message lives, and where.</summary>
+    public void OnMessage(PeerHeader header, TimeSpan now)
+    {
+        RememberWhereToReply(header);
+        if (!_peers.TryGetValue(header.From, out var peer)) return;
+        peer.Start = new PeerStart(header.From, header.FromAddress, header.Incarnation);
+        if (HasMoved(header, peer)) Hints.Set(header.From, header.FromAddress);
+        Heard(header.From, peer, now);
+    }
+
+    /// <summary>Where these peers were last heard, and in which start.</summary>
+    public IEnumerable<PeerStart> IncarnationsOf(IEnumerable<NodeId> peers) =>
+        peers.Select(id => _peers.GetValueOrDefault(id)?.Start).OfType<PeerStart>();
+
+    /// <summary>The peer's process says that the peer rests.</summary>
+    public void OnHeartbeat(NodeId id, TimeSpan at)
+    {
+        if (_peers.TryGetValue(id, out var peer) && at > peer.SilentSince) Heard(id, peer, at);
+    }
+
+    // The storage proves who the sender is. A message from the former address is only late.
+    bool HasMoved(PeerHeader header, Peer peer) =>
+        header.FromAddress != peer.Address && header.FromAddress != peer.FormerAddress
+        && _admission.StorageOf(header.From) == header.FromStorage;
+
+    /// <summary>Greets a node of another history or founding, which then logs why it is refused.</summary>
+    public void SendOwnHistory(PeerHeader header, TimeSpan now, IActorRef self)
+    {
+        if (_admission.NeedsOwnHistory(header) && MayRefuse(header.From, now))
+            NodeAt(header.FromAddress).Tell(new Handshake(HeaderTo(header.From, header.FromStorage), IsReply: true),
+                self);
+    }
+
+    /// <summary>Whether a member sharedFormat another format than before, since it runs another release.</summary>
+    public bool IsNewsOfFormats(PeerHeader header)
+    {
+        if (!_peers.TryGetValue(header.From, out var peer) || peer.HighestFormat == header.HighestFormat) return false;
+        peer.HighestFormat = header.HighestFormat;
+        return true;
+    }
+
+    public RaftReleaseStatus? ReleaseOf(NodeId node, Capabilities? capabilities) =>
+        _peers.TryGetValue(node, out var peer) && peer.HighestFormat > 0
+        ? new RaftReleaseStatus(peer.Release, peer.HighestFormat, capabilities?.Version ?? 0)
+        : null;
+
+    public void Refuse(PeerHeader header, StorageId known, LogIndex index, TimeSpan now, IActorRef self)
+    {
+        if (MayRefuse(header.From, now))
+            NodeAt(header.FromAddress).Tell(
+                new IdentityRefused(HeaderTo(header.From, header.FromStorage), known, index), self);
+    }
+
+    bool MayRefuse(NodeId node, TimeSpan now)
+    {
+        if (_refusedAt.TryGetValue(node, out var last) && now - last < _settings.GreetingInterval) return false;
+        if (_refusedAt.Count >= MaxReplyAddresses) _refusedAt.Clear();
+        _refusedAt[node] = now;
+        return true;
+    }
+
+    public void OnHandshake(Handshake handshake, Confirmed? confirmed, IActorRef self)
+    {
+        if (_peers.TryGetValue(handshake.Header.From, out var peer))
+            (peer.Release, peer.WhyStopped) = (handshake.Release, handshake.WhyStopped);
+        if (handshake.IsReply) return;
+        NodeAt(handshake.Header.FromAddress)
+            .Tell(HandshakeOf(HeaderTo(handshake.Header.From, handshake.Header.FromStorage),
+                isReply: true) with { Confirmed = confirmed }, self);
+    }
+
+    /// <summary>The process may end before anybody asks this node, so its peers keep the reason.</summary>
+    public void SendStopReason(string why, IActorRef self)
+    {
+        why = QuotedError.Short(why);
+        foreach (var (id, peer) in _peers)
+            Bundler.Tell(NodeAt(RouteTo(id, peer)), HandshakeOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
+                self, Formats.First);
+    }
+
+    public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;
+
+    /// <summary>Logs the first message of each kind.</summary>
+    public void Drop(string kind, string message)
+    {
+        // A sender may make up the text in a kind.
+        if (_dropped.Count >= MaxDroppedKinds && !_dropped.ContainsKey(kind)) kind = "of further kinds";
+        _dropped[kind] = _dropped.GetValueOrDefault(kind) + 1;
+        if (_dropped[kind] == 1 && IsFirstNotice(message))
+            _log.Warning("{0} This is logged once; further ones are counted.", message);
+    }
+
+    public void OnTick(TimeSpan now, bool leading, IActorRef self)
+    {
+        foreach (var (id, peer) in _peers)
+        {
+            var hinted = UnprovenHint(id, peer) is not null;
+            var pause = hinted || BackoffAfter(now - peer.SilentSince) < _settings.GreetingInterval
+                ? _settings.GreetingInterval
+                : BackoffAfter(now - peer.SilentSince);
+            if ((!peer.EverHeard || hinted) && now - peer.LastHandshake >= pause) SendHandshake(id, peer, now, self);
+
+            var expected = leading || !peer.EverHeard;
+            if (!expected)
+            {
+                // Followers do not talk to each other.
+                if (!peer.IsLost) peer.SilentSince = now;
+                continue;
+            }
+
+            var silence = now - peer.SilentSince;
+            if (!peer.IsLost && peer.EverHeard && silence > _settings.ElectionTimeoutMax)
+            {
+                peer.IsLost = true;
+                _log.Info("peer {0} lost: nothing was heard from {1} for {2} ms", id, peer.Address,
+                    (long)silence.TotalMilliseconds);
+                _publish(new PeerUnreachable(id, peer.Address, silence));
+            }
+
+            if (silence >= ProbeInterval && now - peer.ProbedAt >= ProbeInterval)
+                ProbeConnection(id, peer, now, self);
+
+            if (!peer.IsWarned && silence > _settings.PeerUnreachableWarningAfter)
+            {
+                (peer.IsWarned, peer.WarnedAt) = (true, now);
+                _log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
+                    + "partitioned, or its canonical address is different: Akka.Remote drops messages whose host:port "
+                    + "is not exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a "
+                    + "refused certificate, looks the same: then both logs say so.",
+                    _me.Node, id, peer.Address, (long)silence.TotalSeconds);
+                if (!peer.IsLost) _publish(new PeerUnreachable(id, peer.Address, silence));
+            }
+            else if (peer.IsWarned && now - peer.WarnedAt >= ReminderInterval)
+            {
+                peer.WarnedAt = now;
+                _log.Warning("Node {0} still cannot reach node {1} at {2}, after {3} min. Restart or remove that node.",
+                    _me.Node, id, peer.Address, (long)silence.TotalMinutes);
+            }
+        }
+    }
+
+    /// <summary>
+    /// After a pause of the other process Akka.Remote may keep a connection open that nobody sharedFormat there, for ever. A
+    /// living ActorSystem answers <see cref="Identify"/>, whatever became of its node; without an answer the next
+    /// message goes through a new connection.
+    /// </summary>
+    void ProbeConnection(NodeId id, Peer peer, TimeSpan now, IActorRef self)
+    {
+        if (peer.IsProbePending && now - peer.ProbedAt < ReconnectAfter - ProbeInterval) return;
+        peer.ProbedAt = now;
+        if (!peer.IsProbePending) NodeAt(RouteTo(id, peer)).Tell(new Identify(ProbePrefix + id), self);
+        else Reconnect(RouteTo(id, peer));
+        peer.IsProbePending = !peer.IsProbePending;
+    }
+
+    /// <summary>Whether an answer is to such a messageId.</summary>
+    public bool OnProbeAnswered(object messageId)
+    {
+        if (messageId is not string probe || !probe.StartsWith(ProbePrefix, StringComparison.Ordinal)) return false;
+        if (_peers.TryGetValue(new NodeId(probe[ProbePrefix.Length..]), out var peer)) peer.IsProbePending = false;
+        return true;
+    }
+
+    public void ExpectAnswers(TimeSpan now)
+    {
+        foreach (var peer in _peers.Values)
+        {
+            if (peer.EverHeard && !peer.IsLost) peer.SilentSince = now;
+        }
+    }
+
+    void RememberWhereToReply(PeerHeader header)
+    {
+        // Other nodes get replies too (thesis 4.1), but must not fill the memory.
+        if (_repliesTo.Count >= MaxReplyAddresses && !_repliesTo.ContainsKey(header.From)) _repliesTo.Clear();
+        _repliesTo[header.From] = (header.FromAddress, header.FromStorage);
+    }
+
+    void Heard(NodeId id, Peer peer, TimeSpan now)
+    {
+        if (!peer.EverHeard || peer.IsLost)
+        {
+            _log.Info("peer {0} found at {1}", id, RouteTo(id, peer));
+            _publish(new PeerReachable(id, RouteTo(id, peer)));
+            // Earlier refusals were about other data.
+            _dropped.Remove(RaftDroppedMessages.OfOtherHistory(id));
+        }
+
+        peer.EverHeard = true;
+        peer.IsLost = peer.IsProbePending = false;
+        peer.IsWarned = false;
+        peer.WhyStopped = null;
+        peer.SilentSince = now;
+        peer.HeardAt = now;
+    }
+
+    Handshake HandshakeOf(PeerHeader header, bool isReply) =>
+        new(header, isReply) { Capabilities = Capabilities, Release = RaftReleaseStatus.Current };
+
+    void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
+    {
+        peer.LastHandshake = now;
+        var handshake = HandshakeOf(HeaderTo(id), isReply: false);
+        Bundler.Tell(NodeAt(RouteTo(id, peer)), handshake, self, Formats.First);
+        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self, Formats.First);
+    }
+
+    /// <summary>
+    /// A hint counts once the peer has spoken from there: a wrong one never costs a working connection.
+    /// </summary>
+    string RouteTo(NodeId id, Peer peer) =>
+        Hints.Of(id) is { } hint && UnprovenHint(id, peer) is null ? hint : peer.Address;
+
+    string? UnprovenHint(NodeId id, Peer peer) =>
+        Hints.Of(id) is { } hint && hint != peer.Address
+        && !(_repliesTo.TryGetValue(id, out var spoken) && spoken.Address == hint) ? hint : null;
+
+    ICanTell NodeAt(string address)
+    {
+        if (_nodes.TryGetValue(address, out var node)) return node;
+        if (_nodes.Count >= MaxReplyAddresses) _nodes.Clear();
+        return _nodes[address] = _nodeAt(address);
+    }
+
+    public PeerHeader HeaderTo(NodeId to, StorageId? storage = null) =>
+        new(_me.Cluster, _me.Group, to, _me.Node, _me.Storage, _address, _incarnation, _admission.InitialMembers)
+        {
+            ToStorage = storage ?? _admission.StorageOf(to),
+            Configuration = _admission.NamedBy,
+            RecoveryEpoch = _admission.OwnHistory ?? 0,
+            HighestFormat = HighestFormat,
+            HasData = _admission.HasData,
+        };
+
+    sealed class Peer
+    {
+        public required string Address { get; set; }
+
+        public string? FormerAddress { get; set; }
+
+        public TimeSpan SilentSince { get; set; }
+
+        public TimeSpan LastHandshake { get; set; }
+
+        public TimeSpan LastTryAt { get; set; }
+
+        public TimeSpan? HeardAt { get; set; }
+
+        public PeerStart? Start { get; set; }
+
+        /// <summary>A format; 0 until the peer has said it.</summary>
+        public int HighestFormat { get; set; }
+
+        public string? Release { get; set; }
+
+        public string? WhyStopped { get; set; }
+
+        public TimeSpan ProbedAt { get; set; }
+
+        /// <summary>Its ActorSystem has not answered the last messageId yet.</summary>
+        public bool IsProbePending { get; set; }
+
+        public bool EverHeard { get; set; }
+
+        public bool IsLost { get; set; }
+
+        public bool IsWarned { get; set; }
+
+        public TimeSpan WarnedAt { get; set; }
+    }
+}

@@ -1,0 +1,141 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Node;
+
+/// <summary>What peers send: it checks who speaks, with which storage and history, before the core hears it.</summary>
+internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
+    HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered)
+    : INodeFeature
+{
+    /// <summary>Without a leader for so long, a node is not part of a living majority.</summary>
+    const int ElectionsBeforeGivingUp = 4;
+
+    public void Start() => peers.SendHandshakes(node.ReadySince, context.Self);
+
+    public void OnTick() => peers.OnTick(context.Now.Monotonic, node.State.Role == RaftRole.Leader, context.Self);
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not PeerMessage peer)
+            return message is ActorIdentity answer && peers.OnProbeAnswered(answer.MessageId);
+        Receive(peer.Header, peer.Message);
+        return true;
+    }
+
+    public bool OnEffect(Effect effect)
+    {
+        if (effect is not Send send) return false;
+        Send(send.To, send.Message);
+        return true;
+    }
+
+    public void Send(NodeId to, RaftMessage message)
+    {
+        // Another process may have claimed this node's journal, and then this one must not send.
+        if (context.Options.Claim.IsCurrent)
+            peers.Send(to, message, context.Now.Monotonic, context.Self, agreement.SharedFormat(node.State));
+    }
+
+    public RaftStatus AddTo(RaftStatus status) => status with
+    {
+        Peers = [.. status.Peers.Select(peer => peer with
+        {
+            Address = peers.AddressOf(peer.Node) ?? peer.Address,
+            WhyStopped = peers.WhyStopped(peer.Node),
+            Release = peers.ReleaseOf(peer.Node, agreement.AnnouncedBy(peer.Node)),
+        })],
+        Dropped = [.. peers.Dropped.OrderBy(kind => kind.Key, StringComparer.Ordinal)
+            .Select(kind => new RaftDroppedMessages(kind.Key, kind.Value))],
+    };
+
+    void Receive(PeerHeader header, RaftMessage message)
+    {
+        if (!Accepts(header) || message.From != header.From) return;
+        agreement.OnMessage(header);
+        admission.OnAccepted(header, message);
+        if (!history.AdoptHistory(header, message)) return;
+        memory.Hear(header, message);
+        node.Step(admission.IsUnnamed(header) ? message with { FromStorage = header.FromStorage } : message);
+    }
+
+    /// <returns>What the node's journals have lost, by the peer's account; null if nothing.</returns>
+    public string? OnHandshake(Handshake handshake)
+    {
+        if (!Accepts(handshake.Header, handshake.IsReply)) return null;
+        if (WhatIsMissing(handshake) is { } missing) return missing;
+        node.Step(new PeerSpoke(handshake.Header.From));
+        agreement.OnHandshake(handshake.Header, handshake.Capabilities);
+        peers.OnHandshake(handshake, memory.BeforeStartOf(handshake.Header), context.Self);
+        return null;
+    }
+
+    /// <summary>A refused sender may have to hear why. An answer gets no greeting back.</summary>
+    bool Accepts(PeerHeader header, bool isReply = false)
+    {
+        var state = node.State;
+        var now = context.Now.Monotonic;
+        if (admission.RevealsExistingCluster(header, now))
+        {
+            var reason = $"it does not bootstrap a cluster, because node {header.From} at {header.FromAddress} already "
+                + $"has data of group {header.Group} in cluster {header.Cluster}";
+            // A member that joined may be of this node's own cluster, whose leader is about to speak.
+            if (header.InitialMembers == 0) context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, reason);
+            else context.Log.Warning("node {0}: {1}. {2}", context.Id, reason, ClustersDiagnosis.InsteadOfBootstrap);
+            node.Step(new ClusterHeard());
+        }
+
+        if (admission.Of(header) is { Dropped: { } kind, Why: var why })
+        {
+            peers.Drop(kind, why);
+            autoJoin.OnDropped(header);
+            if (!isReply) peers.SendOwnHistory(header, now, context.Self);
+            var (index, committed) = state.Configurations.CommittedWithIndex(state.CommitIndex);
+            if (admission.CommittedStorageInsteadOf(header, index, committed) is { } known)
+                peers.Refuse(header, known, index, now, context.Self);
+            return false;
+        }
+
+        peers.OnMessage(header, now);
+        if (peers.IsNewsOfFormats(header)) node.Step(new ReadsFormat(header.From, header.HighestFormat));
+        var isInitialMember = MemberStorages.IsBootstrapping(state) && admission.IsUnnamed(header);
+        if (isInitialMember
+            && !(state.MetInitialMembers.TryGetValue(header.From, out var met) && met == header.FromStorage))
+            node.Step(new InitialMemberSeen(header.From, header.FromStorage));
+        return true;
+    }
+
+    public RaftNodeException? WhyLeftBehind(PeerHeader header) =>
+        admission.WhyLeftBehind(header, isOfLivingMajority: node.State.LeaderIsAlive
+            || context.Now.Monotonic - node.State.LeaderContact
+                < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
+
+    // During a repair the configuration here is too old to tell whether the peer lags. A storage that has never
+    // been a member waits to be added: the peer may lag, or be of a history that a recovery has ended.
+    public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null
+        || !node.State.Configurations.WasEverMember(context.Id, node.State.Storage) ? null
+        : admission.WhyReplaced(
+            refused, hasLeader: node.State.Leader is not null, node.State.Configurations.EffectiveIndex);
+
+    /// <summary>
+    /// Journals may hold less than this node had confirmed to a peer: a database failed over to a standby without the
+    /// newest rows, or an old copy of a folder was put back. Then the node could vote twice, or count for entries that
+    /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut. What a floor covers is
+    /// being repaired.
+    /// </summary>
+    string? WhatIsMissing(Handshake handshake)
+    {
+        if (handshake.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
+        var (begun, last) = (recovered, node.OpenedWith);
+        var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
+            : confirmed.Term < begun.Term ? null
+            : confirmed.IsVote && begun.VotedFor != handshake.Header.From ? $"its vote of term {confirmed.Term}"
+            : confirmed.Stored > LogIndex.Max(last, begun.Floor?.Last.Index ?? last)
+                ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
+            : null;
+        if (what is null) return null;
+        context.Options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, last)));
+        return $"node {handshake.Header.From} had heard it confirm {what}";
+    }
+}

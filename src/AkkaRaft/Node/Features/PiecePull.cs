@@ -1,0 +1,42 @@
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Decides which pieces of some remote bytes to ask for. It takes them only in order, and after a silence asks again
+/// from the first one that is missing.
+/// </summary>
+internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpan began)
+{
+    static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
+
+    long _requested;
+    TimeSpan _requestedAt = began;
+
+    public long Received { get; private set; }
+
+    public bool IsComplete => Received == length;
+
+    public TimeSpan LastProgress { get; private set; } = began;
+
+    /// <returns>False for a piece that is not the next one.</returns>
+    public bool Accept(long offset, int bytes, TimeSpan now)
+    {
+        if (offset != Received || IsComplete || bytes != LengthAt(offset)) return false;
+        Received += bytes;
+        LastProgress = _requestedAt = now;
+        return true;
+    }
+
+    /// <param name="now">The time.</param>
+    /// <param name="limit">No piece is asked for that begins at or after this offset.</param>
+    public List<(long Offset, int Length)> NextRequests(TimeSpan now, long limit = long.MaxValue)
+    {
+        if (now - _requestedAt >= RetryAfter) (_requested, _requestedAt) = (Received, now);
+        List<(long, int)> pieces = [];
+        var end = Math.Min(Math.Min(length, limit), Received + ((long)window * pieceBytes));
+        for (_requested = Math.Max(_requested, Received); _requested < end; _requested += LengthAt(_requested))
+            pieces.Add((_requested, LengthAt(_requested)));
+        return pieces;
+    }
+
+    int LengthAt(long offset) => (int)Math.Min(pieceBytes, length - offset);
+}

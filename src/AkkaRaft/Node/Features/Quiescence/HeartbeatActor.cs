@@ -1,0 +1,70 @@
+using Akka.Actor;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Sends and gets the pulses of this process, and wakes its nodes: one timer and one message for all groups.
+/// </summary>
+internal sealed class HeartbeatActor : UntypedActor, IWithTimers
+{
+    /// <summary>No group's actor has such a name (<see cref="NodePath.GroupName"/>).</summary>
+    public const string Name = "akkaraft-pulses";
+
+    readonly HeartbeatCoalescer _coalescer;
+    readonly TimeProvider _time;
+    readonly Func<string, ICanTell> _processAt;
+    readonly Dictionary<string, ICanTell> _processes = [];
+
+    public HeartbeatActor(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt)
+    {
+        _coalescer = coalescer;
+        _time = time;
+        _processAt = processAt;
+    }
+
+    public static Props Props(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt) =>
+        Akka.Actor.Props.Create(typeof(HeartbeatActor), coalescer, time, processAt);
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    TimeSpan Now => _time.GetElapsedTime(0);
+
+    protected override void PreStart() => ScheduleBeat();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Beat:
+                Execute(_coalescer.OnTick(Now));
+                ScheduleBeat();
+                break;
+            case CoalescedHeartbeat heartbeat:
+                Execute(_coalescer.OnHeartbeat(heartbeat, Now));
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    void ScheduleBeat() => Timers.StartSingleTimer(nameof(Beat), Beat.Instance, _coalescer.Interval);
+
+    void Execute(HeartbeatWork work)
+    {
+        foreach (var node in work.ToTick) node.Tell(Tick.Instance, Self);
+        foreach (var (to, heartbeat) in work.ToSend) ProcessAt(to).Tell(heartbeat, Self);
+    }
+
+    ICanTell ProcessAt(string address)
+    {
+        if (!_processes.TryGetValue(address, out var process)) _processes[address] = process = _processAt(address);
+        return process;
+    }
+
+    sealed record Beat : INoSerializationVerificationNeeded
+    {
+        public static readonly Beat Instance = new();
+    }
+}

@@ -1,0 +1,66 @@
+using AkkaRaft.Dispatch;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// While its group rests, a node has no timer of its own (<see cref="Quiescence"/>): <see cref="HeartbeatActor"/> sends it a
+/// tick now and then, and when a peer is silent or awake.
+/// </summary>
+internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, PeerLinks peers) : INodeFeature
+{
+    const string TickTimer = "tick";
+
+    QuiescentNode? _quiescent;
+    bool _isAdvertised;
+
+    public bool IsQuiescent { get; private set; }
+
+    /// <summary>
+    /// A process with many groups spends a fifth of its time on their ticks. While it is busy, a node takes one only
+    /// when the longest interval that the settings allow has passed.
+    /// </summary>
+    public bool SkipsTick => !IsQuiescent && WorkerPool.IsBusy
+        && context.Now.Monotonic - node.State.LastTick < node.State.Options.LongestTickInterval;
+
+    public void Start()
+    {
+        _quiescent = context.Options.Heartbeats?.Enter(context.Self, context.Incarnation,
+            context.Settings.HeartbeatInterval, node.State.Options.CoalescedTimeout);
+        StartTicks();
+    }
+
+    /// <summary>Before anything else, so that all of it knows how long ago the peers were heard.</summary>
+    public void ReadHeartbeats()
+    {
+        if (_quiescent is null || !Quiescence.Listens(node.State)) return;
+        var heard = context.Options.Heartbeats!.Watch(_quiescent,
+            peers.IncarnationsOf(Quiescence.ReliesOn(node.State)), context.Now.Monotonic);
+        foreach (var heartbeat in heard.Peers) peers.OnHeartbeat(heartbeat.Node, heartbeat.Arrival.Latest);
+        node.Step(heard);
+    }
+
+    /// <summary>
+    /// Before the effects of a step: no pulse may leave that says that the node rests when it does not any more.
+    /// </summary>
+    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
+    {
+        var state = node.State;
+        if (_quiescent is null || !(state.Quiescence.TellsOthers || _isAdvertised)) return;
+        _isAdvertised = state.Quiescence.TellsOthers;
+        context.Options.Heartbeats!.Advertise(_quiescent,
+            peers.IncarnationsOf(Quiescence.ToldTo(state)).Select(peer => peer.Address),
+            state.Quiescence.IsQuiescent, context.Now.Monotonic);
+        if (IsQuiescent == state.Quiescence.IsQuiescent) return;
+        IsQuiescent = !IsQuiescent;
+        if (IsQuiescent) context.Timers.CancelTimer(TickTimer);
+        else StartTicks();
+    }
+
+    public void Close(string why)
+    {
+        context.Timers.CancelTimer(TickTimer);
+        if (_quiescent is not null) context.Options.Heartbeats!.Leave(_quiescent);
+    }
+
+    void StartTicks() => context.Timers.SetTimer(TickTimer, Tick.Instance, context.Settings.TickInterval, repeat: true);
+}

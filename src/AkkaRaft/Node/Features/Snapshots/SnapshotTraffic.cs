@@ -1,0 +1,119 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Snapshots (Raft 7): the core decides, the machine makes and restores them, the store keeps them.</summary>
+internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, PeerTraffic peers, Resync resync,
+    RetainedState retained) : INodeFeature
+{
+    static readonly TimeSpan Overdue = TimeSpan.FromMinutes(10);
+
+    TimeSpan _takingSince;
+
+    /// <summary>The application's code also runs while a snapshot is written, and may hang there.</summary>
+    public string? Problem => node.State.Taking is { } at && context.Now.Monotonic - _takingSince >= Overdue
+        ? $"the snapshot at index {at.Last.Index} has not finished for {Diagnosis.In(Overdue)}, and the log grows "
+        + "meanwhile. Check the disk, and that the state machine's snapshot stream and serializers do not hang."
+        : null;
+
+    public bool OnEffect(Effect effect)
+    {
+        switch (effect)
+        {
+            case TakeSnapshot take:
+                _takingSince = context.Now.Monotonic;
+                if (!resync.Defers(take.At)) context.Machine.Capture(take.At);
+                break;
+            case RestoreMachine restore:
+                if (!restore.HasBegun) context.Machine.Restore(restore.Snapshot);
+                break;
+            case BeginReceiving begin:
+                context.Children.SnapshotStore.Tell(begin);
+                if (begin.FeedsMachine) context.Machine.Restore(begin.Snapshot, begin.Transfer);
+                break;
+            case RenewMachine:
+                context.Machine.Replace();
+                break;
+            case RetainSnapshots or SendSnapshotChunk or StoreSnapshotChunk or AbandonReceiving:
+                context.Children.SnapshotStore.Tell(effect);
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        switch (message)
+        {
+            case SnapshotNotCaptured failed when sender.Equals(context.Children.Machine):
+                context.Log.Error(failed.Cause,
+                    "node {0}: its state machine could not take a snapshot at {1} ({2}); the node "
+                    + "continues, and its log grows until a snapshot succeeds",
+                    context.Id, failed.At.Last, failed.Cause.Message);
+                context.Publish(new Events.SnapshotFailed(failed.At.Last, "the state machine could not take it",
+                    failed.Cause));
+                retained.SnapshotError = $"the state machine could not take it: {failed.Cause.Message}";
+                node.Step(new SnapshotNotStored(failed.At));
+                return true;
+            case SnapshotChunkRead read when sender.Equals(context.Children.SnapshotStore):
+                // Chunks that were read in an earlier term are void.
+                if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
+                    peers.Send(read.To, read.Message);
+                return true;
+            case SnapshotTrouble trouble when sender.Equals(context.Children.SnapshotStore):
+                context.Log.Warning("node {0}: {1}{2}", context.Id, trouble.What,
+                    trouble.Cause is { } cause ? $": {cause.Message}" : "");
+                if (trouble.Snapshot is not { } last) return true;
+                context.Publish(new Events.SnapshotFailed(last, trouble.What, trouble.Cause));
+                retained.SnapshotError = trouble.Cause is null ? trouble.What
+                    : $"{trouble.What}: {trouble.Cause.Message}";
+                return true;
+            case CompactionFailed failed when sender.Equals(context.Children.LogJournal):
+                context.Log.Warning("node {0}: events up to {1} of its log, which a snapshot replaces, could not be "
+                    + "deleted; they use disk space until the next deletion: {2}",
+                    context.Id, failed.ToSequenceNr, failed.Cause.Message);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    public void OnRestored(SnapshotRestored restored)
+    {
+        if (node.State.Snapshot is { } installed && installed.Last == restored.Last)
+        {
+            context.Log.Info("node {0}: snapshot at {1} installed, {2} bytes", context.Id, restored.Last,
+                installed.Length);
+            context.Publish(new Events.SnapshotInstalled(restored.Last, installed.Length, node.State.Leader));
+        }
+
+        node.Step(new MachineRestored(restored.Last.Index));
+    }
+
+    public void OnTaken(StoredSnapshot taken)
+    {
+        retained.SnapshotError = null;
+        // Under load there is a flush every few seconds.
+        context.Log.Log(node.State.Options.TablesOnDisk ? LogLevel.DebugLevel : LogLevel.InfoLevel, null,
+            "node {0}: snapshot at {1}, {2} bytes", context.Id, taken.Last, taken.Length);
+        context.Publish(new Events.SnapshotTaken(taken.Last, taken.Length, context.Now.Monotonic - _takingSince));
+    }
+
+    /// <summary>Whether the state machine ended on a snapshot that does not count yet.</summary>
+    public bool TryRenewMachine(Exception? cause)
+    {
+        if (node.State.Incoming is not { FeedsMachine: true } incoming) return false;
+        context.Log.Info("node {0}: its state machine could not take in the snapshot at {1} while it comes ({2}); it "
+            + "tries again when the snapshot is stored",
+            context.Id, incoming.Snapshot.Last, cause?.Message ?? "it ended");
+        context.Machine.Replace();
+        node.Step(new MachineRenewed(incoming.Transfer));
+        return true;
+    }
+}

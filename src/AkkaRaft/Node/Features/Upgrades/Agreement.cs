@@ -1,0 +1,214 @@
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// What the group's state machines can do together. A node without a handler for a committed command stops, so a newer
+/// leader must not propose what other members cannot apply. An entry of the log records what all members can do, and
+/// holds from then on.
+/// </summary>
+internal sealed class Agreement(NodeId me, MachineTypes mine)
+{
+    // Null for a release that does not say it.
+    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities)> _announced = [];
+
+    // A cache.
+    readonly HashSet<Type> _accepted = [];
+
+    Configuration? _members;
+    Capabilities? _readers;
+    Term _evaluatedIn = Term.Zero;
+    Capabilities? _agreed;
+    (Term Term, Capabilities Gained) _proposed = (Term.Zero, Capabilities.None);
+
+    public Capabilities Mine => mine.Capabilities;
+
+    /// <summary>As far as the log is applied here.</summary>
+    public Capabilities? Agreed
+    {
+        get => _agreed;
+        set
+        {
+            if (ReferenceEquals(_agreed, value)) return;
+            _agreed = value;
+            ClearCaches();
+        }
+    }
+
+    /// <summary>That of the group's state machine.</summary>
+    public int Version => _agreed?.Version ?? 1;
+
+    /// <summary>The format that all peers can read. An applied entry is committed, so it never decreases.</summary>
+    public int SharedFormat(NodeState state) => state.MomentOf(state.Applied).Format >= Formats.SelfRepair
+        ? Formats.SelfRepair
+        : _agreed is null ? Formats.First : Formats.Upgrades;
+
+    public void OnHandshake(PeerHeader from, Capabilities? capabilities)
+    {
+        _announced[from.From] = (from.Incarnation, capabilities);
+        ClearCaches();
+    }
+
+    /// <summary>After a restart, a node may run another release, and its greeting may be lost or late.</summary>
+    public void OnMessage(PeerHeader from)
+    {
+        if (!_announced.TryGetValue(from.From, out var known) || known.Incarnation == from.Incarnation) return;
+        _announced.Remove(from.From);
+        ClearCaches();
+    }
+
+    public Capabilities? AnnouncedBy(NodeId node) => node == me ? Mine : _announced.GetValueOrDefault(node).Capabilities;
+
+    /// <summary>Members that have said nothing since they started.</summary>
+    public IEnumerable<NodeId> Unannounced(Configuration members) =>
+        members.Members.Select(member => member.Id).Where(id => id != me && !_announced.ContainsKey(id));
+
+    /// <summary>What all members can do beyond the agreement, once in each term.</summary>
+    public Capabilities? ToPropose(Configuration members, Term term)
+    {
+        // Runs at each tick, so the result is kept.
+        UseConfiguration(members);
+        if (_evaluatedIn == term) return null;
+        _evaluatedIn = term;
+        var common = Mine;
+        foreach (var member in members.Members)
+        {
+            if (AnnouncedBy(member.Id) is not { } known) return null;
+            common = common.Intersect(known);
+        }
+
+        if (_agreed is not null && common.IsWithin(_agreed)) return null;
+        if (_proposed.Term == term && common.IsWithin(_proposed.Gained)) return null;
+        _proposed = (term, common);
+        return common;
+    }
+
+    /// <summary>For a member that has said nothing, the agreement counts.</summary>
+    public Capabilities ReadersIn(Configuration members)
+    {
+        UseConfiguration(members);
+        return _readers ??= members.Members.Select(member => AnnouncedBy(member.Id) ?? _agreed).OfType<Capabilities>()
+            .Aggregate(Mine, (all, one) => all.Intersect(one));
+    }
+
+    public bool Accepts(Type type, Configuration members)
+    {
+        UseConfiguration(members);
+        if (_accepted.Contains(type)) return true;
+        return IsAgreedOn(type) && !members.Members.Any(member => IsKnownToLack(member.Id, type)) && _accepted.Add(type);
+    }
+
+    /// <summary>Null if all members know the type by now: the entry that says so comes first.</summary>
+    public string? WhyNot(Type type, Configuration members)
+    {
+        var needsAll = !IsAgreedOn(type);
+        List<string> lacking = [.. members.Members.Select(member => member.Id)
+            .Where(id => IsKnownToLack(id, type) || (needsAll && AnnouncedBy(id) is null)).Select(id => Lack(id, type))];
+        return lacking.Count == 0 ? null
+            : $"The group does not take commands of type {type} yet: {string.Join(", ", lacking)}. This one was "
+              + "definitely not applied, because such a node would stop at it. Update these nodes, or remove them; "
+              + "then the group takes such commands by itself.";
+    }
+
+    /// <summary>The same before the log's format has agreements.</summary>
+    public string? WhyNotYet(Type type, Configuration members) => mine.VersionOf(type) is > 1 and var version
+        ? $"The group does not take commands of type {type} yet: they need version {version} of the state machine, and "
+          + $"the group agrees on versions from format {Formats.Upgrades} on. This one was definitely not applied. The "
+          + "status of the leader says what the next format waits for; then the group takes such commands by itself."
+        : WhyNot(type, members);
+
+    /// <summary>Why an older leader refuses a command of a newer application; null if no member knows it.</summary>
+    public string? WhyNotYet(Payload command, Configuration members)
+    {
+        var name = TypeNames.PresentIn(command.Manifest);
+        var lacking = Lacking(members, known => known.Commands.Contains(name));
+        if (lacking.Count == members.Members.Length) return null;
+        if (lacking.Count > 0) return NotYet($"commands of type {name}", "has no handler for it", lacking);
+
+        // All members know the type, but the client has another version of it than this node.
+        var older = Lacking(members, known => !known.MembersOf(name).SetEquals(Mine.MembersOf(name)));
+        return older.Count == members.Members.Length ? null
+            : NotYet($"this version of {name}", "has another one", older);
+    }
+
+    /// <summary>This node would drop the member's value.</summary>
+    public string WhyNot(UnknownMember member, Configuration members)
+    {
+        var lacking = Lacking(members, known => known.MembersOf(member.Type).Contains(member.Name));
+        return $"{WhyNot(member, string.Join(", ", lacking.Select(node => $"node {node}")))} This command was "
+            + "definitely not applied.";
+    }
+
+    public static string WhyNot(UnknownMember member, string nodes) =>
+        $"\"{member.Name}\" of {member.Type} has a value that {nodes} would drop, because the type there has no such "
+        + "member. If the member is new, update the application there; if it was removed, write "
+        + $"[Removed(\"{member.Name}\")] before the type there.";
+
+    List<NodeId> Lacking(Configuration members, Func<Capabilities, bool> knows) =>
+        [.. members.Members.Select(member => member.Id).Where(id => AnnouncedBy(id) is not { } known || !knows(known))];
+
+    static string NotYet(string what, string because, List<NodeId> lacking) =>
+        $"The group does not take {what} yet: {string.Join(", ", lacking.Select(node => $"node {node} {because}"))}. "
+        + "This command was definitely not applied. Update these nodes, or remove them; then the group takes such "
+        + "commands by itself.";
+
+    /// <summary>What the newest state machines can do and the group does not use yet.</summary>
+    public IEnumerable<string> Blocked(Configuration members)
+    {
+        var newest = members.Members.Select(member => AnnouncedBy(member.Id)).OfType<Capabilities>()
+            .Aggregate(Mine, (all, one) => all.With(one));
+        foreach (var command in newest.Commands.Where(command => _agreed is null
+            || !_agreed.Commands.Contains(command)))
+        {
+            if (Waiting(members, known => known.Commands.Contains(command)) is { } waiting)
+                yield return $"commands of type {command} wait for {waiting}";
+        }
+
+        if (newest.Version > Version && Waiting(members, known => known.Version >= newest.Version) is { } older)
+            yield return $"version {newest.Version} of the state machine waits for {older}";
+    }
+
+    string? Waiting(Configuration members, Func<Capabilities, bool> can)
+    {
+        var lacking = Lacking(members, can);
+        return lacking.Count == 0 ? null : $"{(lacking.Count == 1 ? "node" : "nodes")} {string.Join(", ", lacking)}";
+    }
+
+    /// <summary>Though the group takes others of its type.</summary>
+    public string WhyNotThisOne(Type type, Configuration members, PayloadUnwritableException unreadable)
+    {
+        var others = Lacking(members,
+            known => Mine.Members.All(inside => known.MembersOf(inside.Key).SetEquals(inside.Value)));
+        return $"{unreadable.InnerException!.Message}: {string.Join(", ", others.Select(id => $"node {id}"))}. This "
+            + $"{type} was definitely not applied. When all nodes have one version, the group takes such commands by "
+            + "itself.";
+    }
+
+    void UseConfiguration(Configuration members)
+    {
+        if (ReferenceEquals(members, _members)) return;
+        _members = members;
+        ClearCaches();
+    }
+
+    void ClearCaches()
+    {
+        _accepted.Clear();
+        _readers = null;
+        _evaluatedIn = Term.Zero;
+    }
+
+    // Before the first agreement, every type of version 1 counts as agreed.
+    bool IsAgreedOn(Type type) =>
+        mine.VersionOf(type) <= Version && (_agreed is null || mine.NamesOf(type).Any(_agreed.Commands.Contains));
+
+    bool IsKnownToLack(NodeId node, Type type) =>
+        AnnouncedBy(node) is { } known
+        && (!mine.NamesOf(type).Any(known.Commands.Contains) || known.Version < mine.VersionOf(type));
+
+    string Lack(NodeId node, Type type) =>
+        AnnouncedBy(node) is not { } known ? $"node {node} has not said whether it has a handler for it"
+        : mine.NamesOf(type).Any(known.Commands.Contains) ? $"node {node} has version {known.Version} of the state "
+        + $"machine, and it needs {mine.VersionOf(type)}"
+        : $"node {node} has no handler for it";
+}

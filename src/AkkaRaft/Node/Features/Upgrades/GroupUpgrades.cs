@@ -1,0 +1,99 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>A leader's part in an upgrade: it proposes agreements, and only commands that all can apply.</summary>
+internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
+    ProposalQueue proposals, TransferRequests transfers) : INodeFeature
+{
+    /// <summary>From this format on, the log records what the members agree on.</summary>
+    bool Agrees => node.State.LastMoment.Format >= Formats.Upgrades;
+
+    /// <summary>A new leader knows earlier agreements once it has applied its first entry.</summary>
+    bool KnowsTheLog => node.State is not { Leadership: { } leader } state || state.Applied >= leader.FirstIndex;
+
+    /// <summary>New commands and versions may use what the next format brings, so the switch comes first.</summary>
+    bool AwaitsFormat => FormatSwitch.IsPending(node.State);
+
+    public void Start() => context.Machine.Version = agreement.Mine.Version;
+
+    public void OnApplied(EntriesApplied applied) => agreement.Agreed = applied.Agreed;
+
+    public void OnRestored(SnapshotRestored restored) => agreement.Agreed = restored.Agreed;
+
+    public void OnTick() => Agree();
+
+    /// <summary>On a leader, proposes an agreement if all members have gained a capability.</summary>
+    public void Agree()
+    {
+        if (node.State is not { Role: RaftRole.Leader } state) return;
+        foreach (var member in agreement.Unannounced(state.Configuration))
+            peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
+        if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
+        if (agreement.ToPropose(state.Configuration, state.Term) is not { } gained) return;
+        proposals.Add(new Proposal { Agreement = gained });
+        proposals.Submit();
+    }
+
+    public bool AwaitsAgreement => Agrees && !KnowsTheLog;
+
+    /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
+    public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
+    {
+        var (members, type) = (node.State.Configuration, decoded.Value.GetType());
+        if (!agreement.Accepts(type, members))
+        {
+            var whyNot = Agrees ? agreement.WhyNot(type, members) : agreement.WhyNotYet(type, members);
+            if (whyNot is null && Agrees && AwaitsFormat)
+                whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
+                    ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
+            if (whyNot is not null) return (null, whyNot);
+        }
+
+        if (command.Bytes.Length > context.Settings.MaxCommandSize && node.State.LastMoment.Format < Formats.Tables)
+            return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
+                + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was definitely not applied.");
+        if (Agrees && decoded.Unknown is [var unknown, ..]) return (null, agreement.WhyNot(unknown, members));
+        var (codec, format) = (context.Options.Codec, node.State.LastMoment.Format);
+        var readers = agreement.ReadersIn(members);
+        var areAlike = !Agrees || (!decoded.IsOfOtherVersion && codec.AreAlike(type, readers, format));
+        try
+        {
+            var written = areAlike
+                ? codec.Rewrite(command, format, Largest)
+                : codec.Encode(decoded.Value, readers, format);
+            return written.Bytes.Length <= Largest ? (written, null) : (null,
+                $"The command has {written.Bytes.Length} bytes in the form that all nodes read; the limit is "
+                + $"{Largest}. This one was definitely not applied. Send less at a time, or try again when all nodes "
+                + "have one version.");
+        }
+        catch (PayloadUnwritableException unreadable)
+        {
+            return (null, areAlike
+                ? $"{unreadable.InnerException!.Message}. This {type} was definitely not applied."
+                : agreement.WhyNotThisOne(type, members, unreadable));
+        }
+    }
+
+    int Largest =>
+        node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
+            : context.Settings.LargestRequest;
+
+    public string? WhyNotYet(Payload command) =>
+        Agrees ? agreement.WhyNotYet(command, node.State.Configuration) : null;
+
+    public RaftStatus AddTo(RaftStatus status)
+    {
+        var state = node.State;
+        var format = state.LastMoment.Format;
+        List<string> heldUp = [];
+        if (state.Role == RaftRole.Leader)
+        {
+            if (FormatSwitch.HeldUp(state) is { } why) heldUp.Add(why);
+            if (format >= Formats.Upgrades) heldUp.AddRange(agreement.Blocked(state.Configuration));
+        }
+
+        return status with { Upgrade = new RaftUpgradeStatus(format, agreement.Version) { HeldUp = heldUp } };
+    }
+}

@@ -1,0 +1,107 @@
+using Akka.Actor;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.Node;
+
+/// <summary>After a failure all start over: the journals decide, and the machine follows the log.</summary>
+internal sealed class NodeChildren(IActorContext context, RaftNodeOptions options)
+{
+    readonly List<IActorRef> _alive = [];
+
+    int _generation;
+    IActorRef? _digester;
+
+    public IActorRef TermJournal { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef LogJournal { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef Machine { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef SnapshotStore { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef Scrubber { get; private set; } = ActorRefs.Nobody;
+
+    public bool AllGone => _alive.Count == 0;
+
+    public void Open()
+    {
+        _generation++;
+        TermJournal = Start(options.TermJournal, "term-journal");
+        if (options.Claim.MayOpenLog) OpenLog();
+        if (options.SnapshotStore is { } snapshots) SnapshotStore = Start(snapshots, "snapshot-store");
+    }
+
+    public IActorRef OpenMachine() => Machine = Start(options.Machine, "machine");
+
+    public void StopMachine()
+    {
+        if (_alive.Contains(Machine)) context.Stop(Machine);
+        _generation++;
+    }
+
+    /// <summary>Started at the first check. On the node's dispatcher, writes would queue behind its slices.</summary>
+    public IActorRef OpenDigester() => _digester ??=
+        Start(Props.Create(typeof(Digester), options.Codec, options.Time), "digester");
+
+    public void OpenLog()
+    {
+        if (LogJournal.IsNobody() && !TermJournal.IsNobody()) LogJournal = Start(options.LogJournal, "log-journal");
+    }
+
+    /// <summary>The first pass comes at a random time: not all nodes and groups read their disks at once.</summary>
+    public void StartScrub()
+    {
+        if (options.BeginScrub is not { } begin) return;
+        var interval = options.Settings.ScrubInterval;
+        var first = interval * (0.5 + (options.Entropy() % 1024 / 2048.0));
+        Scrubber = Start(Node.Scrubber.Props(begin, SnapshotStore, first, interval), "scrubber");
+    }
+
+    public bool IsStorage(IActorRef child) =>
+        child.Equals(TermJournal) || child.Equals(LogJournal) || child.Equals(SnapshotStore);
+
+    public IActorRef Of(JournalKind store) => store switch
+    {
+        JournalKind.Term => TermJournal,
+        JournalKind.Log => LogJournal,
+        _ => SnapshotStore,
+    };
+
+    /// <summary>Lets the journals finish their writes, but ignores their messages.</summary>
+    public void Close()
+    {
+        foreach (var journal in _alive.Where(child => !child.Equals(Machine)))
+            journal.Tell(FinishJournal.Instance, context.Self);
+        if (_alive.Contains(Machine)) context.Stop(Machine);
+        TermJournal = LogJournal = SnapshotStore = Machine = Scrubber = ActorRefs.Nobody;
+        _digester = null;
+    }
+
+    public string Overdue => string.Join(", ", _alive.Select(child => child.Path.Name));
+
+    public void StopOverdue() => _alive.ForEach(context.Stop);
+
+    /// <returns>The child's name in messages; null if it was no longer in use.</returns>
+    public string? OnTerminated(IActorRef child)
+    {
+        _alive.Remove(child);
+        return child.Equals(TermJournal) ? "the term journal" : child.Equals(LogJournal) ? "the log journal"
+            : child.Equals(SnapshotStore) ? "the snapshot store" : child.Equals(Machine) ? "the state machine" : null;
+    }
+
+    /// <summary>A failed journal gets no more messages.</summary>
+    public void Forget(IActorRef journal)
+    {
+        if (journal.Equals(TermJournal)) TermJournal = ActorRefs.Nobody;
+        else if (journal.Equals(LogJournal)) LogJournal = ActorRefs.Nobody;
+        else if (journal.Equals(SnapshotStore)) SnapshotStore = ActorRefs.Nobody;
+    }
+
+    IActorRef Start(Props props, string name)
+    {
+        var child = context.ActorOf(props, $"{name}-{_generation}");
+        context.Watch(child);
+        _alive.Add(child);
+        return child;
+    }
+}

@@ -1,0 +1,105 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Diagnostics;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Answers status requests in every state, and refuses the requests that no feature has accepted. The features are
+/// null while the node recovers or stops.
+/// </summary>
+internal sealed class NodeReports(NodeContext context, RetainedState retained, JournalOutage outage)
+{
+    readonly RaftSettings _settings = context.Settings;
+
+    public void Answer(object message, IActorRef sender, RaftRole role, NodeFeatures? active)
+    {
+        switch (message)
+        {
+            case IGroupRequest stray when IsStray(stray):
+                RefuseStray(stray, sender, active);
+                break;
+            case WhoLeadsRequest:
+                sender.Tell(new LeaderReply(context.Id, LeaderHint.Nobody()));
+                break;
+            case StatusRequest:
+                sender.Tell(new StatusReply(Status(role, active)));
+                break;
+            case ExplainRequest:
+                sender.Tell(new ExplainReply(Explanation(Status(role, active), active?.Node.State)));
+                break;
+            case ActivityRequest:
+                sender.Tell(new ActivityReply(context.Options.Activity.Report(context.Id, context.Now)));
+                break;
+            case TellProgress progress:
+                progress.Answer.TrySetResult(Progress(Status(role, active), active?.Node.State));
+                break;
+            case BackupChunkRequest when role != RaftRole.Stopping:
+                break;   // the client retries, and the snapshot may be readable again after the recovery
+            case IRefusable request:
+                sender.Tell(request.Refuse(context.Id, active?.LeaderHints.Current ?? LeaderHint.Nobody(),
+                    $"Node {context.Id} is {role.ToString().ToLowerInvariant()}."));
+                break;
+            case UnreadableMessage unreadable:
+                context.Log.Debug("Node {0} got a message \"{1}\" that it cannot read: {2}", context.Id,
+                    unreadable.Manifest, unreadable.Reason);
+                active?.Peers.Drop($"unreadable \"{unreadable.Manifest}\"",
+                    $"A message \"{unreadable.Manifest}\" could not be read and was dropped: {unreadable.Reason}");
+                break;
+        }
+    }
+
+    /// <summary>Whether the request is meant for another cluster or group.</summary>
+    public bool IsStray(IGroupRequest request) => StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId);
+
+    public void RefuseStray(IGroupRequest request, IActorRef sender, NodeFeatures? active)
+    {
+        active?.Peers.Drop("request for another cluster",
+            $"{StrayRequest.What(request)}, sent by {sender}, was refused: this is node {context.Id} of group "
+            + $"\"{_settings.GroupId}\" in cluster \"{_settings.ClusterId}\". Check the client's addresses and "
+            + "cluster id.");
+        if (StrayRequest.Answer(request, context.Id, _settings.ClusterId, _settings.GroupId) is { } answer)
+            sender.Tell(answer);
+    }
+
+    RaftStatus Status(RaftRole role, NodeFeatures? active)
+    {
+        var (now, repairs) = (context.Now.Monotonic, context.Repairs);
+        var status = active is not null
+            ? active.All.AddTo(StatusReport.Of(role, active.Node.State, now, active.Peers.HeardAt))
+            : new RaftStatus(context.Id, role, Term.Zero, null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero,
+                LogIndex.Zero) { Journal = new JournalLatency().StatusAt(now) };
+        return status with
+        {
+            Cluster = _settings.ClusterId,
+            Group = _settings.GroupId,
+            Address = context.Address,
+            StartedAt = DateTimeOffset.FromUnixTimeMilliseconds(context.StartedAt.Utc.ToUnixTimeMilliseconds()),
+            Uptime = now - context.StartedAt.Monotonic,
+            Release = new RaftReleaseStatus(RaftReleaseStatus.Current, Formats.Newest, context.Machine.Version),
+            StateCheck = context.Machine.Check,
+            Machine = context.Machine.Status,
+            Actions = context.Machine.ActionStatus,
+            Snapshot = status.Snapshot with { Trouble = retained.SnapshotError },
+            Journal = outage.AddTo(status.Journal, now),
+            Repair = status.Repair with
+            {
+                Faults = repairs.Faults,
+                LastFault = repairs.LastFault is { } fault ? JournalOutage.Describe($"{fault}", null) : null,
+            },
+        };
+    }
+
+    RaftExplanation Explanation(RaftStatus status, NodeState? state) => state is not null
+        ? ExplanationReport.Of(status, state, context.Now)
+        : new RaftExplanation(status)
+        {
+            ElectionTimeoutMin = _settings.ElectionTimeoutMin,
+            ElectionTimeoutMax = _settings.ElectionTimeoutMax,
+        };
+
+    NodeProgress Progress(RaftStatus status, NodeState? state) => state is not null
+        ? new NodeProgress(status, context.Now.Monotonic - LocalReads.FreshAt(state),
+            context.Now.Monotonic - state.LeaderContact)
+        : new NodeProgress(status, null, null);
+}

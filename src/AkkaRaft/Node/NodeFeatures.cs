@@ -1,0 +1,153 @@
+using AkkaRaft.Diagnostics;
+using AkkaRaft.Settings;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// The composition root of a running node: it creates the core and the features, and sets the order of their hooks.
+/// Only the node actor holds it. A feature gets its dependencies as constructor arguments, so they form no cycle.
+/// </summary>
+internal sealed class NodeFeatures
+{
+    public NodeFeatures(NodeContext context, RetainedState retained, StartupStep.Ready ready)
+    {
+        var core = CreateCore(context, ready);
+        // Features live as long as the node, and must not keep entries that the log has dropped.
+        ready = ready with { Recovered = ready.Recovered with { Entries = [] } };
+        var types = ready.Admitted;
+        var node = Node = new ActiveNode(core, () => context.Now, All);
+
+        // Features that others depend on, and shared parts. Each uses only those above it.
+        var proposals = new ProposalQueue(node);
+        var requests = new OwnRequests(node);
+        var agreement = new Agreement(context.Id, types) { Agreed = ready.Agreed };
+        var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
+        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types.Capabilities);
+        var history = new HistoryTracker(context, node, peers, peerAdmission, ready);
+        var hints = LeaderHints = new LeaderHints(context, node, peers, agreement, retained.LeaderSubscribers);
+        var members = new MembershipRequests(context, node, peers, hints);
+        var autoJoin = new AutoJoin(context, node, peers, peerAdmission, hints, ready,
+            new AutoBootstrap(context, node, peerAdmission, history, ready),
+            new JoinRequests(context, node, peers, peerAdmission, members));
+        PeerTraffic = new PeerTraffic(context, node, peers, peerAdmission, history, agreement, autoJoin,
+            retained.PeerMemory, ready.Recovered);
+        Quiescence = new QuiescenceDriver(context, node, peers);
+        Transfers = new TransferRequests(context, node, hints);
+        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers);
+        Resync = new Resync(context, node, peers, hints, retained);
+        Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
+        var digests = new ReplicaDigests(context, node);
+        var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine);
+        var failures = new CommandFailures(context, node, proposals, checks);
+        Doubt = new StateDoubt(context, node, checks, Resync, Transfers, retained.Replays);
+        var confirmations = new FailureConfirmations(context, node, peers, failures, Doubt, retained.Replays);
+        var witness = new FailureWitness(context, node, peers, confirmations, Doubt);
+        var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
+        var writes = new PendingWrites(context, replies, retained.Connections, failures);
+        var reads = new PendingReads(context, node, replies, retained.Connections);
+        var large = new LargeRequests(context, replies);
+        var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
+        var fragments = new FragmentFeed(context, node, proposals, writes);
+        var health = new MachineHealth(context, node, Doubt, checks, confirmations, Snapshots, reads, Transfers,
+            retained.Replays);
+
+        // Every hook runs in this order. The comments name the orders that matter.
+        All.Register(
+            new NodeTelemetry(context, core, retained.MembershipEvents),
+            Quiescence,
+            new StorageDriver(context, node, peerAdmission, Resync, Snapshots, ready),
+            history,
+            autoJoin,
+            // Start: its handshakes carry the history that the two above have set.
+            PeerTraffic,
+            hints,
+            proposals,
+            requests,
+            members,
+            upgrades,
+            // OnApplied: answer the clients before the core's step. That step may end the leadership, and with it
+            // every unanswered write as "outcome unknown".
+            writes,
+            reads,
+            large,
+            admission,
+            // OnApplied: steps the core, so the features below see the new applied index.
+            new ApplyDriver(context, node, writes, new LogLookahead(retained.KnownCommitted)),
+            // AfterMessage: decide failures, tell the core if the state is now suspect, and only then release the
+            // machine's output. The features below act on what was released.
+            confirmations,
+            health,
+            new OutputGate(context, All, confirmations, witness, Doubt, health, reads),
+            witness,
+            new BackupTraffic(context, node, requests, hints, Doubt),
+            Transfers,
+            failures,
+            fragments,
+            checks,
+            digests,
+            Doubt,
+            Resync,
+            // DelayStop: the outbox appends its last entries before the final snapshot is taken.
+            new NodeActions(context, node, proposals, peers, hints, upgrades, types, retained.SurvivedAttempts),
+            new ExtraSnapshots(context, node, requests, failures),
+            // OnRestored: steps the core, after all others have adopted the restored state.
+            Snapshots,
+            // AfterMessage and Close: last, because it sends the replies that all others have produced.
+            new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
+                failures, replies));
+    }
+
+    public FeatureSet All { get; } = new();
+
+    public ActiveNode Node { get; }
+
+    // The rest is what the node actor consults to decide on a restart or a stop.
+    public PeerLinks Peers { get; }
+
+    public PeerTraffic PeerTraffic { get; }
+
+    public LeaderHints LeaderHints { get; }
+
+    public QuiescenceDriver Quiescence { get; }
+
+    public TransferRequests Transfers { get; }
+
+    public SnapshotTraffic Snapshots { get; }
+
+    public Resync Resync { get; }
+
+    public StateDoubt Doubt { get; }
+
+    static RaftCore CreateCore(NodeContext context, StartupStep.Ready ready)
+    {
+        var (options, settings) = (context.Options, context.Settings);
+        return new RaftCore(context.Id,
+            settings.ToCoreOptions() with
+            {
+                TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
+                TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
+                QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
+                MaxFormat = Math.Min(settings.MaxFormat, options.HighestFormat),
+                ClusterHash = System.IO.Hashing.XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(settings.ClusterId.Value)),
+            },
+            ready.Recovered with
+            {
+                OthersSpeakFor = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
+            },
+            settings.ElectionSeed(options.Entropy), context.Now);
+    }
+
+    static PeerLinks CreatePeerLinks(NodeContext context, NodeIdentity identity, PeerAdmission admission,
+        Capabilities capabilities) =>
+        new(identity, admission, context.Address, context.Incarnation, context.Settings, context.Options.NodeAt,
+            context.Log, context.Publish)
+        {
+            Bundler = context.Bundler,
+            Hints = context.Hints,
+            Capabilities = capabilities,
+            HighestFormat = context.Options.HighestFormat,
+            IsFirstNotice = Notices.Of(context.System).IsNew,
+            Reconnect = context.Options.Reconnect,
+            ReconnectAfter = context.Options.ReconnectAfter,
+        };
+}

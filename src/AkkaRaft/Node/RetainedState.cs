@@ -1,0 +1,31 @@
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// State of features that survives an internal restart, in which the node reopens its journals and creates its core
+/// and features anew. It lives as long as the node actor.
+/// </summary>
+internal sealed class RetainedState(NodeContext context)
+{
+    public PeerMemory PeerMemory { get; } = new();
+
+    public MembershipEvents MembershipEvents { get; } = new(context);
+
+    public ClientConnections Connections { get; } = new(context.Settings.MaxInflightAnswerBytes,
+        context.Settings.AppendMaxBytes, 2 * context.Settings.MaxPendingReads);
+
+    public LeaderSubscribers LeaderSubscribers { get; } = new();
+
+    /// <summary>Outbox attempts canceled by a loss of leadership, not a crash; reported to the next leader.</summary>
+    public SortedSet<ActionOrdinal> SurvivedAttempts { get; } = [];
+
+    public ReplayHistory Replays { get; } = new();
+
+    /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
+    public string? SnapshotError { get; set; }
+
+    /// <summary>The commit point when the node last restarted to replay its log.</summary>
+    public EntryId KnownCommitted { get; set; } = EntryId.Zero;
+
+    /// <summary>How the last resync ended. A successful one restarts the node.</summary>
+    public ResyncReply? LastResync { get; set; }
+}
