@@ -133,15 +133,14 @@ public sealed class Raft : IExtension
     public Task<RaftGroup> WhenStarted(CancellationToken cancellationToken = default) =>
         WhenStarted(_configured.Value, cancellationToken);
 
-    // Another actor would not answer the node's first message, and the node would recover for ever. A producer may
+    // Another kind of actor would not answer the node's first message, and the recovery would never end. A producer may
     // declare a base type.
     static void RequireStateMachine(Props props)
     {
         if (typeof(RaftStateMachine).IsAssignableFrom(props.Type)
             || props.Type.IsAssignableFrom(typeof(RaftStateMachine))) return;
-        throw new ArgumentException($"The Props make a {props.Type}, which is no {nameof(RaftStateMachine)}. Nothing "
-            + "was started. Derive the state machine from it.",
-            nameof(props));
+        throw new ArgumentException($"The Props make a {props.Type}, which is not a {nameof(RaftStateMachine)}. "
+            + "Nothing was started. Derive the state machine from it.", nameof(props));
     }
 
     TraceFile? OpenTrace(RaftSettings settings)
@@ -224,7 +223,8 @@ public sealed class Raft : IExtension
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,
                 FoundAtOpen = stores.FoundAtOpen,
-                // In a database another process may go on as this node at any time, and must be looked for anyway.
+                // With journals in a database, another process may claim this node at any time. The node must keep
+                // polling for that, so it cannot be quiescent.
                 Heartbeats = stores.Claim.IsWatched || _setup.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
                 HighestFormat = _setup.HighestFormat,
             });

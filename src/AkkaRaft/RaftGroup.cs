@@ -113,7 +113,7 @@ public sealed class RaftGroup
     public Task<RaftStatus> GetStatus(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Client.GetStatus(Settings.NodeId, timeout, cancellationToken);
 
-    /// <summary>What this node knows of why there is no leader, or why nothing is committed.</summary>
+    /// <summary>This node's view of why there is no leader, or why nothing is committed.</summary>
     /// <param name="timeout">As for <see cref="GetStatus"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public Task<RaftExplanation> Explain(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -148,7 +148,7 @@ public sealed class RaftGroup
         return Task.WhenAny(done.Task, WhenStopped);
     }
 
-    /// <summary>How far the node is; also while it replays its journals, and when it has stopped.</summary>
+    /// <summary>The node's progress; also while it replays its journals, and when it has stopped.</summary>
     internal Task<NodeProgress> GetProgress(CancellationToken cancellationToken)
     {
         var answer = new TaskCompletionSource<NodeProgress>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -156,7 +156,7 @@ public sealed class RaftGroup
         return answer.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Gives the address of a node from an address book; null if the book has none now.</summary>
+    /// <summary>Passes on a node's address from an address book; null if it was removed there.</summary>
     internal void Hint(NodeId node, string? address) => _group.Tell(new PeerAddressHint(node, address));
 
     internal Task<RaftNodeStopped> StopWithoutTransfer()

@@ -1,6 +1,6 @@
 namespace AkkaRaft;
 
-/// <summary>The groups that were started in one actor system, and the waits for others. Thread-safe.</summary>
+/// <summary>The groups started in one actor system, and callers waiting for others. Thread-safe.</summary>
 internal sealed class RunningGroups
 {
     readonly string _system;

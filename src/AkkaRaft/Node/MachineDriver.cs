@@ -4,7 +4,9 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Everything that a node sends to its state machine's actor.</summary>
+/// <summary>
+/// The node's handle on its state machine actor: it sends all work, and keeps the machine's last reported state.
+/// </summary>
 internal sealed class MachineDriver(NodeContext context)
 {
     /// <summary>Queries of a batch are answered together: each waits for the slowest.</summary>
@@ -18,18 +20,18 @@ internal sealed class MachineDriver(NodeContext context)
     readonly List<RunQuery> _queries = [];
     int _sent;
 
-    /// <summary>Of the present machine.</summary>
+    /// <summary>What the current machine actor is doing.</summary>
     public MachineActivity Activity { get; private set; } = new();
 
     public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
 
-    /// <summary>It stays while the node starts over. Metrics read it on other threads.</summary>
+    /// <summary>Survives an internal restart. Metrics read it on other threads.</summary>
     public RaftMachineStatus Status { get; set; } = RaftMachineStatus.Healthy;
 
     /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
     public int Version { get; set; }
 
-    /// <summary>As far as the machine has applied the log. Metrics read it on other threads.</summary>
+    /// <summary>As of the last applied entry. Metrics read it on other threads.</summary>
     public RaftStateCheckStatus Check { get; set; } = RaftStateCheckStatus.None;
 
     /// <inheritdoc cref="Check" />
@@ -43,7 +45,7 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Start()
     {
-        // A replay may come to another state, so readers must not get the old one.
+        // A replay may produce a different state, so readers must not get the old one.
         Actions = ActionView.Empty;
         (Activity, _sent) = (new MachineActivity(context.Options.Marker), 0);
         context.Children.OpenMachine().Tell(new StartMachine(context.Options.Codec)
@@ -127,7 +129,7 @@ internal sealed class MachineDriver(NodeContext context)
         Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath));
     }
 
-    /// <summary>Another machine takes this one's place, and begins without entries.</summary>
+    /// <summary>Stops the machine, and starts a new one with an empty state.</summary>
     public void Replace()
     {
         Store.Tell(new EndReading(Machine, null));

@@ -6,7 +6,10 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 
-/// <summary>What the parts of a node share, for the life of its actor. Only that actor's thread uses it.</summary>
+/// <summary>
+/// A node's environment: settings, clock, log, timers, metrics and child actors. It holds no feature, lives as long as
+/// the node actor, and is used only on that actor's thread.
+/// </summary>
 internal sealed class NodeContext
 {
     public NodeContext(RaftNodeOptions options, IActorContext actor, FSM<RaftRole, NodeData> timers,
@@ -69,7 +72,7 @@ internal sealed class NodeContext
 
     public AddressHints Hints { get; }
 
-    /// <summary>Sends a message of a client's kind to another node.</summary>
+    /// <summary>Sends a message to another node directly, without a peer header or bundling.</summary>
     public void Tell(string? address, object message)
     {
         if (address is not null) Options.NodeAt(address).Tell(message, Self);
@@ -77,7 +80,8 @@ internal sealed class NodeContext
 
     public void Publish(RaftEvent raftEvent)
     {
-        var stamped = raftEvent with { Cluster = Settings.ClusterId, Group = Settings.GroupId, Node = Id, At = Now.Utc };
+        var stamped = raftEvent with
+            { Cluster = Settings.ClusterId, Group = Settings.GroupId, Node = Id, At = Now.Utc };
         Options.Activity.Note(stamped);
         System.EventStream.Publish(stamped);
     }

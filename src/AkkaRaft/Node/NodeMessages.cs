@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Node to itself: take the gathered requests as one batch.</summary>
+/// <summary>Node to itself: pass the admitted requests to the core as one batch.</summary>
 internal sealed record Flush : INoSerializationVerificationNeeded
 {
     public static readonly Flush Instance = new();
@@ -13,7 +13,7 @@ internal sealed record ReopenJournals : INoSerializationVerificationNeeded
     public static readonly ReopenJournals Instance = new();
 }
 
-/// <summary>An earlier process of this node is silent by now: open the log journal.</summary>
+/// <summary>Any earlier process of this node has stopped sending by now: open the log journal.</summary>
 internal sealed record OpenLog : INoSerializationVerificationNeeded
 {
     public static readonly OpenLog Instance = new();
@@ -35,22 +35,22 @@ internal sealed record StopNode : INoSerializationVerificationNeeded
     public bool MayTransfer { get; init; } = true;
 }
 
-/// <summary>Application to group to node. <c>Done</c> completes after the transfer, or when its time is over.</summary>
+/// <summary>Application to group to node. <c>Done</c> completes after the transfer or its timeout.</summary>
 internal sealed record TransferBeforeStop(TaskCompletionSource Done) : INoSerializationVerificationNeeded;
 
-/// <summary>Application to group to node, in every state.</summary>
+/// <summary>Application to group to node: requests the node's progress. Answered in every state.</summary>
 internal sealed record TellProgress(TaskCompletionSource<NodeProgress> Answer) : INoSerializationVerificationNeeded;
 
-/// <summary>How far a node is.</summary>
+/// <summary>How current a node is, for readiness checks.</summary>
 /// <param name="Status">Its status.</param>
-/// <param name="Age">How long ago it had applied all that a leader told it was committed; null if never.</param>
-/// <param name="Silence">The time since it heard a leader, led or started; null unless it takes part.</param>
+/// <param name="Age">The time since it was last known to have applied all committed entries; null if never.</param>
+/// <param name="Silence">The time since it heard from a leader, led or started; null unless it is running.</param>
 internal sealed record NodeProgress(RaftStatus Status, TimeSpan? Age, TimeSpan? Silence)
     : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// Application to group to node: a node's <c>host:port</c> in an address book, such as Akka.Cluster's members; null if
-/// it is gone from there. Only sending uses it: no rule of Raft sees it.
+/// it was removed there. It affects only where messages are sent, and no rule of Raft.
 /// </summary>
 internal sealed record PeerAddressHint(NodeId Node, string? Address) : INoSerializationVerificationNeeded;
 
@@ -59,7 +59,7 @@ internal sealed record TransferOverdue : INoSerializationVerificationNeeded
     public static readonly TransferOverdue Instance = new();
 }
 
-/// <summary>A leader whose journal failed has ended its transfer, and starts over.</summary>
+/// <summary>Node to itself: a leader whose journal failed has ended its transfer, and restarts.</summary>
 internal sealed record RestartAfterTransfer : INoSerializationVerificationNeeded
 {
     public static readonly RestartAfterTransfer Instance = new();

@@ -7,7 +7,7 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Tests and the simulation replace some of a node's parts.</summary>
+/// <summary>The dependencies of a node. Tests and the simulation replace some of them.</summary>
 internal sealed record RaftNodeOptions
 {
     public required RaftSettings Settings { get; init; }
@@ -29,7 +29,7 @@ internal sealed record RaftNodeOptions
 
     public required IPayloadCodec Codec { get; init; }
 
-    /// <summary>By <c>host:port</c>.</summary>
+    /// <summary>Resolves the node at a <c>host:port</c>.</summary>
     public required Func<string, ICanTell> NodeAt { get; init; }
 
     /// <summary>Closes the connection to an address; the next message opens another one.</summary>
@@ -47,19 +47,19 @@ internal sealed record RaftNodeOptions
 
     public IOutboxSender Outbox { get; init; } = new OutboxHandlers();
 
-    /// <summary>Whoever answers for the node when it has stopped has it, too.</summary>
+    /// <summary>Recent events. Shared with <see cref="StoppedNode"/>, which answers after a stop.</summary>
     public NodeActivity Activity { get; init; } = new();
 
-    /// <summary>Null without a data folder.</summary>
+    /// <summary>Records the running handler, to name it after a crash. Null without a data folder.</summary>
     public StateMachine.HandlerMarker? Marker { get; init; }
 
-    /// <summary>Moves of members while there was no leader.</summary>
+    /// <summary>Stores address changes that an operator made while there was no leader.</summary>
     public AddressFile? Addresses { get; init; }
 
     /// <summary>Null unless the journals are in the write-ahead log.</summary>
     public Func<LogScrub>? BeginScrub { get; init; }
 
-    /// <summary>What was corrupt, and is written again, when the node's folder was opened.</summary>
+    /// <summary>Corruption that was found, and is being rewritten, when the folder was opened.</summary>
     public NodeFault? FoundAtOpen { get; init; }
 
     /// <inheritdoc cref="RaftBootstrapStatus.OtherGroups" />
@@ -69,10 +69,10 @@ internal sealed record RaftNodeOptions
 
     public JournalClaim Claim { get; init; } = new();
 
-    /// <summary>Null for a node that never rests.</summary>
+    /// <summary>Null for a node that never becomes quiescent.</summary>
     public HeartbeatCoalescer? Heartbeats { get; init; }
 
-    /// <summary>The newest format that the node says it reads.</summary>
+    /// <summary>The highest format that the node announces it can read.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 
     public required string DataPath { get; init; }

@@ -37,12 +37,8 @@ public sealed class ActiveNodeTests
     }
 
     [Fact]
-    public void An_effect_that_no_feature_handles_is_an_error()
-    {
-        _leader.Features.Register(_leader.Proposals);
-
-        Should.Throw<ArgumentOutOfRangeException>(() => _leader.Proposals.Propose([CheckBegun.Instance]));
-    }
+    public void An_effect_that_no_feature_handles_is_an_error() =>
+        Should.Throw<ArgumentOutOfRangeException>(() => new FeatureSet().OnEffect(new TellLeader(Term.Zero, null)));
 
     [Fact]
     public void A_known_type_of_message_goes_straight_to_its_feature()

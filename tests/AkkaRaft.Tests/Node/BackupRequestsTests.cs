@@ -3,7 +3,7 @@ namespace AkkaRaft.Tests.Node;
 public sealed class BackupRequestsTests(ITestOutputHelper output) : NodeTestKit(output)
 {
     [Fact]
-    public void A_client_that_keeps_asking_hears_that_a_long_snapshot_is_in_progress()
+    public void A_polling_client_gets_keep_alives_during_a_long_snapshot()
     {
         var requests = new BackupRequests(Node(1), pieceBytes: 1024);
 

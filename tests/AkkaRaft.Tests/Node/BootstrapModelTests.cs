@@ -3,8 +3,9 @@ using Configuration = AkkaRaft.Consensus.Configuration;
 namespace AkkaRaft.Tests.Node;
 
 /// <summary>
-/// The two rounds under what the simulated clusters lack: several processes with one name, and messages that reach any
-/// of them, any number of times. Elections are left out: a complete attempt gives entries to whoever follows it.
+/// Model-checks the bootstrap under faults that the simulated clusters lack: several processes with one name, and
+/// messages that reach any of them, any number of times. Elections are left out: a complete attempt gives entries to
+/// every node that follows it.
 /// </summary>
 [Trait("Category", "Properties")]
 public sealed class BootstrapModelTests
@@ -40,7 +41,7 @@ public sealed class BootstrapModelTests
     }
 
     [Fact]
-    public void A_node_goes_back_to_an_earlier_attempt_only_when_the_later_ones_cannot_complete()
+    public void A_node_returns_to_an_earlier_attempt_only_when_the_later_ones_cannot_complete()
     {
         var third = new AcceptedAttempts(Id(3), new StorageId("3a"),
             [Attempt(1, "1a", "2a", "3a"), Attempt(2, "1b", "2a", "3a")]);
@@ -157,7 +158,7 @@ public sealed class BootstrapModelTests
             if (peer.Id != first.Id) _sent.Add((first, first.Report, peer, first.Rounds.OfferTo(peer.Id)));
         }
 
-        // A node with data is not heard of by all, as in a partition: only the two rounds protect.
+        // As in a partition, some nodes do not learn of a node with data, so only the two rounds protect.
         void Deliver((Process From, JoinReport Report, Process To, BootstrapOffer? Offer) message)
         {
             var (from, report, to, offer) = message;

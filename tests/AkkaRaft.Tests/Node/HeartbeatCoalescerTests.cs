@@ -19,9 +19,9 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
         Beat();
     }
 
-    /// <summary>A leader tells of its rest before all followers do, and has its own timer until then.</summary>
+    /// <summary>A leader is listed as quiescent before all followers are, and has its own timer until then.</summary>
     [Fact]
-    public void A_node_that_hangs_while_it_falls_asleep_keeps_nobody_quiet()
+    public void A_node_that_hangs_while_it_quiesces_is_no_longer_listed()
     {
         _here.Advertise(_quiescent, ["b:1"], isQuiescent: false, _now);
         Beat().ToSend.ShouldHaveSingleItem().Heartbeat.Quiescent.ShouldNotBeEmpty();
@@ -32,7 +32,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void One_pulse_names_all_nodes_that_rest()
+    public void One_heartbeat_lists_all_quiescent_nodes()
     {
         var other = _here.Enter(CreateTestProbe().Ref, incarnation: 2, Interval, Timeout);
 
@@ -46,7 +46,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void When_nobody_rests_any_more_it_says_so_some_times_and_falls_silent()
+    public void Heartbeats_stop_after_three_empty_ones()
     {
         Advertise(_quiescent);
         Beat();
@@ -58,7 +58,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void The_answer_to_a_pulse_goes_at_once_and_takes_the_place_of_the_next()
+    public void A_heartbeat_is_answered_at_once_instead_of_at_the_next_tick()
     {
         Advertise(_quiescent);
         Beat();
@@ -72,7 +72,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_node_is_told_what_the_processes_of_its_peers_say()
+    public void A_node_sees_which_of_its_peers_are_quiescent()
     {
         Watch().Peers.ShouldBeEmpty();
         Receive(1, 5);
@@ -84,7 +84,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_pulse_that_was_overtaken_says_nothing()
+    public void An_overtaken_heartbeat_is_ignored()
     {
         Quiesce();
         var late = new CoalescedHeartbeat("b:1", 9, _now, [5ul]);
@@ -97,7 +97,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_peer_that_rests_no_more_wakes_the_node()
+    public void A_peer_that_leaves_quiescence_wakes_the_node()
     {
         Quiesce();
 
@@ -106,7 +106,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_silent_process_wakes_the_node_before_anybody_may_stand()
+    public void A_silent_process_wakes_the_node_before_any_election_timeout()
     {
         Quiesce();
         var waited = 0;
@@ -115,7 +115,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_node_that_does_not_take_its_ticks_keeps_nobody_quiet()
+    public void A_node_that_does_not_handle_its_ticks_is_no_longer_listed()
     {
         Quiesce();
         var (ticks, listed) = (0, 1);
@@ -123,19 +123,20 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
         {
             HeartbeatWork[] done = [Receive(1, 5), Beat()];
             ticks += done.Sum(work => work.ToTick.Count);
-            if (done.SelectMany(work => work.ToSend).LastOrDefault().Heartbeat is { } heartbeat) listed = heartbeat.Quiescent.Count;
+            if (done.SelectMany(work => work.ToSend).LastOrDefault().Heartbeat is { } heartbeat) listed =
+                heartbeat.Quiescent.Count;
             listed.ShouldBe(ticks < 2 ? 1 : 0);
         }
     }
 
     [Fact]
-    public void After_a_pause_nobody_rests_before_it_has_looked_and_learns_when_the_process_last_worked()
+    public void After_a_pause_a_node_is_unlisted_and_learns_when_the_process_last_ran()
     {
         Quiesce();
         var worked = _now;
         _now += TimeSpan.FromSeconds(5);
 
-        // The first thing may be a pulse that has waited.
+        // The first event after the pause may be a heartbeat that was queued.
         var work = _here.OnHeartbeat(new CoalescedHeartbeat("b:1", 9, worked + Interval, [5ul]), _now);
 
         work.ToTick.ShouldBe([_node.Ref]);
@@ -147,7 +148,7 @@ public sealed class HeartbeatCoalescerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_node_that_leaves_is_gone_from_the_next_pulse_on()
+    public void A_node_that_leaves_is_not_in_the_next_heartbeat()
     {
         Quiesce();
 

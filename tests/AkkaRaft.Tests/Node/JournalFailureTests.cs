@@ -45,7 +45,7 @@ public sealed class JournalFailureTests(ITestOutputHelper output) : NodeTestKit(
     }
 
     [Fact]
-    public void A_node_goes_on_trying_and_its_status_tells_what_fails()
+    public void A_node_keeps_retrying_and_its_status_names_the_failure()
     {
         var settings = Settings(3).WithJournalMaxRestarts(int.MaxValue);
         var node = StartNode(settings);
@@ -78,7 +78,7 @@ public sealed class JournalFailureTests(ITestOutputHelper output) : NodeTestKit(
     }
 
     [Fact]
-    public void What_no_waiting_mends_stops_the_node_at_once_with_the_way_out()
+    public void A_permanent_failure_stops_the_node_at_once_with_a_remedy()
     {
         StartNode(Settings(1).WithJournalMaxRestarts(int.MaxValue));
         OpenChildren();

@@ -7,7 +7,8 @@ public sealed class JournalLatencyTests
     readonly JournalLatency _latency = new();
 
     [Fact]
-    public void Before_the_first_write_there_is_nothing_to_tell() => _latency.StatusAt(At(1000)).ShouldBe(RaftJournalStatus.None);
+    public void There_is_no_latency_before_the_first_write() =>
+        _latency.StatusAt(At(1000)).ShouldBe(RaftJournalStatus.None);
 
     [Fact]
     public void A_write_counts_from_its_request_to_its_confirmation_and_confirms_those_before_it()

@@ -5,7 +5,7 @@ public sealed class JournalOutageTests
     readonly JournalOutage _outage = new(RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft")));
 
     [Fact]
-    public void An_outage_of_a_day_is_told_at_doubling_intervals_and_at_least_every_hour()
+    public void An_outage_is_logged_at_doubling_intervals_and_at_least_every_hour()
     {
         var logged = new List<double>();
         for (var second = 0; second < 24 * 3600; second += 5)
@@ -20,7 +20,7 @@ public sealed class JournalOutageTests
 
     /// <summary>It can be read, so only the first write fails.</summary>
     [Fact]
-    public void A_full_disk_is_one_trouble()
+    public void A_full_disk_is_one_outage()
     {
         var logged = 0;
         for (var second = 10; second < 60; second += 5)
@@ -38,7 +38,7 @@ public sealed class JournalOutageTests
     }
 
     [Fact]
-    public void Pauses_grow_to_the_longest_and_are_short_again_after_healthy_times()
+    public void The_backoff_grows_to_its_limit_and_resets_after_a_healthy_period()
     {
         var pauses = new List<double>();
         for (var second = 0; second < 8; second++)

@@ -4,15 +4,18 @@ public sealed class NewcomerTests(ITestOutputHelper output) : NodeTestKit(output
 {
     /// <summary>Node 1 came back with an empty disk; node 2 only knows the old one (docs/recovery.md).</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_newcomer_that_a_leader_feeds_does_not_stop_because_a_lagging_member_does_not_know_it_yet()
+    public void A_newcomer_with_a_leader_ignores_the_refusal_of_a_lagging_member()
     {
         var own = new StorageId("00000000000000aa00000000000000bb");
         var second = new EntryId(new LogIndex(2), new Term(4));
         var settings = Settings(3);
         var node = StartNode(settings);
         OpenChildren();
-        Configuration old = new([new Member(Node(1), Address(1)) { Storage = new StorageId("ee") }, new Member(Node(2), Address(2)) { Storage = new StorageId("cc") }, new Member(Node(3), Address(3)) { Storage = new StorageId("cc") }]);
-        Recover(settings, term: 4, new NoOpEntry(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch), new ConfigurationEntry(second, DateTimeOffset.UnixEpoch, old));
+        Configuration old = new([new Member(Node(1), Address(1)) { Storage = new StorageId("ee") }, new Member(Node(2),
+            Address(2)) { Storage = new StorageId("cc") },
+                new Member(Node(3), Address(3)) { Storage = new StorageId("cc") }]);
+        Recover(settings, term: 4, new NoOpEntry(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch),
+            new ConfigurationEntry(second, DateTimeOffset.UnixEpoch, old));
         Group.ExpectMsg<NodeIsReady>();
         var append = FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, second, [], second.Index));
         node.Tell(append with { Header = append.Header with { ToStorage = own, Configuration = new LogIndex(22) } });

@@ -12,7 +12,7 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
     readonly NodeActivity _activity = new();
 
     [Fact]
-    public void A_leader_tells_of_its_election_and_of_what_it_committed()
+    public void A_leader_reports_its_election_and_its_commits()
     {
         var leader = StartLeader(Settings(1));
         CommitNoOp();
@@ -34,7 +34,8 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
         ActivityOf(node).Happenings.ShouldBeEmpty();
 
         _activity.Note(Event(new NodeStopped(new IOException("the disk is gone"))));
-        var stopped = Sys.ActorOf(StoppedNode.Props(Settings(3), null, _activity).WithDispatcher(CallingThreadDispatcher.Id));
+        var stopped = Sys.ActorOf(StoppedNode.Props(Settings(3), null, _activity)
+            .WithDispatcher(CallingThreadDispatcher.Id));
 
         ActivityOf(stopped).Happenings.ShouldHaveSingleItem().Text.ShouldBe("Node 1 has stopped: the disk is gone.");
     }
@@ -65,7 +66,8 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
     {
         _activity.Note(Event(new RoleChanged(RaftRole.Leader, RaftRole.Follower, new Term(7), "node 2 is in term 8")));
 
-        for (var i = 1; i <= 1000; i++) _activity.Note(Event(new SnapshotTaken(new EntryId(new LogIndex(i), new Term(7)), 100, TimeSpan.FromMilliseconds(3))));
+        for (var i = 1; i <= 1000; i++) _activity.Note(
+            Event(new SnapshotTaken(new EntryId(new LogIndex(i), new Term(7)), 100, TimeSpan.FromMilliseconds(3))));
 
         var told = Report(s_start).Happenings;
         told.Count.ShouldBe(100);
@@ -83,16 +85,19 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
 
     /// <summary>A node that is cut off from a majority asks for votes for hours.</summary>
     [Fact]
-    public void What_goes_on_and_on_is_one_event()
+    public void Repeated_events_are_merged()
     {
         _activity.Note(Event(new NodeReady("a:1", new Term(4), new EntryId(new LogIndex(9), new Term(4)))));
         for (var second = 0; second < 300; second++)
         {
-            _activity.Note(Event(new RoleChanged(RaftRole.Follower, RaftRole.PreCandidate, new Term(4), "no leader was heard in term 4")) with { At = s_start.AddSeconds(second) });
-            _activity.Note(Event(new RoleChanged(RaftRole.PreCandidate, RaftRole.Follower, new Term(4), "a majority would not vote for it")));
+            _activity.Note(Event(new RoleChanged(RaftRole.Follower, RaftRole.PreCandidate, new Term(4),
+                "no leader was heard in term 4")) with { At = s_start.AddSeconds(second) });
+            _activity.Note(Event(new RoleChanged(RaftRole.PreCandidate, RaftRole.Follower, new Term(4),
+                "a majority would not vote for it")));
         }
 
-        Report(s_start).Happenings.Select(happening => (happening.Number, (happening.At - s_start).TotalSeconds, happening.Text)).ShouldBe(
+        Report(s_start).Happenings.Select(happening =>
+            (happening.Number, (happening.At - s_start).TotalSeconds, happening.Text)).ShouldBe(
         [
             (1, 0, "Node 1 has read its journals, up to index 9 and term 4."),
             (2, 299, "Node 1 asks for votes: no leader was heard in term 4. This has happened 300 times since 00:00:00 UTC."),
@@ -100,14 +105,16 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void Long_errors_never_make_an_answer_that_fits_into_no_frame()
+    public void Long_errors_never_make_a_reply_exceed_a_frame()
     {
-        for (var i = 0; i < 100; i++) _activity.Note(Event(new JournalFailed($"log journal {i}", new IOException(new string('é', 5000)), i, 100)));
+        for (var i = 0; i < 100; i++) _activity.Note(
+            Event(new JournalFailed($"log journal {i}", new IOException(new string('é', 5000)), i, 100)));
 
         var told = Report(s_start);
 
         told.Happenings.Count.ShouldBeInRange(10, 30);
-        new ActivityReply(told).Activity.Happenings.Sum(happening => Encoding.UTF8.GetByteCount(happening.Text)).ShouldBeLessThanOrEqualTo(16 * 1024);
+        new ActivityReply(told).Activity.Happenings.Sum(happening => Encoding.UTF8.GetByteCount(happening.Text))
+            .ShouldBeLessThanOrEqualTo(16 * 1024);
     }
 
     [Fact]

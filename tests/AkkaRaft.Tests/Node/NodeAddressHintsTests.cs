@@ -13,7 +13,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
     [Fact]
     [Trait("RaftBug", "B92")]
-    public void A_peer_is_sent_to_where_an_address_book_has_it_once_it_has_spoken_from_there_itself()
+    public void An_address_hint_is_used_once_the_peer_has_sent_from_there()
     {
         var node = StartLeader(Settings(3), NodeAt);
         Drain();
@@ -32,7 +32,8 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         IsAppendedTo(Peers[Address(2)]).ShouldBeFalse();
         var status = StatusOf(node);
         status.Peers.Single(peer => peer.Node == Node(2)).Address.ShouldBe(Moved);
-        status.Configuration.ShouldNotBeNull().Find(Node(2)).ShouldNotBeNull().Address.ShouldBe(Address(2), "only the log says who belongs to the group");
+        status.Configuration.ShouldNotBeNull().Find(Node(2)).ShouldNotBeNull()
+            .Address.ShouldBe(Address(2), "only the log says who belongs to the group");
 
         node.Tell(new PeerAddressHint(Node(2), null));
         Drain();
@@ -42,7 +43,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_place_that_does_not_answer_is_greeted_now_and_then_and_nothing_else_changes()
+    public void A_silent_hinted_address_gets_only_periodic_handshakes()
     {
         var node = StartLeader(Settings(3), NodeAt);
         Drain();
@@ -77,7 +78,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
     /// <summary>The first message of either side opens the connection.</summary>
     [Fact]
-    public void A_peer_that_is_where_it_should_be_is_greeted_at_once()
+    public void A_hint_of_the_known_address_triggers_a_handshake_at_once()
     {
         var node = StartNode(Settings(3), NodeAt);
         OpenChildren();
@@ -94,13 +95,15 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
     /// <summary>One of the two moved peers has not come back yet.</summary>
     [Fact]
-    public void A_leader_writes_to_the_log_where_a_moved_member_has_spoken_from_and_nothing_else()
+    public void A_leader_appends_only_the_new_addresses_that_members_have_sent_from()
     {
         using var folder = new TempFolder();
         var settings = Settings(3).WithDataDir(folder.Path);
         Addresses = AddressFile.Open(settings)!;
-        Addresses.Store([new MovedMember(Node(2), Address(2), Moved), new MovedMember(Node(3), Address(3), "127.0.0.1:4010"), new MovedMember(Node(1), "127.0.0.1:1", Address(1))]);
-        var node = StartLeader(settings, address => address is Moved or "127.0.0.1:4010" ? _there.Ref : Peers[address].Ref);
+        Addresses.Store([new MovedMember(Node(2), Address(2), Moved), new MovedMember(Node(3), Address(3),
+            "127.0.0.1:4010"), new MovedMember(Node(1), "127.0.0.1:1", Address(1))]);
+        var node = StartLeader(settings, address =>
+            address is Moved or "127.0.0.1:4010" ? _there.Ref : Peers[address].Ref);
         var noOp = ExpectAppend();
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noOp.WriteId, noOp.Entries[^1].Id)));
         var term = noOp.Entries[^1].Term;
@@ -110,9 +113,11 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         var change = ExpectAppend().Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>().Configuration;
         change.Members.Select(member => member.Address).ShouldBe([Address(1), Moved, Address(3)]);
         change.Voters.Length.ShouldBe(3);
-        AddressFile.Open(settings)!.Moved.Select(moved => moved.Id).ShouldBe([Node(2), Node(3)], "the log has node 1 elsewhere than when that was said: it is void");
+        AddressFile.Open(settings)!.Moved.Select(moved => moved.Id)
+            .ShouldBe([Node(2), Node(3)], "the log has node 1 elsewhere than when that was said: it is void");
 
-        static AppendEntriesReply Accepted(Term term, LogIndex upTo) => AppendEntriesReply.Accepted(Node(2), term, 0, upTo, upTo);
+        static AppendEntriesReply Accepted(Term term, LogIndex upTo) =>
+            AppendEntriesReply.Accepted(Node(2), term, 0, upTo, upTo);
     }
 
     // 25 ms each: a heartbeat is due after four ticks, an election not yet.
@@ -123,7 +128,8 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
     ICanTell NodeAt(string address) => address == Moved ? _there.Ref : Peers[address].Ref;
 
-    static PeerHeader FromMoved() => FromPeer(2, new AppendEntries(Node(2), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero)).Header with { FromAddress = Moved };
+    static PeerHeader FromMoved() => FromPeer(2, new AppendEntries(Node(2), new Term(4), 1, EntryId.Zero, [],
+        LogIndex.Zero)).Header with { FromAddress = Moved };
 
     RaftStatus StatusOf(IActorRef node)
     {
@@ -138,7 +144,8 @@ public sealed class NodeAddressHintsTests : NodeTestKit
 
     static bool Greeted(TestProbe probe) => All(probe).Any(message => message is Handshake { IsReply: false });
 
-    static bool IsAppendedTo(TestProbe probe) => All(probe).Any(message => message is PeerMessage { Message: AppendEntries });
+    static bool IsAppendedTo(TestProbe probe) =>
+        All(probe).Any(message => message is PeerMessage { Message: AppendEntries });
 
     static List<object> All(TestProbe probe)
     {

@@ -17,9 +17,10 @@ public sealed class NodeIdentityTests : NodeTestKit
     [InlineData("for another node", "for node \"9\"")]
     [InlineData("of this node's own id", "of a node with this node's own id")]
     [InlineData("of other founders", "bootstrapped with a different list of members")]
-    [InlineData("for another storage", "Its disk was wiped, or its name is used twice, or the sender has not heard yet")]
+    [InlineData("for another storage",
+        "Its disk was wiped, or its name is used twice, or the sender has not heard yet")]
     [InlineData("of another storage", "Remove node \"2\" from the members and add it again with an empty folder")]
-    public void A_stranger_is_dropped_counted_and_told_to_people_once(string kind, string told)
+    public void A_foreign_message_is_dropped_counted_and_logged_once(string kind, string told)
     {
         var node = StartMember(committed: true);
         var message = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
@@ -49,7 +50,7 @@ public sealed class NodeIdentityTests : NodeTestKit
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void A_message_for_this_storage_or_for_any_is_let_in(bool named)
+    public void A_message_for_this_storage_or_for_any_is_accepted(bool named)
     {
         var node = StartMember(committed: true);
         var message = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
@@ -60,7 +61,7 @@ public sealed class NodeIdentityTests : NodeTestKit
     }
 
     [Fact, Trait("RaftBug", "B71")]
-    public void A_known_name_with_another_storage_is_told_so_now_and_then()
+    public void A_known_name_with_another_storage_gets_rate_limited_refusals()
     {
         var node = StartMember(committed: true);
         var message = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
@@ -69,7 +70,8 @@ public sealed class NodeIdentityTests : NodeTestKit
         for (var i = 0; i < 3; i++) node.Tell(message);
         var refused = _stranger.ExpectMsg<IdentityRefused>();
         (refused.Storage, refused.Index).ShouldBe((Theirs, new LogIndex(2)));
-        (refused.Header.To, refused.Header.ToStorage, refused.Header.From, refused.Header.FromStorage).ShouldBe((Node(2), Another, Node(1), Own));
+        (refused.Header.To, refused.Header.ToStorage, refused.Header.From, refused.Header.FromStorage)
+            .ShouldBe((Node(2), Another, Node(1), Own));
         _stranger.HasMessages.ShouldBeFalse("the others came within the greeting interval");
         Advance(1000);
         node.Tell(message);
@@ -77,9 +79,9 @@ public sealed class NodeIdentityTests : NodeTestKit
         _stranger.ExpectMsg<IdentityRefused>();
     }
 
-    /// <summary>A node that is told stops for good.</summary>
+    /// <summary>A node that receives the refusal stops permanently.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_stranger_by_a_configuration_that_is_not_committed_is_dropped_and_told_nothing()
+    public void An_uncommitted_configuration_drops_another_storage_without_a_refusal()
     {
         var node = StartMember(committed: false);
         var message = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
@@ -92,12 +94,13 @@ public sealed class NodeIdentityTests : NodeTestKit
 
     /// <summary>Thesis 4.1: it was removed and added again, and that entry is not here yet.</summary>
     [Fact, Trait("RaftBug", "B71"), Trait("RaftBug", "B22")]
-    public void A_known_name_with_another_storage_is_let_in_if_it_knows_of_a_newer_configuration()
+    public void A_known_name_with_another_storage_is_accepted_if_its_configuration_is_newer()
     {
         var node = StartMember(committed: true);
         var message = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
 
-        node.Tell(message with { Header = message.Header with { FromStorage = Another, FromAddress = Address(9), Configuration = new LogIndex(3) } });
+        node.Tell(message with { Header = message.Header with
+            { FromStorage = Another, FromAddress = Address(9), Configuration = new LogIndex(3) } });
         TermJournal.ExpectMsg<Write>().Effect.ShouldBe(new PersistTerm(new Term(9), null));
         TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(new Term(9), null)));
 
@@ -110,7 +113,8 @@ public sealed class NodeIdentityTests : NodeTestKit
     [InlineData("none", 0)]
     public void A_message_says_which_configuration_names_its_sender(string storage, long vouched)
     {
-        StartMember(committed: false, own: storage switch { "own" => Own, "another" => Another, _ => null }, drain: false);
+        StartMember(committed: false, own: storage switch { "own" => Own, "another" => Another, _ => null },
+            drain: false);
 
         var header = Peers[Address(2)].ExpectMsg<Handshake>().Header;
 
@@ -119,18 +123,20 @@ public sealed class NodeIdentityTests : NodeTestKit
 
     /// <summary>Thesis 4.1: the leader may be about to send the entry that adds it.</summary>
     [Fact, Trait("RaftBug", "B23")]
-    public void A_leader_and_a_candidate_that_are_no_members_here_are_answered_where_they_are()
+    public void Leaders_and_candidates_outside_the_configuration_are_answered_at_their_address()
     {
         var node = StartMember(committed: true);
 
-        Advance(600);   // what it may have promised a leader before is over
-        node.Tell(FromPeer(9, new VoteRequest(Node(9), new Term(5), ElectionKind.Vote, 1, new EntryId(new LogIndex(7), new Term(4)))));
+        Advance(600);   // any lease from before the restart has expired
+        node.Tell(FromPeer(9,
+            new VoteRequest(Node(9), new Term(5), ElectionKind.Vote, 1, new EntryId(new LogIndex(7), new Term(4)))));
         TermJournal.ExpectMsg<Write>().Effect.ShouldBe(new PersistTerm(new Term(5), Node(9)));
         TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(new Term(5), Node(9))));
         _stranger.ExpectMsg<PeerMessage>().Message.ShouldBeOfType<VoteReply>().Granted.ShouldBeTrue();
 
         node.Tell(FromPeer(9, new AppendEntries(Node(9), new Term(5), 1, Second, [], LogIndex.Zero)));
-        _stranger.ExpectMsg<PeerMessage>().Message.ShouldBeOfType<AppendEntriesReply>().Outcome.ShouldBe(AppendOutcome.Accepted);
+        _stranger.ExpectMsg<PeerMessage>().Message.ShouldBeOfType<AppendEntriesReply>()
+            .Outcome.ShouldBe(AppendOutcome.Accepted);
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
         Client.ExpectMsg<LeaderReply>().Leader.Leader.ShouldBe(Node(9));
     }
@@ -147,7 +153,8 @@ public sealed class NodeIdentityTests : NodeTestKit
             + "\"2\" "
             + "at 127.0.0.1:4002");
         cause.ShouldContain($"the storage here is {Own} (the test's probes)");
-        cause.ShouldContain("Nothing was changed. Remove the node from the members and add it again with an empty folder, or give it a name of its own.");
+        cause.ShouldContain(
+            "Nothing was changed. Remove the node from the members and add it again with an empty folder, or give it a name of its own.");
         LogJournal.ExpectMsg<FinishJournal>();
     }
 
@@ -191,7 +198,8 @@ public sealed class NodeIdentityTests : NodeTestKit
         var node = StartNode(settings, address => address == Address(9) ? _stranger.Ref : Peers[address].Ref);
         OpenChildren();
         var members = new Configuration([Member(1, drain ? Own : own), Member(2, Theirs), Member(3, Theirs)]);
-        Recover(settings, term: 4, new NoOpEntry(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch), new ConfigurationEntry(Second, DateTimeOffset.UnixEpoch, members));
+        Recover(settings, term: 4, new NoOpEntry(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch),
+            new ConfigurationEntry(Second, DateTimeOffset.UnixEpoch, members));
         Group.ExpectMsg<NodeIsReady>();
         if (committed)
         {

@@ -25,7 +25,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact]
-    public void A_new_node_stores_who_it_is_before_it_greets_anyone()
+    public void A_new_node_stores_its_identity_before_any_handshake()
     {
         var node = StartNode(Settings(3));
         OpenChildren();
@@ -48,7 +48,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact]
-    public void A_start_that_ended_between_the_two_marks_is_taken_up_again()
+    public void A_first_start_resumes_after_a_crash_between_storage_id_and_identity()
     {
         var storage = new StorageId("00000000000000aa00000000000000bb");
         var node = StartNode(Settings(3));
@@ -64,7 +64,8 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     public void It_refuses_the_storage_of_another_cluster()
     {
         var settings = Settings(3);
-        RefusesToStart(settings, Identity(settings) with { Cluster = new ClusterId("other") }, Identity(settings).Storage).ShouldContain("cluster \"other\"");
+        RefusesToStart(settings, Identity(settings) with { Cluster = new ClusterId("other") },
+            Identity(settings).Storage).ShouldContain("cluster \"other\"");
     }
 
     [Fact]
@@ -85,12 +86,13 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     public void It_refuses_storage_that_lost_its_vote()
     {
         var settings = Settings(3);
-        RefusesToStart(settings, null, Identity(settings).Storage, new NoOpEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch))
+        RefusesToStart(settings, null, Identity(settings).Storage,
+            new NoOpEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch))
             .ShouldContain("identity, term and vote are gone");
     }
 
     [Fact]
-    public void It_refuses_members_that_its_cluster_was_not_founded_with()
+    public void It_refuses_other_initial_members_than_its_cluster_had()
     {
         var settings = Settings(3);
         RefusesToStart(settings, Identity(Settings(1)), Identity(settings).Storage).ShouldContain("bootstrapped with");
@@ -98,7 +100,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
 
     /// <summary>Akka.Remote drops messages to another spelling of an address.</summary>
     [Fact]
-    public void A_founder_whose_entry_spells_its_address_otherwise_stores_nothing()
+    public void An_initial_member_whose_address_is_spelled_differently_stores_nothing()
     {
         StartNode(Settings(3), address: "localhost:4001");
         OpenChildren();
@@ -150,7 +152,8 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     public void It_refuses_a_log_that_is_ahead_of_its_term()
     {
         var settings = Settings(3);
-        RefusesToStart(settings, Identity(settings), Identity(settings).Storage, new NoOpEntry(new EntryId(new LogIndex(1), new Term(7)), DateTimeOffset.UnixEpoch))
+        RefusesToStart(settings, Identity(settings), Identity(settings).Storage,
+            new NoOpEntry(new EntryId(new LogIndex(1), new Term(7)), DateTimeOffset.UnixEpoch))
             .ShouldContain("term 7");
     }
 
@@ -166,13 +169,16 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         LogJournal.Send(Child("log-journal"), new LogJournalRecovered(Identity(settings).Storage, []));
         MachineStarts();
         foreach (var peer in Peers.Values) peer.ExpectMsg<Handshake>();
-        Advance(600);   // what it may have promised a leader before is over
+        Advance(600);   // any lease from before the restart has expired
 
         foreach (var candidate in new[] { 3, 2 })
-            node.Tell(FromPeer(candidate, new VoteRequest(Node(candidate), new Term(7), ElectionKind.Vote, 1, EntryId.Zero)));
+            node.Tell(FromPeer(candidate,
+                new VoteRequest(Node(candidate), new Term(7), ElectionKind.Vote, 1, EntryId.Zero)));
 
-        Peers[Address(3)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<VoteReply>().Refusal.ShouldBe(VoteRefusal.AlreadyVoted);
-        Peers[Address(2)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<VoteReply>().Refusal.ShouldBe(VoteRefusal.None);
+        Peers[Address(3)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<VoteReply>()
+            .Refusal.ShouldBe(VoteRefusal.AlreadyVoted);
+        Peers[Address(2)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<VoteReply>()
+            .Refusal.ShouldBe(VoteRefusal.None);
         TermJournal.HasMessages.ShouldBeFalse();
     }
 
@@ -236,7 +242,8 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         StartLeader(Settings(1));
         ExpectAppend();
 
-        TermJournal.Send(Child("term-journal"), new StorageFailed(JournalKind.Term, "a write", new IOException("disk full")));
+        TermJournal.Send(Child("term-journal"),
+            new StorageFailed(JournalKind.Term, "a write", new IOException("disk full")));
         LogJournal.ExpectMsg<FinishJournal>();
         Advance(1000);   // far more than the back-off
 
@@ -265,7 +272,8 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         {
             OpenChildren();
             Machine.ExpectMsg<StartMachine>();
-            TermJournal.Send(Child("term-journal"), new StorageFailed(JournalKind.Term, "the replay", new IOException("disk on fire")));
+            TermJournal.Send(Child("term-journal"),
+                new StorageFailed(JournalKind.Term, "the replay", new IOException("disk on fire")));
             TermJournal.ExpectMsg<FinishJournal>();
             LogJournal.ExpectMsg<FinishJournal>();
             if (attempt < settings.JournalMaxRestarts) Advance(1000);
@@ -274,7 +282,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         var cause = Group.ExpectMsg<NodeFailed>().Cause;
         cause.Message.ShouldContain("3 times in a row");
         cause.Message.ShouldContain("disk on fire");
-        cause.Message.ShouldContain("two ways to recover");   // a damaged file is no disk that is full
+        cause.Message.ShouldContain("two ways to recover");   // corruption is not a full disk
         Group.ExpectMsg<Ended>();
     }
 
@@ -284,7 +292,8 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         StartNode(Settings(1));
         OpenChildren();
 
-        LogJournal.Send(Child("log-journal"), new StorageFailed(JournalKind.Log, "the replay", new RaftInvariantException("event 9 follows event 7")));
+        LogJournal.Send(Child("log-journal"),
+            new StorageFailed(JournalKind.Log, "the replay", new RaftInvariantException("event 9 follows event 7")));
 
         var cause = Group.ExpectMsg<NodeFailed>().Cause;
         cause.ShouldBeOfType<RaftNodeException>().Message.ShouldContain("event 9 follows event 7");

@@ -17,7 +17,7 @@ public sealed class NodeLossesTests(ITestOutputHelper output) : NodeTestKit(outp
 
     [Theory]
     [MemberData(nameof(Lost))]
-    public void Who_had_confirmed_more_stores_that_and_refuses_to_go_on(string what, string told)
+    public void A_node_that_lost_acknowledged_data_records_that_and_refuses_to_start(string what, string told)
     {
         var settings = Settings(3);
         var node = Started(settings);
@@ -43,12 +43,13 @@ public sealed class NodeLossesTests(ITestOutputHelper output) : NodeTestKit(outp
     public static TheoryData<long, bool, long> Kept => new()
     {
         { 5, false, 2 },   // all that there is
-        { 4, true, 9 },    // a vote that is over, and entries that a later leader cut
+        { 4, true, 9 },    // a vote that is over, and entries that a later leader truncated
     };
 
     [Theory]
     [MemberData(nameof(Kept))]
-    public void Who_has_what_it_confirmed_or_may_have_cut_it_goes_on(long term, bool vote, long stored)
+    public void A_node_continues_if_its_acknowledged_data_is_present_or_may_be_truncated(long term, bool vote,
+        long stored)
     {
         var node = Started(Settings(3));
 
@@ -61,7 +62,7 @@ public sealed class NodeLossesTests(ITestOutputHelper output) : NodeTestKit(outp
 
     /// <summary>Another process may have started on the same database.</summary>
     [Fact]
-    public void Who_has_not_seen_its_journals_lately_is_silent()
+    public void A_node_whose_journal_claim_has_expired_sends_nothing()
     {
         var time = new FakeTimeProvider();
         Claim = new JournalClaim(7, TimeSpan.FromMilliseconds(600), time) { IsWatched = true };

@@ -30,7 +30,8 @@ public sealed class NodeMembershipTests : NodeTestKit
         Commit(node, change);
 
         Client.ExpectMsg<MembershipReply>().ShouldBe(
-            new MembershipReply(Node(1), new LeaderHint(new Term(5), Node(1), Address(1)), 7, MembershipOutcome.Changed, new LogIndex(3), ""));
+            new MembershipReply(Node(1), new LeaderHint(new Term(5), Node(1), Address(1)), 7, MembershipOutcome.Changed,
+                new LogIndex(3), ""));
     }
 
     [Fact]
@@ -67,7 +68,8 @@ public sealed class NodeMembershipTests : NodeTestKit
         Client.Send(node, Wanted(2, [1, 2], [], 0));
         Client.ExpectMsg<MembershipReply>().Outcome.ShouldBe(MembershipOutcome.NotLeader);
 
-        EventFilter.Warning(contains: "of cluster \"other\"").ExpectOne(() => Client.Send(node, Wanted(3, [1, 2], [], 0) with { Cluster = new ClusterId("other") }));
+        EventFilter.Warning(contains: "of cluster \"other\"")
+            .ExpectOne(() => Client.Send(node, Wanted(3, [1, 2], [], 0) with { Cluster = new ClusterId("other") }));
 
         Client.HasMessages.ShouldBeFalse("a stranger learns nothing");
         LogJournal.HasMessages.ShouldBeFalse();
@@ -78,7 +80,7 @@ public sealed class NodeMembershipTests : NodeTestKit
     [InlineData("its journal fails")]
     [InlineData("is deposed")]
     [InlineData("breaks")]
-    public void A_change_under_way_is_interrupted_when_its_leader_goes(string how)
+    public void A_change_in_progress_is_interrupted_when_its_leader_leaves(string how)
     {
         var node = StartCommittedLeader();
         Client.Send(node, Wanted(7, voters: [1, 2, 3], learners: [4], expected: 2));
@@ -90,46 +92,53 @@ public sealed class NodeMembershipTests : NodeTestKit
                 node.Tell(StopNode.Instance);
                 break;
             case "its journal fails":
-                LogJournal.Send(Child("log-journal"), new StorageFailed(JournalKind.Log, "a write", new IOException("disk full")));
+                LogJournal.Send(Child("log-journal"),
+                    new StorageFailed(JournalKind.Log, "a write", new IOException("disk full")));
                 for (var passed = 0; passed <= 1200; passed += 25) Advance(25);   // nobody takes its leadership over
                 break;
             case "is deposed":
                 node.Tell(FromPeer(2, AppendEntriesReply.StaleTerm(Node(2), new Term(9))));
                 break;
             default:
-                node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(5), 1, EntryId.Zero, [], LogIndex.Zero)));   // a second leader of this term
+                // a second leader of this term
+                node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(5), 1, EntryId.Zero, [], LogIndex.Zero)));
                 break;
         }
 
         var reply = Client.ExpectMsg<MembershipReply>();
-        (reply.RequestId, reply.Outcome, reply.Leader.Leader).ShouldBe((7L, MembershipOutcome.Interrupted, (NodeId?)null));
+        (reply.RequestId, reply.Outcome, reply.Leader.Leader)
+            .ShouldBe((7L, MembershipOutcome.Interrupted, (NodeId?)null));
         reply.Why.ShouldNotBeEmpty();
         Client.HasMessages.ShouldBeFalse("once");
     }
 
     /// <summary>Thesis 4.1.</summary>
     [Fact, Trait("RaftBug", "B92"), Trait("RaftBug", "B70")]
-    public void Members_that_move_are_talked_to_at_their_new_address_and_those_removed_at_their_last()
+    public void Moved_members_are_reached_at_their_new_address_and_removed_ones_at_their_last()
     {
         var node = StartCommittedLeader();
 
-        Client.Send(node, Wanted(7, [1, 2, 3], [], 2) with { Voters = [new Member(Node(1), Address(1)), new Member(Node(2), Address(5)), new Member(Node(3), Address(3))] });
+        Client.Send(node, Wanted(7, [1, 2, 3], [], 2) with { Voters =
+            [new Member(Node(1), Address(1)), new Member(Node(2), Address(5)), new Member(Node(3), Address(3))] });
         var move = ExpectAppend();
-        _others[Address(5)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<AppendEntries>().Entries.ShouldHaveSingleItem();
+        _others[Address(5)].ExpectMsg<PeerMessage>().Message.ShouldBeOfType<AppendEntries>()
+            .Entries.ShouldHaveSingleItem();
         Peers[Address(2)].HasMessages.ShouldBeFalse();
         Commit(node, move);
         Client.ExpectMsg<MembershipReply>().Outcome.ShouldBe(MembershipOutcome.Changed);
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
-        Client.ExpectMsg<LeaderReply>().Members.ShouldContain(new RaftMember(Node(2), Address(5)), "clients learn it too");
+        Client.ExpectMsg<LeaderReply>()
+            .Members.ShouldContain(new RaftMember(Node(2), Address(5)), "clients learn it too");
 
-        Client.Send(node, Wanted(8, [1, 2], [], 3) with { Voters = [new Member(Node(1), Address(1)), new Member(Node(2), Address(5))] });
+        Client.Send(node, Wanted(8, [1, 2], [], 3) with
+            { Voters = [new Member(Node(1), Address(1)), new Member(Node(2), Address(5))] });
         Drain(Peers[Address(3)]);
         Advance(100);
         Peers[Address(3)].FishForMessage(message => message is PeerMessage { Message: AppendEntries });
     }
 
     [Fact, Trait("RaftBug", "B65")]
-    public void Each_configuration_that_a_node_goes_by_is_told_with_its_index_also_when_it_is_cut_off()
+    public void Each_effective_configuration_is_published_with_its_index_also_after_a_truncation()
     {
         var node = StartNode(Settings(3), NodeAt);
         OpenChildren();
@@ -139,10 +148,12 @@ public sealed class NodeMembershipTests : NodeTestKit
         node.Tell(FromPeer(2, Append(2, term: 4, EntryId.Zero, Entry(1, 4, [1, 2, 3], [4]))));
         var changed = _events.ExpectMsg<ConfigurationChanged>();
         (changed.Configuration.Index, changed.Configuration.IsCommitted).ShouldBe((new LogIndex(1), false));
-        changed.Configuration.ToString().ShouldBe($"voters 1={Address(1)}, 2={Address(2)}, 3={Address(3)}; learner 4={Address(4)}");
+        changed.Configuration.ToString()
+            .ShouldBe($"voters 1={Address(1)}, 2={Address(2)}, 3={Address(3)}; learner 4={Address(4)}");
         (changed.Node, changed.Group).ShouldBe((Node(1), GroupName));
         Confirm(ExpectAppend());
-        node.Tell(FromPeer(3, Append(3, term: 6, EntryId.Zero, new NoOpEntry(new EntryId(new LogIndex(1), new Term(6)), DateTimeOffset.UnixEpoch))));
+        node.Tell(FromPeer(3, Append(3, term: 6, EntryId.Zero,
+            new NoOpEntry(new EntryId(new LogIndex(1), new Term(6)), DateTimeOffset.UnixEpoch))));
         TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(new Term(6), null)));
 
         var back = _events.ExpectMsg<ConfigurationChanged>().Configuration;
@@ -150,9 +161,9 @@ public sealed class NodeMembershipTests : NodeTestKit
         back.Find(Node(4)).ShouldBeNull();
     }
 
-    /// <summary>Raft 6: the entry may still be cut off.</summary>
+    /// <summary>Raft 6: the entry may still be truncated.</summary>
     [Fact, Trait("RaftBug", "B72")]
-    public void A_node_is_told_removed_once_when_that_is_committed()
+    public void A_removal_is_published_once_when_it_is_committed()
     {
         var node = StartNode(Settings(3), NodeAt);
         OpenChildren();
@@ -174,7 +185,7 @@ public sealed class NodeMembershipTests : NodeTestKit
     }
 
     [Fact, Trait("RaftBug", "B23")]
-    public void A_node_that_voters_tell_that_it_was_removed_says_so_and_asks_no_more()
+    public void A_node_that_learns_of_its_removal_from_voters_reports_it_and_stops_campaigning()
     {
         var node = StartNode(Settings(3), NodeAt);
         OpenChildren();
@@ -184,10 +195,12 @@ public sealed class NodeMembershipTests : NodeTestKit
         for (var passed = 0; asked is null && passed < 5000; passed += 25)
         {
             Advance(25);
-            while (Peers[Address(2)].HasMessages) asked ??= (Peers[Address(2)].ReceiveOne() as PeerMessage)?.Message as VoteRequest;
+            while (Peers[Address(2)].HasMessages) asked ??= (Peers[Address(2)]
+                .ReceiveOne() as PeerMessage)?.Message as VoteRequest;
         }
 
-        node.Tell(FromPeer(2, new VoteReply(Node(2), new Term(4), ElectionKind.PreVote, asked.ShouldNotBeNull().Round, VoteRefusal.LeaderAlive) { CandidateIsRemoved = true }));
+        node.Tell(FromPeer(2, new VoteReply(Node(2), new Term(4), ElectionKind.PreVote, asked.ShouldNotBeNull().Round,
+            VoteRefusal.LeaderAlive) { CandidateIsRemoved = true }));
 
         _events.ExpectMsg<NodeRemoved>();
         Drain(Peers[Address(2)]);
@@ -200,7 +213,9 @@ public sealed class NodeMembershipTests : NodeTestKit
     {
         var settings = Settings(3).WithMembers().WithJoin(true);
         IActorRef node = ActorRefs.Nobody;
-        EventFilter.Info(contains: $"it belongs to no group yet, and waits until the members of one add it as 1={Address(1)}").ExpectOne(() =>
+        EventFilter.Info(
+            contains: $"it belongs to no group yet, and waits until the members of one add it as 1={Address(1)}")
+                .ExpectOne(() =>
         {
             node = StartNode(settings, NodeAt, Address(1));
             OpenChildren();
@@ -213,12 +228,15 @@ public sealed class NodeMembershipTests : NodeTestKit
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
         Client.ExpectMsg<LeaderReply>().Members.ShouldBeEmpty();
 
-        node.Tell(FromPeer(4, new AppendEntries(Node(4), new Term(3), 1, EntryId.Zero, [Entry(1, 3, [3, 4], [1])], LogIndex.Zero)));
+        node.Tell(FromPeer(4,
+            new AppendEntries(Node(4), new Term(3), 1, EntryId.Zero, [Entry(1, 3, [3, 4], [1])], LogIndex.Zero)));
         TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(new Term(3), null)));
         Confirm(ExpectAppend());
 
-        _others[Address(4)].FishForMessage(message => message is PeerMessage { Message: AppendEntriesReply { Match.Value: 1 } });
-        _events.ExpectMsg<ConfigurationChanged>().Configuration.Find(Node(1)).ShouldNotBeNull().Role.ShouldBe(RaftMemberRole.Learner);
+        _others[Address(4)]
+            .FishForMessage(message => message is PeerMessage { Message: AppendEntriesReply { Match.Value: 1 } });
+        _events.ExpectMsg<ConfigurationChanged>().Configuration.Find(Node(1)).ShouldNotBeNull()
+            .Role.ShouldBe(RaftMemberRole.Learner);
         Advance(1000);
         Peers[Address(3)].ExpectMsg<Handshake>();
     }
@@ -254,10 +272,12 @@ public sealed class NodeMembershipTests : NodeTestKit
         LogJournal.HasMessages.ShouldBeFalse("that may come from an earlier one of the same name");
         Drain(_others[Address(4)]);
         Advance(100);
-        var round = ((AppendEntries)((PeerMessage)_others[Address(4)].FishForMessage(message => message is PeerMessage { Message: AppendEntries })).Message).Round;
+        var round = ((AppendEntries)((PeerMessage)_others[Address(4)]
+            .FishForMessage(message => message is PeerMessage { Message: AppendEntries })).Message).Round;
         node.Tell(FromPeer(4, AppendEntriesReply.Accepted(Node(4), new Term(5), round, LogIndex.Zero, LogIndex.Zero)));
 
-        ExpectAppend().Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>().Configuration.Find(Node(4)).ShouldNotBeNull().Storage.ShouldBe(Theirs);
+        ExpectAppend().Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>().Configuration.Find(Node(4))
+            .ShouldNotBeNull().Storage.ShouldBe(Theirs);
     }
 
     /// <summary>Otherwise a lost disk would not be noticed.</summary>
@@ -265,19 +285,24 @@ public sealed class NodeMembershipTests : NodeTestKit
     public void A_learner_is_promoted_after_the_log_names_its_storage()
     {
         var node = StartCommittedLeader();
-        Client.Send(node, Wanted(7, [1, 2, 3], [], 2) with { Learners = [new Member(Node(4), Address(4)) { PromoteWhenCaughtUp = true }] });
+        Client.Send(node, Wanted(7, [1, 2, 3], [], 2) with
+            { Learners = [new Member(Node(4), Address(4)) { PromoteWhenCaughtUp = true }] });
         Commit(node, ExpectAppend());
         Advance(100);
-        var round = ((AppendEntries)((PeerMessage)_others[Address(4)].FishForMessage(message => message is PeerMessage { Message: AppendEntries { Round: > 0 } })).Message).Round;
+        var round = ((AppendEntries)((PeerMessage)_others[Address(4)].FishForMessage(message =>
+            message is PeerMessage { Message: AppendEntries { Round: > 0 } })).Message).Round;
 
-        node.Tell(FromPeer(4, AppendEntriesReply.Accepted(Node(4), new Term(5), round, new LogIndex(3), new LogIndex(3))));
+        node.Tell(FromPeer(4,
+            AppendEntriesReply.Accepted(Node(4), new Term(5), round, new LogIndex(3), new LogIndex(3))));
         var named = ExpectAppend();
         var learner = named.Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>().Configuration;
         (learner.IsVoter(Node(4)), learner.Find(Node(4))!.Storage).ShouldBe((false, Theirs));
         Commit(node, named);
-        node.Tell(FromPeer(4, AppendEntriesReply.Accepted(Node(4), new Term(5), round, new LogIndex(4), new LogIndex(4))));
+        node.Tell(FromPeer(4,
+            AppendEntriesReply.Accepted(Node(4), new Term(5), round, new LogIndex(4), new LogIndex(4))));
 
-        ExpectAppend().Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>().Configuration.IsVoter(Node(4)).ShouldBeTrue();
+        ExpectAppend().Entries.ShouldHaveSingleItem().ShouldBeOfType<ConfigurationEntry>()
+            .Configuration.IsVoter(Node(4)).ShouldBeTrue();
     }
 
     [Fact, Trait("RaftBug", "B71")]
@@ -290,7 +315,8 @@ public sealed class NodeMembershipTests : NodeTestKit
         for (var passed = 0; passed < 1500; passed += 100)
         {
             Advance(100);
-            node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, new LogIndex(3), new LogIndex(3))));
+            node.Tell(FromPeer(2,
+                AppendEntriesReply.Accepted(Node(2), new Term(5), 0, new LogIndex(3), new LogIndex(3))));
         }
 
         node.Tell(FromPeer(4, AppendEntriesReply.Accepted(Node(4), new Term(5), 0, new LogIndex(3), new LogIndex(3))));
@@ -322,7 +348,8 @@ public sealed class NodeMembershipTests : NodeTestKit
         Machine.Send(Child("machine"), new EntriesApplied(last, []));
     }
 
-    void Confirm(AppendToLog written) => LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(written.WriteId, written.Entries[^1].Id)));
+    void Confirm(AppendToLog written) => LogJournal.Send(Child("log-journal"),
+        new Written(new EntriesPersisted(written.WriteId, written.Entries[^1].Id)));
 
     static void Drain(TestProbe probe)
     {

@@ -11,7 +11,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     {
         var node = StartFollower();
         Client.Send(node, Query(new QueryTerms(ReadConsistency.Linearizable) { AnyNode = true }));
-        var request = Leader.FishForMessage<PeerMessage>(m => m.Message is ReadIndexRequest).Message.ShouldBeOfType<ReadIndexRequest>();
+        var request = Leader.FishForMessage<PeerMessage>(m => m.Message is ReadIndexRequest)
+            .Message.ShouldBeOfType<ReadIndexRequest>();
         request.Term.ShouldBe(new Term(4));
 
         node.Tell(FromPeer(2, new ReadIndexReply(Node(2), new Term(4), request.Request, new LogIndex(1))));
@@ -84,7 +85,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
         while (Leader.HasMessages) Leader.ReceiveOne();
         var terms = new QueryTerms(ReadConsistency.Lease) { AnyNode = true };
 
-        Client.Send(node, new QueryBatch(Cluster, GroupName, [.. Enumerable.Range(1, 5).Select(id => new ClientRequest(id, TextCodec.Of("how")))]) { Terms = terms });
+        Client.Send(node, new QueryBatch(Cluster, GroupName,
+            [.. Enumerable.Range(1, 5).Select(id => new ClientRequest(id, TextCodec.Of("how")))]) { Terms = terms });
 
         var request = Leader.ExpectMsg<PeerMessage>().Message.ShouldBeOfType<ReadIndexRequest>();
         request.ByLease.ShouldBeTrue();
@@ -95,7 +97,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
 
     /// <summary>Polling would prolong every fail-over.</summary>
     [Fact]
-    public void Who_has_asked_for_the_leader_is_told_when_there_is_another_one_and_only_then()
+    public void A_client_that_asked_for_the_leader_is_notified_only_of_a_new_one()
     {
         var node = StartFollower();
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
@@ -112,7 +114,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     }
 
     [Fact]
-    public void Who_asked_long_ago_is_not_told()
+    public void A_client_that_asked_long_ago_is_not_notified()
     {
         var node = StartFollower();
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
@@ -142,12 +144,15 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     void Leads(IActorRef node, int leader, long term)
     {
         node.Tell(FromPeer(leader, new AppendEntries(Node(leader), new Term(term), 1, NoOp.Id, [], new LogIndex(1))));
-        TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(TermJournal.ExpectMsg<Write>().Effect.ShouldBeOfType<PersistTerm>().Term, null)));
+        TermJournal.Send(Child("term-journal"), new Written(
+            new TermPersisted(TermJournal.ExpectMsg<Write>().Effect.ShouldBeOfType<PersistTerm>().Term, null)));
         node.Tell(FromPeer(leader, new AppendEntries(Node(leader), new Term(term), 2, NoOp.Id, [], new LogIndex(1))));
     }
 
     void Answer(string text) =>
-        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(Machine.ExpectMsg<RunQueries>().Queries.Single().ReadId, new LogIndex(1), TextCodec.Of(text), null)]));
+        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(Machine.ExpectMsg<RunQueries>()
+            .Queries.Single().ReadId, new LogIndex(1), TextCodec.Of(text), null)]));
 
-    static QueryBatch Query(QueryTerms terms) => new(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]) { Terms = terms };
+    static QueryBatch Query(QueryTerms terms) =>
+        new(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]) { Terms = terms };
 }

@@ -22,7 +22,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
             .ShouldBe(new CommittedEntry(entry, WantsResult: true) { Decoded = "a" });
         Client.HasMessages.ShouldBeFalse();
         Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
-        Machine.Send(Child("machine"), new EntriesApplied(entry.Index, [new EntryResult(entry.Id, TextCodec.Of("done"), null)]));
+        Machine.Send(Child("machine"),
+            new EntriesApplied(entry.Index, [new EntryResult(entry.Id, TextCodec.Of("done"), null)]));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         reply.ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, TextCodec.Of("done"), null));
@@ -60,7 +61,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
             release.Wait(TimeSpan.FromSeconds(10)).ShouldBeTrue();
         }));
         ExpectAppend();
-        node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, LogIndex.Zero, new LogIndex(1))));   // from now on it is sent everything at once
+        // from now on it is sent everything at once
+        node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, LogIndex.Zero, new LogIndex(1))));
         Volatile.Write(ref armed, true);
         var first = Task.Run(() => Client.Send(node, Proposals((1, "a"))));
         blocked.Wait(TimeSpan.FromSeconds(10)).ShouldBeTrue();
@@ -104,7 +106,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void A_result_that_no_frame_can_carry_is_told_instead_of_lost()
+    public void A_result_that_exceeds_a_frame_is_reported_instead_of_lost()
     {
         var node = StartLeader(Settings(1));
         var noop = ExpectAppend();
@@ -113,7 +115,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         var entry = write.Entries[0].Id;
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, entry)));
         Machine.ExpectMsg<ApplyEntries>();
-        Machine.Send(Child("machine"), new EntriesApplied(entry.Index, [new EntryResult(entry, TextCodec.Of(new string('x', 200_000)), null)]));
+        Machine.Send(Child("machine"),
+            new EntriesApplied(entry.Index, [new EntryResult(entry, TextCodec.Of(new string('x', 200_000)), null)]));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         reply.Outcome.ShouldBe(ClientOutcome.ResultUnavailable);
@@ -136,7 +139,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
 
         Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
         var run = Machine.ExpectMsg<RunQueries>().Queries.Single();
-        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(run.ReadId, noop.Entries[^1].Index, TextCodec.Of("well"), null)]));
+        Machine.Send(Child("machine"),
+            new QueriesAnswered([new QueryAnswered(run.ReadId, noop.Entries[^1].Index, TextCodec.Of("well"), null)]));
 
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem()
             .ShouldBe(new ClientReply(5, ClientOutcome.Ok, noop.Entries[^1].Index, TextCodec.Of("well"), null));
@@ -148,15 +152,18 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     {
         var node = StartLeader(Settings(1));
         var noop = CommitNoOp().Entries[^1].Index;
-        Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how")), new ClientRequest(6, TextCodec.Of("who"))]));
+        Client.Send(node, new QueryBatch(Cluster, GroupName,
+            [new ClientRequest(5, TextCodec.Of("how")), new ClientRequest(6, TextCodec.Of("who"))]));
 
         var queries = Machine.ExpectMsg<RunQueries>().Queries;
         queries.Select(query => query.Query).ShouldBe(["how", "who"]);
         Machine.Send(Child("machine"), new QueriesAnswered([
-            new QueryAnswered(queries[0].ReadId, noop, TextCodec.Of("well"), null), new QueryAnswered(queries[1].ReadId, noop, null, "nobody")]));
+            new QueryAnswered(queries[0].ReadId, noop, TextCodec.Of("well"), null),
+                new QueryAnswered(queries[1].ReadId, noop, null, "nobody")]));
 
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldBe([
-            new ClientReply(5, ClientOutcome.Ok, noop, TextCodec.Of("well"), null), new ClientReply(6, ClientOutcome.QueryFailed, LogIndex.Zero, null, "nobody")]);
+            new ClientReply(5, ClientOutcome.Ok, noop, TextCodec.Of("well"), null),
+                new ClientReply(6, ClientOutcome.QueryFailed, LogIndex.Zero, null, "nobody")]);
     }
 
     /// <summary>A client must not see a later state under an earlier index.</summary>
@@ -169,14 +176,15 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         var run = Machine.ExpectMsg<RunQueries>().Queries.Single();
         var later = noop.Entries[^1].Index.Next;
 
-        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(run.ReadId, later, TextCodec.Of("well"), null)]));
+        Machine.Send(Child("machine"),
+            new QueriesAnswered([new QueryAnswered(run.ReadId, later, TextCodec.Of("well"), null)]));
 
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Index.ShouldBe(later);
     }
 
     [Fact]
     [Trait("RaftBug", "B50")]
-    public void Who_waits_at_a_deposed_leader_hears_unknown_at_once_and_readers_are_sent_on()
+    public void A_deposed_leader_ends_writes_as_unknown_and_redirects_reads()
     {
         var node = StartLeader(Settings(3));
         ExpectAppend();
@@ -211,13 +219,13 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     [Fact]
     [Trait("RaftBug", "B22")]
     [Trait("RaftBug", "B23")]
-    public void A_node_that_is_no_member_here_is_answered()
+    public void A_node_outside_the_configuration_is_answered()
     {
         var stranger = CreateTestProbe("stranger");
         var node = StartNode(Settings(3), address => address == Address(4) ? stranger.Ref : Peers[address].Ref);
         OpenChildren();
         Recover(Settings(3), term: 4);
-        Advance(600);   // what it may have promised a leader before is over
+        Advance(600);   // any lease from before the restart has expired
 
         node.Tell(FromPeer(4, new VoteRequest(Node(4), new Term(4), ElectionKind.PreVote, 1, EntryId.Zero)));
 
@@ -226,7 +234,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
 
     [Fact]
     [Trait("RaftBug", "B74")]
-    public void Messages_of_another_cluster_are_dropped_and_told_once()
+    public void Messages_of_another_cluster_are_dropped_and_logged_once()
     {
         var node = StartNode(Settings(3));
         OpenChildren();
@@ -237,7 +245,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         EventFilter.Warning(contains: "of cluster \"other\"").ExpectOne(() =>
         {
             for (var i = 0; i < 3; i++)
-                node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero), cluster: "other"));
+                node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero),
+                    cluster: "other"));
         });
 
         Client.Send(node, new StatusRequest(Cluster, GroupName));
@@ -269,7 +278,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void Unreadable_messages_are_told_once_of_each_kind()
+    public void Unreadable_messages_are_logged_once_per_kind()
     {
         var node = StartNode(Settings(3));
         OpenChildren();
@@ -283,14 +292,15 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void A_silent_peer_is_told_lost_and_found_and_after_ten_seconds_why_it_may_be()
+    public void A_silent_peer_is_logged_as_lost_and_found_with_likely_causes_after_ten_seconds()
     {
         var settings = Settings(3);
         var node = StartLeader(settings);
         var log = ExpectAppend();
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(log.WriteId, log.Entries[^1].Id)));
         void PeerAnswers(int id) =>
-            node.Tell(FromPeer(id, AppendEntriesReply.Accepted(Node(id), new Term(5), 0, LogIndex.Zero, LogIndex.Zero)));
+            node.Tell(FromPeer(id,
+                AppendEntriesReply.Accepted(Node(id), new Term(5), 0, LogIndex.Zero, LogIndex.Zero)));
         PeerAnswers(2);
         PeerAnswers(3);
 
@@ -318,7 +328,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     [InlineData(false)]
     [InlineData(true)]
     [Trait("RaftBug", "B74")]
-    public void A_client_of_another_cluster_is_told_nothing_of_this_one(bool leads)
+    public void A_client_of_another_cluster_learns_nothing_of_this_one(bool leads)
     {
         var other = new ClusterId("other");
         var node = leads ? StartLeader(Settings(1)) : StartNode(Settings(3));
@@ -349,13 +359,14 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void An_error_text_that_no_frame_can_carry_is_cut_short()
+    public void An_error_text_that_exceeds_a_frame_is_truncated()
     {
         var node = StartLeader(Settings(1));
         CommitNoOp();
         Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]));
 
-        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(Machine.ExpectMsg<RunQueries>().Queries.Single().ReadId, LogIndex.Zero, null, new string('\u00e9', 500_000))]));
+        Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(Machine.ExpectMsg<RunQueries>()
+            .Queries.Single().ReadId, LogIndex.Zero, null, new string('\u00e9', 500_000))]));
 
         BytesOf(Client.ExpectMsg<ClientReplyBatch>()).ShouldBeLessThan(96 * 1024);
     }
@@ -363,7 +374,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     [Fact]
     public void The_refusals_of_a_large_batch_fit_into_a_frame()
     {
-        var group = Sys.ActorOf(StoppedNode.Props(Settings(1), new InvalidOperationException(new string('x', 600)), new NodeActivity()));
+        var group = Sys.ActorOf(
+            StoppedNode.Props(Settings(1), new InvalidOperationException(new string('x', 600)), new NodeActivity()));
 
         Client.Send(group, Proposals([.. Enumerable.Range(0, 1000).Select(i => ((long)i, "a"))]));
 
@@ -374,7 +386,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void Who_asks_a_node_that_has_stopped_for_its_status_is_told_so_at_once()
+    public void A_stopped_node_answers_a_status_request_at_once()
     {
         var group = Sys.ActorOf(StoppedNode.Props(Settings(1), null, new NodeActivity()));
 
@@ -389,7 +401,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         var node = StartLeader(Settings(1).WithMaxPendingReads(3));
         CommitNoOp();
 
-        for (var id = 1; id <= 4; id++) Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(id, TextCodec.Of("how"))]));
+        for (var id = 1; id <= 4; id++) Client.Send(node,
+            new QueryBatch(Cluster, GroupName, [new ClientRequest(id, TextCodec.Of("how"))]));
 
         for (var id = 1; id <= 3; id++) Machine.ExpectMsg<RunQueries>();
         var refused = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
@@ -407,7 +420,8 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         {
             Client.Send(node, Proposals((id, "a")));
             var write = ExpectAppend();
-            LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
+            LogJournal.Send(Child("log-journal"),
+                new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
         }
 
         Client.Send(node, Proposals((4, "a")));   // all are committed, none is applied
@@ -453,14 +467,15 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
 
     [Fact]
     [Trait("RaftBug", "B50")]
-    public void Who_waits_at_a_node_that_breaks_hears_of_it()
+    public void A_node_that_throws_answers_its_pending_requests()
     {
         var node = StartLeader(Settings(1));
         ExpectAppend();
         Client.Send(node, Proposals((1, "a")));
         ExpectAppend();
 
-        node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(5), 1, EntryId.Zero, [], LogIndex.Zero)));   // a second leader of this term
+        // a second leader of this term
+        node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(5), 1, EntryId.Zero, [], LogIndex.Zero)));
 
         Group.ExpectMsg<Ended>().Thrown.ShouldBeOfType<RaftInvariantException>();
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Outcome.ShouldBe(ClientOutcome.Unknown);

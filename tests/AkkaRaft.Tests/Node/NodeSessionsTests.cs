@@ -6,7 +6,8 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     static readonly LogIndex Session = new(6);
 
     static ProposeBatch InSession(long requestId, long sequence, string command, long lowest = 1) =>
-        new(Cluster, GroupName, [new ClientRequest(requestId, TextCodec.Of(command)) { Sequence = sequence }]) { Session = new BatchSession(Session, lowest) };
+        new(Cluster, GroupName, [new ClientRequest(requestId, TextCodec.Of(command)) { Sequence = sequence }])
+            { Session = new BatchSession(Session, lowest) };
 
     static ProposeBatch Calling(long requestId, SessionAct act) => new(Cluster, GroupName, [])
     {
@@ -29,9 +30,10 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact, Trait("RaftBug", "B84")]
-    public void The_limits_of_a_session_are_the_leaders_and_stand_in_the_log()
+    public void The_leaders_session_limits_are_written_to_the_log()
     {
-        var node = StartLeader(Settings(1).WithSessionTimeout(TimeSpan.FromSeconds(90.0005)).WithMaxSessions(7).WithMaxSessionResults(8).WithMaxSessionResultBytes(9));
+        var node = StartLeader(Settings(1).WithSessionTimeout(TimeSpan.FromSeconds(90.0005)).WithMaxSessions(7)
+            .WithMaxSessionResults(8).WithMaxSessionResultBytes(9));
         CommitNoOp();
 
         Client.Send(node, Calling(17, SessionAct.Open));
@@ -39,7 +41,8 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         var entry = Committed().ShouldBeOfType<OpenSessionEntry>();
         entry.Limits.ShouldBe(new SessionLimits(TimeSpan.FromMilliseconds(90_001), 7, 8, 9));
         Answered(new EntryResult(entry.Id, null, null) { Opened = entry })
-            .ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, null, null) { Session = new SessionGrant(entry.Limits.Timeout, 8) });
+            .ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, null, null)
+                { Session = new SessionGrant(entry.Limits.Timeout, 8) });
     }
 
     [Fact, Trait("RaftBug", "B85")]
@@ -80,13 +83,14 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     };
 
     [Theory, MemberData(nameof(Refusals)), Trait("RaftBug", "B85")]
-    public void What_the_table_refuses_is_told(string verdict, string outcome, string error)
+    public void Refusals_of_the_session_table_reach_the_client(string verdict, string outcome, string error)
     {
         var node = StartLeader(Settings(1));
         CommitNoOp();
         Client.Send(node, InSession(17, 5, "a"));
 
-        var reply = Answered(new EntryResult(Committed().Id, null, null) { Verdict = Enum.Parse<EntryVerdict>(verdict) });
+        var reply = Answered(new EntryResult(Committed().Id, null, null)
+            { Verdict = Enum.Parse<EntryVerdict>(verdict) });
 
         reply.Outcome.ShouldBe(Enum.Parse<ClientOutcome>(outcome));
         reply.Error.ShouldNotBeNull().ShouldContain(error);
@@ -111,7 +115,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact, Trait("RaftBug", "B50")]
-    public void Who_waits_for_a_session_or_in_one_hears_at_once_when_the_leader_is_deposed()
+    public void A_deposed_leader_ends_session_requests_at_once()
     {
         var node = StartLeader(Settings(3));
         ExpectAppend();
@@ -126,7 +130,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact, Trait("RaftBug", "B50")]
-    public void A_node_that_does_not_lead_refuses_what_is_asked_for_a_session_too()
+    public void A_node_that_does_not_lead_refuses_session_calls_too()
     {
         var node = StartNode(Settings(3));
         OpenChildren();

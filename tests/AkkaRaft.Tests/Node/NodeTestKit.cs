@@ -9,11 +9,13 @@ public abstract class NodeTestKit : TestKit
 {
     const int Voters = 3;
 
-    static readonly Akka.Configuration.Config Patient = Akka.Configuration.ConfigurationFactory.ParseString("akka.test.single-expect-default = 20s");
+    static readonly Akka.Configuration.Config Patient =
+        Akka.Configuration.ConfigurationFactory.ParseString("akka.test.single-expect-default = 20s");
 
     ulong _entropy;
 
-    protected NodeTestKit(ITestOutputHelper output) : base(Patient.WithFallback(TestConfigs.TestSchedulerConfig), output: output)
+    protected NodeTestKit(ITestOutputHelper output)
+        : base(Patient.WithFallback(TestConfigs.TestSchedulerConfig), output: output)
     {
         TermJournal = CreateTestProbe("term-journal");
         LogJournal = CreateTestProbe("log-journal");
@@ -51,7 +53,8 @@ public abstract class NodeTestKit : TestKit
 
     private protected static NodeId Node(int id) => new(id.ToString());
 
-    private protected static RaftSettings Settings(int voters) => RaftSettings.Create(Akka.Configuration.ConfigurationFactory.ParseString($$"""
+    private protected static RaftSettings Settings(int voters) =>
+        RaftSettings.Create(Akka.Configuration.ConfigurationFactory.ParseString($$"""
         cluster-id = test
         node-id = "1"
         members = [{{string.Join(", ", Enumerable.Range(1, voters).Select(id => $"\"{id}={Address(id)}\""))}}]
@@ -60,7 +63,8 @@ public abstract class NodeTestKit : TestKit
         journal { restart-backoff-min = 200ms, restart-backoff-max = 1s, max-restarts = 2 }
         """));
 
-    private protected IActorRef StartNode(RaftSettings settings, Func<string, ICanTell>? nodeAt = null, string? address = null)
+    private protected IActorRef StartNode(RaftSettings settings, Func<string, ICanTell>? nodeAt = null,
+        string? address = null)
     {
         var options = new RaftNodeOptions
         {
@@ -81,7 +85,8 @@ public abstract class NodeTestKit : TestKit
             Claim = Claim,
         };
         var props = RaftNode.Props(options).WithDispatcher(CallingThreadDispatcher.Id);
-        Sys.ActorOf(Props.Create(() => new ParentOf(props, Group)).WithDispatcher(CallingThreadDispatcher.Id)).Tell("child", Client);
+        Sys.ActorOf(Props.Create(() => new ParentOf(props, Group)).WithDispatcher(CallingThreadDispatcher.Id))
+            .Tell("child", Client);
         return Client.ExpectMsg<IActorRef>();
     }
 
@@ -114,7 +119,8 @@ public abstract class NodeTestKit : TestKit
         return noop;
     }
 
-    private protected IActorRef Child(string kind) => Relays.Last(relay => relay.Path.Name.StartsWith(kind, StringComparison.Ordinal));
+    private protected IActorRef Child(string kind) =>
+        Relays.Last(relay => relay.Path.Name.StartsWith(kind, StringComparison.Ordinal));
 
     private protected List<IActorRef> Relays { get; } = [];
 
@@ -128,13 +134,17 @@ public abstract class NodeTestKit : TestKit
 
     TimeSpan _stoodStill;
 
-    protected void Advance(int milliseconds) => ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromMilliseconds(milliseconds));
+    protected void Advance(int milliseconds) =>
+        ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromMilliseconds(milliseconds));
 
     private protected static ProposeBatch Proposals(params (long Id, string Text)[] commands) =>
-        new(Cluster, GroupName, [.. commands.Select(command => new ClientRequest(command.Id, TextCodec.Of(command.Text)))]);
+        new(Cluster, GroupName,
+            [.. commands.Select(command => new ClientRequest(command.Id, TextCodec.Of(command.Text)))]);
 
-    private protected static PeerMessage FromPeer(int id, RaftMessage message, string cluster = "test", uint initialMembers = 0) => new(
-        new PeerHeader(new ClusterId(cluster), GroupName, Node(1), Node(id), new StorageId("cc"), Address(id), 1, initialMembers), message);
+    private protected static PeerMessage FromPeer(int id, RaftMessage message, string cluster = "test",
+        uint initialMembers = 0) => new(
+        new PeerHeader(new ClusterId(cluster), GroupName, Node(1), Node(id), new StorageId("cc"), Address(id), 1,
+            initialMembers), message);
 
     /// <summary>The LogJournal has not confirmed the no-op.</summary>
     private protected IActorRef StartLeader(RaftSettings settings, Func<string, ICanTell>? nodeAt = null)
@@ -169,7 +179,8 @@ public abstract class NodeTestKit : TestKit
                 if (probe.ReceiveOne() is PeerMessage { Message: VoteRequest request } && request.Kind == kind)
                 {
                     var id = int.Parse(address.Split(':')[1]) - 4000;
-                    node.Tell(FromPeer(id, new VoteReply(Node(id), request.Term, kind, request.Round, VoteRefusal.None)));
+                    node.Tell(FromPeer(id,
+                        new VoteReply(Node(id), request.Term, kind, request.Round, VoteRefusal.None)));
                 }
             }
         }
@@ -179,7 +190,8 @@ public abstract class NodeTestKit : TestKit
     internal sealed class Relay(IActorRef probe, Func<bool> lingers) : UntypedActor
     {
         public static Props Props(TestProbe probe, Func<bool>? lingers = null) =>
-            Akka.Actor.Props.Create(() => new Relay(probe.Ref, lingers ?? (() => false))).WithDispatcher(CallingThreadDispatcher.Id);
+            Akka.Actor.Props.Create(() => new Relay(probe.Ref, lingers ?? (() => false)))
+                .WithDispatcher(CallingThreadDispatcher.Id);
 
         protected override void PreStart() => probe.Tell(new Opened(Self));
 
@@ -252,7 +264,8 @@ public abstract class NodeTestKit : TestKit
         public object Decode(Payload payload)
         {
             var text = System.Text.Encoding.UTF8.GetString(payload.Bytes.Span);
-            return text == "unreadable" ? throw new PayloadUnreadableException(1, "text", "Payload \"unreadable\" cannot be read.") : text;
+            return text == "unreadable"
+                ? throw new PayloadUnreadableException(1, "text", "Payload \"unreadable\" cannot be read.") : text;
         }
 
         public DecodedPayload Inspect(Payload payload) => Decode(payload) is var text && text is "newer"

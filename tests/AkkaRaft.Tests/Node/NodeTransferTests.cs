@@ -5,7 +5,7 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
 {
     [Fact]
     [Trait("RaftBug", "B81")]
-    public void Requests_that_come_while_leadership_is_handed_over_are_sent_on_to_the_new_leader()
+    public void Requests_during_a_transfer_are_redirected_to_the_new_leader()
     {
         var node = StartCommittedLeader();
         Client.Send(node, new TransferRequest(Cluster, GroupName, 7, Node(2)));
@@ -16,7 +16,8 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
         Client.HasMessages.ShouldBeFalse("they wait");
         LogJournal.HasMessages.ShouldBeFalse("and nothing is appended");
         TakeOver(node, 2);
-        Client.ExpectMsg<TransferReply>().ShouldBe(new TransferReply(Node(1), LeaderHint.Nobody(new Term(5)), 7, TransferOutcome.Transferred, ""));
+        Client.ExpectMsg<TransferReply>()
+            .ShouldBe(new TransferReply(Node(1), LeaderHint.Nobody(new Term(5)), 7, TransferOutcome.Transferred, ""));
         Client.Send(node, Proposals((3, "b")));
         Client.HasMessages.ShouldBeFalse("nobody knows yet who leads");
         TermJournal.Send(Child("term-journal"), new Written(new TermPersisted(new Term(6), Node(2))));
@@ -25,13 +26,14 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
         var replies = Client.ExpectMsg<ClientReplyBatch>();
         replies.Leader.ShouldBe(new LeaderHint(new Term(6), Node(2), Address(2)));
         replies.Replies.Select(reply => (reply.RequestId, reply.Outcome)).ShouldBe(
-            [(1, ClientOutcome.NotLeader), (3, ClientOutcome.NotLeader), (2, ClientOutcome.NotLeader)], ignoreOrder: true);
+            [(1, ClientOutcome.NotLeader), (3, ClientOutcome.NotLeader), (2, ClientOutcome.NotLeader)],
+                ignoreOrder: true);
         LogJournal.HasMessages.ShouldBeFalse();
     }
 
     [Fact]
     [Trait("RaftBug", "B82")]
-    public void Requests_that_waited_go_on_when_leadership_was_not_handed_over()
+    public void Held_requests_resume_after_a_failed_transfer()
     {
         var node = StartCommittedLeader();
         Client.Send(node, new TransferRequest(Cluster, GroupName, 7, Node(2)));
@@ -40,7 +42,8 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
         for (var passed = 0; passed <= 1200; passed += 25)
         {
             Advance(25);
-            node.Tell(FromPeer(3, AppendEntriesReply.Accepted(Node(3), new Term(5), 0, new LogIndex(1), new LogIndex(1))));
+            node.Tell(FromPeer(3,
+                AppendEntriesReply.Accepted(Node(3), new Term(5), 0, new LogIndex(1), new LogIndex(1))));
         }
 
         var reply = Client.ExpectMsg<TransferReply>();
@@ -50,7 +53,7 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     [Fact]
-    public void A_leader_that_is_told_to_stop_hands_over_first()
+    public void A_stopping_leader_transfers_first()
     {
         var node = StartCommittedLeader();
 
@@ -76,17 +79,20 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
         {
             Advance(25);
             if (Group.HasMessages) break;
-            node.Tell(FromPeer(3, AppendEntriesReply.Accepted(Node(3), new Term(5), 0, new LogIndex(1), new LogIndex(1))));
+            node.Tell(FromPeer(3,
+                AppendEntriesReply.Accepted(Node(3), new Term(5), 0, new LogIndex(1), new LogIndex(1))));
         }
 
         Group.ExpectMsg<Ended>().Thrown.ShouldBeNull();
-        Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Outcome.ShouldBe(ClientOutcome.NotLeader, "it was never appended");
+        Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem()
+            .Outcome.ShouldBe(ClientOutcome.NotLeader, "it was never appended");
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void Who_has_nothing_to_hand_over_or_is_not_to_stops_at_once(bool alone)
+    public void A_node_stops_at_once_if_a_transfer_is_needless_or_disabled(bool alone)
     {
-        var node = alone ? StartLeader(Settings(1)) : StartCommittedLeader(settings => settings.WithTransferOnStop(false));
+        var node = alone ? StartLeader(Settings(1))
+            : StartCommittedLeader(settings => settings.WithTransferOnStop(false));
         if (alone) CommitNoOp();
 
         node.Tell(StopNode.Instance);
@@ -96,7 +102,7 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
 
     /// <summary>In the first phase of CoordinatedShutdown.</summary>
     [Fact]
-    public void A_shutdown_that_waits_for_the_next_leader_is_told_when_there_is_one()
+    public void A_transfer_before_shutdown_completes_when_the_next_leader_is_known()
     {
         var node = StartCommittedLeader();
         var done = new TaskCompletionSource();
@@ -132,7 +138,7 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
 
     [Fact]
     [Trait("RaftBug", "B91")]
-    public void A_leader_that_stood_still_does_not_say_that_it_leads()
+    public void A_leader_that_was_paused_does_not_claim_to_lead()
     {
         var node = StartCommittedLeader();
         Client.Send(node, new WhoLeadsRequest(Cluster, GroupName));
@@ -155,7 +161,8 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
         {
             for (var id = 1; id <= 4; id++) Client.Send(node, Proposals((id, "a")));
             var writes = Enumerable.Range(0, 4).Select(_ => ExpectAppend()).ToList();
-            foreach (var write in writes) LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
+            foreach (var write in writes) LogJournal.Send(Child("log-journal"),
+                new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
             Client.Send(node, Proposals((5, "too many")));
             var refused = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
             refused.Outcome.ShouldBe(ClientOutcome.Overloaded);
@@ -192,7 +199,8 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
     static readonly EntryId First = new(new LogIndex(2), new Term(5));
 
     void ExpectCall(int peer) =>
-        Peers[Address(peer)].FishForMessage(message => message is PeerMessage { Message: TimeoutNow { Term.Value: 5 } call } && call.Last == First);
+        Peers[Address(peer)].FishForMessage(message =>
+            message is PeerMessage { Message: TimeoutNow { Term.Value: 5 } call } && call.Last == First);
 
     static void TakeOver(IActorRef node, int peer) => node.Tell(FromPeer(peer,
         new VoteRequest(Node(peer), new Term(6), ElectionKind.Vote, 1, First) { IsTransfer = true }));

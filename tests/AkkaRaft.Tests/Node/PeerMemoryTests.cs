@@ -8,7 +8,7 @@ public sealed class PeerMemoryTests
     readonly PeerMemory _memory = new();
 
     [Fact]
-    public void A_start_is_told_what_was_heard_before_it()
+    public void An_incarnation_learns_what_earlier_ones_acknowledged()
     {
         _memory.Hear(Start(1), Stored(term: 3, upTo: 20));
 
@@ -19,7 +19,7 @@ public sealed class PeerMemoryTests
     }
 
     [Fact]
-    public void A_late_message_of_an_earlier_start_does_not_make_the_later_one_begin_again()
+    public void A_late_message_of_an_earlier_incarnation_does_not_reset_the_later_one()
     {
         _memory.Hear(Start(1), Stored(term: 3, upTo: 20));
         _memory.Hear(Start(2), Stored(term: 5, upTo: 30));
@@ -42,7 +42,7 @@ public sealed class PeerMemoryTests
         _memory.BeforeStartOf(Start(3)).ShouldBe(new Confirmed(new Term(4)) { IsVote = true, Incarnation = 3 });
     }
 
-    /// <summary>A later leader may have cut it.</summary>
+    /// <summary>A later leader may have truncated it.</summary>
     [Fact]
     public void What_was_stored_in_an_earlier_term_is_forgotten_with_it()
     {
@@ -50,7 +50,8 @@ public sealed class PeerMemoryTests
         _memory.Hear(Start(1), Stored(term: 5, upTo: 2));
         _memory.Hear(Start(1), Stored(term: 3, upTo: 21));
 
-        _memory.BeforeStartOf(Start(2)).ShouldBe(new Confirmed(new Term(5)) { Stored = new LogIndex(2), Incarnation = 2 });
+        _memory.BeforeStartOf(Start(2))
+            .ShouldBe(new Confirmed(new Term(5)) { Stored = new LogIndex(2), Incarnation = 2 });
     }
 
     [Fact]
@@ -64,8 +65,10 @@ public sealed class PeerMemoryTests
     static VoteReply Grant(ElectionKind kind) => new(Peer, new Term(4), kind, 1, VoteRefusal.None);
 
     static AppendEntriesReply Stored(long term, long upTo) => new(
-        Peer, new Term(term), AppendOutcome.Accepted, 1, new LogIndex(upTo), new LogIndex(upTo), EntryId.Zero, EntryId.Zero);
+        Peer, new Term(term), AppendOutcome.Accepted, 1, new LogIndex(upTo), new LogIndex(upTo), EntryId.Zero,
+            EntryId.Zero);
 
     static PeerHeader Start(ulong incarnation) => new(
-        ClusterId.Parse("test"), GroupId.Parse("default"), new NodeId("1"), Peer, Storage, "127.0.0.1:4051", incarnation, 7);
+        ClusterId.Parse("test"), GroupId.Parse("default"), new NodeId("1"), Peer, Storage, "127.0.0.1:4051",
+            incarnation, 7);
 }

@@ -92,6 +92,7 @@ public sealed class ProposalQueueTests
 
         public void OnRefused(long proposalId, RequestRefusal reason) => Add($"{proposalId} {reason}");
 
-        public void OfOwnEntry(EntryId? appended) => Add(appended is { } entry ? $"own at {entry.Index}" : "own refused");
+        public void OfOwnEntry(EntryId? appended) =>
+            Add(appended is { } entry ? $"own at {entry.Index}" : "own refused");
     }
 }

@@ -4,13 +4,14 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 {
     const ulong Mark = 0xfeed;
 
-    /// <summary>They would cut entries that were acknowledged since.</summary>
+    /// <summary>They would truncate entries that were acknowledged since.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_recovered_node_does_not_follow_those_that_were_left_behind_and_tells_them()
+    public void A_recovered_node_refuses_and_notifies_the_nodes_that_were_left_behind()
     {
         var settings = Settings(3);
         var node = Start(settings, Recovered());
-        var append = FromPeer(2, new AppendEntries(Node(2), new Term(2_000_000_000), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: settings.ToFirstConfiguration().Fingerprint);
+        var append = FromPeer(2, new AppendEntries(Node(2), new Term(2_000_000_000), 1, EntryId.Zero, [],
+            LogIndex.Zero), initialMembers: settings.ToFirstConfiguration().Fingerprint);
         Drain(2);
 
         EventFilter.Warning(contains: "was recovered or restored").ExpectOne(() =>
@@ -26,7 +27,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact]
-    public void A_node_that_joins_a_recovered_group_is_let_in()
+    public void A_node_that_joins_a_recovered_group_is_accepted()
     {
         var node = Start(Settings(3), Recovered());
         Drain(2);
@@ -47,14 +48,15 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         Group.ExpectMsg<NodeIsReady>();
         var append = FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero));
 
-        node.Tell(append with { Header = append.Header with { RecoveryEpoch = Mark, Configuration = new LogIndex(1) } });
+        node.Tell(append with
+            { Header = append.Header with { RecoveryEpoch = Mark, Configuration = new LogIndex(1) } });
 
         TermJournal.ExpectMsg<Write>().Effect.ShouldBe(new PersistTerm(new Term(9), null));
     }
 
     /// <summary>No configuration in the old part of the log names the recovery.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_node_that_is_fed_by_a_recovered_group_belongs_to_it_from_the_first_entry_on()
+    public void A_node_adopts_the_history_of_a_recovered_group_with_its_first_entry()
     {
         var node = StartJoining(new LogJournalRecovered(Storage, []));
         node.Tell(Feeds(Mark, new AppendEntries(Node(2), new Term(1), 1, EntryId.Zero, [OldEntry], LogIndex.Zero)));
@@ -78,11 +80,12 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
     /// <summary>The previous release stored no history.</summary>
     [Theory, Trait("RaftBug", "B71"), InlineData(0ul), InlineData(null)]
-    public void A_node_with_data_of_before_does_not_listen_to_the_recovered_group_and_says_so(ulong? kept)
+    public void A_node_with_older_data_ignores_the_recovered_group_and_logs_why(ulong? kept)
     {
         var node = StartJoining(new LogJournalRecovered(Storage, [OldEntry]) { History = kept });
 
-        EventFilter.Warning(contains: "This node must not go on with its data").ExpectOne(() => node.Tell(Feeds(Mark, Heartbeat)));
+        EventFilter.Warning(contains: "This node must not go on with its data")
+            .ExpectOne(() => node.Tell(Feeds(Mark, Heartbeat)));
 
         StatusOf(node).Dropped.ShouldHaveSingleItem().Reason.ShouldContain("another history");
         TermJournal.HasMessages.ShouldBeFalse();
@@ -91,19 +94,20 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact]
-    public void A_recovered_node_says_whose_data_is_of_before()
+    public void A_recovered_node_logs_which_node_has_older_data()
     {
         var node = Start(Settings(3), Recovered());
 
         EventFilter.Warning(contains: "Node \"2\" must not go on with its data").ExpectOne(() =>
             node.Tell(new Handshake(HeaderOf(2) with { HasData = true }, IsReply: true)));
 
-        StatusOf(node).Dropped.ShouldHaveSingleItem().Reason.ShouldBe("of node 2, whose data is of another history since a recovery");
+        StatusOf(node).Dropped.ShouldHaveSingleItem()
+            .Reason.ShouldBe("of node 2, whose data is of another history since a recovery");
     }
 
     /// <summary>It had joined a recovered group, and is now a survivor itself.</summary>
     [Fact]
-    public void A_node_that_was_recovered_itself_keeps_that_in_place_of_who_fed_it_once()
+    public void A_nodes_own_recovery_replaces_the_history_that_it_had_adopted()
     {
         var configuration = new Configuration(
             [new Member(Node(1), Address(1)) { Storage = Storage }], [new Member(Node(2), Address(2))])
@@ -123,7 +127,8 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_node_of_a_recovered_group_does_not_stop_because_a_lost_one_knows_its_name_for_another_storage()
     {
         var node = StartJoining(new LogJournalRecovered(Storage, [OldEntry]) { History = Mark });
-        var lost = HeaderOf(2) with { ToStorage = Storage, InitialMembers = Settings(3).ToFirstConfiguration().Fingerprint };
+        var lost = HeaderOf(2) with
+            { ToStorage = Storage, InitialMembers = Settings(3).ToFirstConfiguration().Fingerprint };
 
         node.Tell(new IdentityRefused(lost, new StorageId("ee"), new LogIndex(45)));
 
@@ -133,11 +138,13 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
     /// <summary>A crash in between would leave data without a history.</summary>
     [Fact, Trait("RaftBug", "B71")]
-    public void A_snapshot_waits_until_it_is_stored_whose_it_is()
+    public void A_snapshot_waits_until_its_history_is_durable()
     {
         var node = StartJoining(new LogJournalRecovered(Storage, []));
-        var snapshot = new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(9), new Term(1)), Configuration.Empty), 3, 0);
-        var piece = Feeds(Mark, new InstallSnapshot(Node(2), new Term(1), new TransferId(new Term(1), 1), snapshot, 0, new byte[] { 1 }));
+        var snapshot = new StoredSnapshot(
+            new SnapshotMeta(new EntryId(new LogIndex(9), new Term(1)), Configuration.Empty), 3, 0);
+        var piece = Feeds(Mark,
+            new InstallSnapshot(Node(2), new Term(1), new TransferId(new Term(1), 1), snapshot, 0, new byte[] { 1 }));
 
         node.Tell(piece);
         Peers[Address(2)].HasMessages.ShouldBeFalse();
@@ -149,13 +156,15 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     [Fact, Trait("RaftBug", "B71")]
-    public void A_recovered_node_that_hears_no_leader_goes_on_when_a_lost_one_greets()
+    public void A_leaderless_recovered_node_survives_the_handshake_of_a_lost_one()
     {
         var settings = Settings(3);
         var node = Start(settings, Recovered());
-        for (var i = 0; i < 200; i++) Advance(25);   // no leader was heard for so long that one without a part in it would stop
+        // no leader was heard for so long that one without a part in it would stop
+        for (var i = 0; i < 200; i++) Advance(25);
 
-        node.Tell(new Handshake(HeaderOf(2) with { InitialMembers = settings.ToFirstConfiguration().Fingerprint }, IsReply: false));
+        node.Tell(new Handshake(HeaderOf(2) with { InitialMembers = settings.ToFirstConfiguration().Fingerprint },
+            IsReply: false));
 
         TermOf(node).ShouldBe(new Term(4));
         LogJournal.HasMessages.ShouldBeFalse("its journals are not closed");
@@ -167,9 +176,11 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     {
         var settings = Settings(3);
         var node = Start(settings, null);
-        for (var i = 0; i < 200; i++) Advance(25);   // in which a leader of before would have been heard, elections and all
+        // in which an earlier leader would have been heard, elections and all
+        for (var i = 0; i < 200; i++) Advance(25);
 
-        node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = Mark, InitialMembers = settings.ToFirstConfiguration().Fingerprint }, IsReply: true));
+        node.Tell(new Handshake(HeaderOf(2) with
+            { RecoveryEpoch = Mark, InitialMembers = settings.ToFirstConfiguration().Fingerprint }, IsReply: true));
 
         var why = Group.FishForMessage<NodeFailed>(_ => true).Cause.ShouldBeOfType<RaftNodeException>().Message;
         why.ShouldContain("was recovered without it");
@@ -178,20 +189,22 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
 
     /// <summary>A recovery by mistake must not stop the living majority.</summary>
     [Fact]
-    public void A_node_that_follows_a_leader_of_before_goes_on()
+    public void A_node_that_follows_a_leader_from_before_the_recovery_continues()
     {
         var settings = Settings(3);
         var initialMembers = settings.ToFirstConfiguration().Fingerprint;
         var node = Start(settings, null);
-        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: initialMembers));
+        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero),
+            initialMembers: initialMembers));
 
         EventFilter.Warning(contains: "was recovered or restored").ExpectOne(() =>
-            node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = Mark, InitialMembers = initialMembers }, IsReply: true)));
+            node.Tell(new Handshake(HeaderOf(2) with { RecoveryEpoch = Mark, InitialMembers = initialMembers },
+                IsReply: true)));
 
         TermOf(node).ShouldBe(new Term(4));
     }
 
-    /// <summary>docs/recovery.md: the greeting comes just when the living majority has no leader.</summary>
+    /// <summary>docs/recovery.md: the handshake arrives just when the live majority has no leader.</summary>
     [Fact]
     public void A_recovery_by_mistake_does_not_stop_a_node_in_the_middle_of_an_ordinary_election()
     {
@@ -201,26 +214,30 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         OpenChildren();
         Recover(settings, term: 4);
         Group.ExpectMsg<NodeIsReady>();
-        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero), initialMembers: initialMembers));
+        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(4), 1, EntryId.Zero, [], LogIndex.Zero),
+            initialMembers: initialMembers));
         for (var i = 0; i < 100 && RoleOf(node) == RaftRole.Follower; i++) Advance(25);
         RoleOf(node).ShouldBe(RaftRole.PreCandidate);
 
         var header = FromPeer(2, new TimeoutNow(Node(2), new Term(1), EntryId.Zero)).Header;
-        node.Tell(new Handshake(header with { RecoveryEpoch = 0xfeed, InitialMembers = initialMembers }, IsReply: false));
+        node.Tell(new Handshake(header with { RecoveryEpoch = 0xfeed, InitialMembers = initialMembers },
+            IsReply: false));
 
         Group.HasMessages.ShouldBeFalse("it did not fail: the next leader is on its way");
     }
 
     static readonly StorageId Storage = new("00000000000000aa00000000000000bb");
 
-    static readonly LogEntry OldEntry = new NoOpEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch);
+    static readonly LogEntry OldEntry =
+        new NoOpEntry(new EntryId(new LogIndex(1), new Term(1)), DateTimeOffset.UnixEpoch);
 
     static readonly AppendEntries Heartbeat = new(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero);
 
     static PeerMessage Feeds(ulong history, RaftMessage message)
     {
         var sent = FromPeer(2, message);
-        return sent with { Header = sent.Header with { RecoveryEpoch = history, Configuration = new LogIndex(1), HasData = true } };
+        return sent with
+            { Header = sent.Header with { RecoveryEpoch = history, Configuration = new LogIndex(1), HasData = true } };
     }
 
     IActorRef StartJoining(LogJournalRecovered log)
@@ -245,10 +262,13 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     }
 
     /// <summary>Not the only voter, so that it does not lead by itself.</summary>
-    static ConfigurationEntry Recovered() => new(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch, new Configuration(
-        [new Member(Node(1), Address(1)) { Storage = new StorageId("00000000000000aa00000000000000bb") }, new Member(Node(2), Address(2))]) { RecoveryEpoch = Mark });
+    static ConfigurationEntry Recovered() =>
+        new(new EntryId(new LogIndex(1), new Term(4)), DateTimeOffset.UnixEpoch, new Configuration(
+        [new Member(Node(1), Address(1)) { Storage = new StorageId("00000000000000aa00000000000000bb") },
+            new Member(Node(2), Address(2))]) { RecoveryEpoch = Mark });
 
-    static PeerHeader HeaderOf(int peer) => FromPeer(peer, new TimeoutNow(Node(peer), new Term(1), EntryId.Zero)).Header;
+    static PeerHeader HeaderOf(int peer) =>
+        FromPeer(peer, new TimeoutNow(Node(peer), new Term(1), EntryId.Zero)).Header;
 
     Term TermOf(IActorRef node) => StatusOf(node).Term;
 

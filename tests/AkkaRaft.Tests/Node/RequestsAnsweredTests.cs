@@ -10,7 +10,8 @@ namespace AkkaRaft.Tests.Node;
 public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKit(output)
 {
     public static TheoryData<string> States => new(
-        nameof(RaftRole.Recovering), nameof(RaftRole.Follower), nameof(RaftRole.PreCandidate), nameof(RaftRole.Candidate), nameof(RaftRole.Leader),
+        nameof(RaftRole.Recovering), nameof(RaftRole.Follower), nameof(RaftRole.PreCandidate),
+            nameof(RaftRole.Candidate), nameof(RaftRole.Leader),
         nameof(RaftRole.InstallingSnapshot), nameof(RaftRole.Stopping), "Stopped");
 
     [Theory, MemberData(nameof(States))]
@@ -20,7 +21,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         Client.Send(node, new StatusRequest(Cluster, GroupName));
         Client.ExpectMsg<StatusReply>().Status.Role.ToString().ShouldBe(state == "Stopped" ? "Stopping" : state);
 
-        foreach (var kind in RequestTypes().Where(kind => state != nameof(RaftRole.Recovering) || kind != typeof(BackupChunkRequest)))
+        foreach (var kind in RequestTypes()
+            .Where(kind => state != nameof(RaftRole.Recovering) || kind != typeof(BackupChunkRequest)))
         {
             // A leader's answer needs a real state machine: DivergenceTests.
             if (state == nameof(RaftRole.Leader) && kind == typeof(VerifyRequest)) continue;
@@ -34,7 +36,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
 
     IActorRef NodeThatIs(string state)
     {
-        if (state == "Stopped") return Sys.ActorOf(StoppedNode.Props(Settings(3), null, new NodeActivity()).WithDispatcher(CallingThreadDispatcher.Id));
+        if (state == "Stopped") return Sys.ActorOf(StoppedNode.Props(Settings(3), null, new NodeActivity())
+            .WithDispatcher(CallingThreadDispatcher.Id));
         if (state == nameof(RaftRole.Leader))
         {
             var leader = StartLeader(Settings(1));
@@ -49,8 +52,10 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         if (state is nameof(RaftRole.PreCandidate) or nameof(RaftRole.Candidate)) StandsForElection(node, state);
         if (state == nameof(RaftRole.InstallingSnapshot))
         {
-            var snapshot = new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(9), new Term(4)), Identity(Settings(3)).FirstConfiguration), 1000, 1);
-            node.Tell(FromPeer(2, new InstallSnapshot(Node(2), new Term(4), new TransferId(new Term(4), 1), snapshot, 0, new byte[100])));
+            var snapshot = new StoredSnapshot(new SnapshotMeta(new EntryId(new LogIndex(9), new Term(4)),
+                Identity(Settings(3)).FirstConfiguration), 1000, 1);
+            node.Tell(FromPeer(2,
+                new InstallSnapshot(Node(2), new Term(4), new TransferId(new Term(4), 1), snapshot, 0, new byte[100])));
         }
 
         if (state != nameof(RaftRole.Stopping)) return node;
@@ -81,16 +86,19 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         while (LogJournal.HasMessages || Machine.HasMessages)
         {
             if (LogJournal.HasMessages && LogJournal.ReceiveOne() is Write { Effect: AppendToLog write })
-                LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
+                LogJournal.Send(Child("log-journal"),
+                    new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
             if (!Machine.HasMessages) continue;
             if (Machine.ReceiveOne() is var message && message is ApplyEntries apply)
             {
                 Machine.Send(Child("machine"), new EntriesApplied(
-                    apply.Entries[^1].Entry.Index, [.. apply.Entries.Where(each => each.WantsResult).Select(each => new EntryResult(each.Entry.Id, null, null))]));
+                    apply.Entries[^1].Entry.Index, [.. apply.Entries.Where(each => each.WantsResult)
+                        .Select(each => new EntryResult(each.Entry.Id, null, null))]));
             }
             else if (message is RunQueries run)
             {
-                Machine.Send(Child("machine"), new QueriesAnswered([.. run.Queries.Select(query => new QueryAnswered(query.ReadId, LogIndex.Zero, null, null))]));
+                Machine.Send(Child("machine"), new QueriesAnswered(
+                    [.. run.Queries.Select(query => new QueryAnswered(query.ReadId, LogIndex.Zero, null, null))]));
             }
         }
     }
@@ -98,7 +106,8 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
     // Requests of clients begin with the cluster and the group.
     static List<Type> RequestTypes()
     {
-        List<Type> types = [.. typeof(IRaftWireMessage).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(IRaftWireMessage)) && ConstructorOf(type) is not null)];
+        List<Type> types = [.. typeof(IRaftWireMessage).Assembly.GetTypes()
+            .Where(type => type.IsAssignableTo(typeof(IRaftWireMessage)) && ConstructorOf(type) is not null)];
         // Only a leader sends these, and gives up by itself.
         types.Remove(typeof(DigestRequest));
         types.Remove(typeof(ClockRequest));
@@ -111,10 +120,13 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         return types;
     }
 
-    static ConstructorInfo? ConstructorOf(Type type) => type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-        .SingleOrDefault(made => made.GetParameters() is [{ ParameterType: var first }, { ParameterType: var second }, ..] && first == typeof(ClusterId) && second == typeof(GroupId));
+    static ConstructorInfo? ConstructorOf(Type type) =>
+        type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        .SingleOrDefault(made => made.GetParameters() is [{ ParameterType: var first }, { ParameterType: var second },
+            ..] && first == typeof(ClusterId) && second == typeof(GroupId));
 
-    static object RequestOf(Type kind) => ConstructorOf(kind)!.Invoke([.. ConstructorOf(kind)!.GetParameters().Select(parameter => ValueOf(parameter.ParameterType))]);
+    static object RequestOf(Type kind) => ConstructorOf(kind)!.Invoke(
+        [.. ConstructorOf(kind)!.GetParameters().Select(parameter => ValueOf(parameter.ParameterType))]);
 
     static object? ValueOf(Type type) =>
         type == typeof(ClusterId) ? Cluster

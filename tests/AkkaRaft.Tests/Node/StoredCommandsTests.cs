@@ -10,7 +10,8 @@ public sealed class StoredCommandsTests
     [Fact]
     public void Each_entry_is_read_when_the_types_may_have_changed()
     {
-        _commands.WhyNot(Log("a", "b", "unreadable"), agreed: null).ShouldNotBeNull().ShouldContain("entry 3/1 of the log cannot be applied");
+        _commands.WhyNot(Log("a", "b", "unreadable"), agreed: null).ShouldNotBeNull()
+            .ShouldContain("entry 3/1 of the log cannot be applied");
         _commands.WhyNot(Log("a", "b", "c"), agreed: null).ShouldBeNull();
     }
 

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Decides which pieces of some remote bytes to ask for. It takes them only in order, and after a silence asks again
-/// from the first one that is missing.
+/// A go-back-N window for downloading bytes in pieces. It accepts pieces only in order, and after a timeout requests
+/// them again from the first missing one.
 /// </summary>
 internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpan began)
 {
@@ -27,7 +27,7 @@ internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpa
     }
 
     /// <param name="now">The time.</param>
-    /// <param name="limit">No piece is asked for that begins at or after this offset.</param>
+    /// <param name="limit">No piece is requested that begins at or after this offset.</param>
     public List<(long Offset, int Length)> NextRequests(TimeSpan now, long limit = long.MaxValue)
     {
         if (now - _requestedAt >= RetryAfter) (_requested, _requestedAt) = (Received, now);

@@ -6,8 +6,8 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Supervises the node of one group, and answers clients when it is gone. A node that could not go on is not restarted:
-/// an operator must look at its data or code.
+/// Supervises the node of one group, and replaces it by a <see cref="StoppedNode"/> when it ends. A failed node is not
+/// restarted: an operator must examine its data or code.
 /// </summary>
 internal sealed class GroupActor : UntypedActor
 {
@@ -94,7 +94,7 @@ internal sealed class GroupActor : UntypedActor
     }
 }
 
-/// <summary>Refuses requests for a stopped node, so that clients go elsewhere at once. Peers hear nothing.</summary>
+/// <summary>Refuses requests for a stopped node, so that clients fail over at once. It ignores peers.</summary>
 internal sealed class StoppedNode : UntypedActor
 {
     readonly RaftSettings _settings;
@@ -113,14 +113,14 @@ internal sealed class StoppedNode : UntypedActor
         Akka.Actor.Props.Create(typeof(StoppedNode), settings,
             $"Node {settings.NodeId} has stopped{(cause is null ? "." : $": {cause.Message}")}", activity);
 
-    // Akka.Remote caches the actor of a path for each thread, so requests may still go to the node that had this one.
+    // Akka.Remote caches the actor of a path per thread, so requests may still go to the terminated node.
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(AllDeadLetters));
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            // Such a letter does not name its recipient, but another process can only have meant this node.
+            // Such a dead letter does not name its recipient, but a remote sender can only have meant this node.
             case AllDeadLetters { Message: IGroupRequest request, Sender.Path.Address.HasGlobalScope: true } lost
                 when !StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId):
                 Self.Tell(request, lost.Sender);

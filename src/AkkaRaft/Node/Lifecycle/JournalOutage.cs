@@ -3,8 +3,9 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// From the first journal failure until the journals have worked for as long as the node would wait before its next
-/// try. A node with a full disk fails at its first write again and again: that is one trouble, which is logged rarely.
+/// Tracks an outage of the journals, for backoff and rate-limited logging. It lasts from the first failure until the
+/// journals have worked for one backoff period. So a full disk, which fails the first write after every restart, counts
+/// as one outage.
 /// </summary>
 internal sealed class JournalOutage(RaftSettings settings)
 {
@@ -17,7 +18,7 @@ internal sealed class JournalOutage(RaftSettings settings)
     TimeSpan _logInterval;
     TimeSpan _nextLogAt;
 
-    /// <summary>In a row: journals that worked for <c>healthy-after</c> end the row.</summary>
+    /// <summary>Consecutive failures. Journals that work for <c>healthy-after</c> reset the count.</summary>
     public int Failures { get; private set; }
 
     public bool IsOngoing => _since is not null;
@@ -31,7 +32,7 @@ internal sealed class JournalOutage(RaftSettings settings)
         }
     }
 
-    /// <returns>How long the journals have failed, if the log should say so now.</returns>
+    /// <returns>The duration of the outage so far, if it is time to log it; otherwise null.</returns>
     public TimeSpan? Failed(string what, TimeSpan now, TimeSpan? openSince)
     {
         if (now - openSince > settings.JournalHealthyAfter) Failures = 0;
@@ -63,7 +64,7 @@ internal sealed class JournalOutage(RaftSettings settings)
 
     public void OnRetry() => _retryAt = null;
 
-    /// <returns>How long the journals had failed, if the trouble ends now.</returns>
+    /// <returns>The duration of the outage, if it ends now; otherwise null.</returns>
     public TimeSpan? IsOver(TimeSpan now, TimeSpan openSince)
     {
         if (_since is not { } since || now - openSince < Pause) return null;

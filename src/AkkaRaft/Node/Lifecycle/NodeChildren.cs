@@ -3,7 +3,10 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>After a failure all start over: the journals decide, and the machine follows the log.</summary>
+/// <summary>
+/// The node's child actors. After a failure all of them are restarted together, because the machine's state is rebuilt
+/// from the journals.
+/// </summary>
 internal sealed class NodeChildren(IActorContext context, RaftNodeOptions options)
 {
     readonly List<IActorRef> _alive = [];
@@ -48,7 +51,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         if (LogJournal.IsNobody() && !TermJournal.IsNobody()) LogJournal = Start(options.LogJournal, "log-journal");
     }
 
-    /// <summary>The first pass comes at a random time: not all nodes and groups read their disks at once.</summary>
+    /// <summary>The first pass starts at a random time, to spread the disk reads of nodes and groups.</summary>
     public void StartScrub()
     {
         if (options.BeginScrub is not { } begin) return;
@@ -81,7 +84,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
 
     public void StopOverdue() => _alive.ForEach(context.Stop);
 
-    /// <returns>The child's name in messages; null if it was no longer in use.</returns>
+    /// <returns>The child's name for error messages; null if it was no longer in use.</returns>
     public string? OnTerminated(IActorRef child)
     {
         _alive.Remove(child);

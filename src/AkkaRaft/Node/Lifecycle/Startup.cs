@@ -5,7 +5,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>What a start needs next.</summary>
+/// <summary>The next action of a <see cref="Startup"/>.</summary>
 internal abstract record StartupStep
 {
     public sealed record Wait : StartupStep
@@ -15,10 +15,10 @@ internal abstract record StartupStep
 
     public sealed record MarkLog(StorageId Storage) : StartupStep;
 
-    /// <summary>The node greets nobody before.</summary>
+    /// <summary>Stores the identity. The node sends no handshake before that is durable.</summary>
     public sealed record Store(NodeIdentity Identity) : StartupStep;
 
-    /// <summary>Confirmed rows are missing: no later start may go on without them.</summary>
+    /// <summary>Records that acknowledged rows are missing, so that later starts refuse too.</summary>
     public sealed record RecordLoss(LostRows Lost) : StartupStep;
 
     public sealed record Ready(NodeIdentity Identity, RecoveredState Recovered, MachineTypes Admitted,
@@ -40,24 +40,24 @@ internal abstract record StartupStep
         public IReadOnlyList<Configuration> Attempts { get; init; } = [];
     }
 
-    /// <summary>A step of the <paramref name="Plan"/>, whose first one begins it.</summary>
+    /// <summary>One step of a repair plan.</summary>
     public sealed record Rewrite(RepairPlan Plan, JournalKind Where, object Request) : StartupStep;
 
-    /// <summary>The plan is carried out: the start begins again with what is stored now.</summary>
+    /// <summary>The repair plan is complete: the startup begins again with what is stored now.</summary>
     public sealed record Reopen : StartupStep;
 
-    /// <summary>The fault may pass.</summary>
+    /// <summary>The fault may be transient.</summary>
     public sealed record Retry(NodeFault Fault) : StartupStep;
 
-    /// <summary>The log does not continue the snapshot, and must begin behind it.</summary>
+    /// <summary>The log does not continue the snapshot, and must restart after it.</summary>
     public sealed record RestartTheLog(EntryId Base) : StartupStep;
 
     public sealed record RestoreTheMachine(StoredSnapshot Snapshot) : StartupStep;
 }
 
 /// <summary>
-/// Decides at a start: a new node, a known one, or storage that must not be used. A node that lost its vote or its log
-/// is not the same voter: it could undo what a majority agreed on.
+/// Decides from the recovered storage whether this is a new node, a known one, or one that must not start. A node that
+/// has lost its vote or its log is not the same voter: it could undo what a majority agreed on.
 /// </summary>
 internal sealed class Startup(RaftSettings settings, string address, string dataPath, bool hasSnapshots,
     Func<ulong> entropy)
@@ -93,7 +93,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     /// <summary>Consecutive failures before this start.</summary>
     public int Failures { get; init; }
 
-    /// <summary>An operator looks at the data, and may accept a loss that no node would.</summary>
+    /// <summary>Whether an operator opens the data offline, and may accept a loss that a node would not.</summary>
     public bool IsOffline { get; init; }
 
     public StartupStep On(object answer)
@@ -211,7 +211,9 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             + (term?.Basis is null || !keepsEntries ? Remedies.OfLostEnd : Remedies.OfCorruption), fault.Cause);
     }
 
-    /// <summary>Repairs what a crash left between snapshot and log; null when done.</summary>
+    /// <summary>
+    /// Restores the snapshot and aligns the log with it, which a crash may have prevented. Null when done.
+    /// </summary>
     StartupStep? Reconcile(LogJournalRecovered log, StoredSnapshot? snapshot)
     {
         _recovered ??= RecoveredLog.Of(snapshot, log.Base, log.Entries)!;
@@ -267,7 +269,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     }
 
     /// <summary>
-    /// The log's mark comes before the identity: after a crash, the next start takes over the empty log.
+    /// The log's storage id is written before the identity, so after a crash between the two, the next start adopts the
+    /// empty log.
     /// </summary>
     StartupStep FirstStart()
     {
@@ -277,7 +280,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         if (SettingsRules.TooManyMembers(settings) is { } tooMany)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"{settings.Refusal} {tooMany} Nothing was changed.");
-        // A node with an identity may have moved (thesis 4.1); a founder must be where the others expect it.
+        // A node with an identity may have moved (thesis 4.1). An initial member must be at the address that the others
+        // expect.
         if (settings.Self is { } self && self.Address != address)
         {
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart, $"Node \"{settings.NodeId}\" refuses to start: "

@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Akka's default restarts a child that throws: an FSM without its role, a machine without its state, a journal while
-/// its predecessor's write still runs.
+/// Stops a child that throws, and keeps the exception. Akka's default would restart it: an FSM would lose its role, a
+/// machine its state, and a journal would open while its predecessor's write is in flight.
 /// </summary>
 internal sealed class StopStrategy : OneForOneStrategy
 {
@@ -14,7 +14,7 @@ internal sealed class StopStrategy : OneForOneStrategy
     {
     }
 
-    /// <summary>Returned once.</summary>
+    /// <summary>Returns and forgets the exception that stopped a child.</summary>
     public Exception? TakeCause(IActorRef child) => _causes.Remove(child, out var cause) ? cause : null;
 
     protected override Directive Handle(IActorRef child, Exception exception)

@@ -4,7 +4,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A node's part in its repairs, outside the protocol. It outlives the starts of the journals.</summary>
+/// <summary>The storage side of self-repair, outside the Raft protocol. It survives internal restarts.</summary>
 internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children, ILoggingAdapter log)
 {
     /// <summary>A start may find the vote, the log and the snapshot corrupt one after the other.</summary>
@@ -15,7 +15,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     RepairBasis? _basis;
     int _inARow;
 
-    /// <summary>Corrupt data that this process has found.</summary>
+    /// <summary>The number of corruptions that this process has found.</summary>
     public long Faults { get; private set; } = options.FoundAtOpen is null ? 0 : 1;
 
     /// <summary>The last of them; null also if an earlier process began the repair in progress.</summary>
@@ -24,13 +24,13 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     /// <summary>The log as it was in memory when the node left the protocol over a fault.</summary>
     public RecoveredLog? Remembered { get; private set; }
 
-    /// <summary>Whether the running node has stored its vote twice.</summary>
+    /// <summary>Whether the running node keeps two copies of its vote, which a repair needs.</summary>
     public bool CanRepair => _basis is not null;
 
     // Only a node in a data folder has files of its own.
     bool HasFiles => options.BeginScrub is not null;
 
-    /// <summary>A running node goes on in spite of a fault.</summary>
+    /// <summary>Logs a fault with which the node keeps running.</summary>
     public void OnTolerated(NodeFault fault, Recovery recovery)
     {
         if (fault.Kind != FaultType.Transient) Count(fault);
@@ -52,11 +52,11 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
             : "Nothing is lost: the node writes it again.");
     }
 
-    /// <summary>All of it: the writes in flight would have completed.</summary>
+    /// <summary>Keeps the entire log, including the writes in flight, which would have completed.</summary>
     public void Remember(RaftLog held) => Remembered = new RecoveredLog(held.Base,
         held.Slice(held.Base.Index.Next, held.Last.Index, int.MaxValue, long.MaxValue), MustRestart: false);
 
-    /// <summary>False if the storage does not seem to keep what is written.</summary>
+    /// <summary>False after too many repairs in a row: the storage does not keep what is written.</summary>
     public bool MayReopen() => ++_inARow <= MaxInARow;
 
     public void OnReady(StartupStep.Ready ready)
@@ -78,7 +78,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
 
     /// <summary>
     /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
-    /// its data or leads it. During a repair its log is too old to tell the basis.
+    /// its data or leads it. During a repair its log is too old to derive the basis from.
     /// </summary>
     public void UpdateBasis(NodeState state, ulong history)
     {

@@ -8,13 +8,16 @@ internal enum Recovery
     /// <summary>It closes its journals, waits, and reads them again, as after a crash.</summary>
     Restart,
 
-    /// <summary>It goes on, and takes a snapshot in place of the corrupt one.</summary>
+    /// <summary>It keeps running, and replaces the corrupt snapshot by a new one.</summary>
     NewSnapshot,
 
-    /// <summary>It stores a floor, discards what is corrupt, and gets the rest from its peers.</summary>
+    /// <summary>
+    /// It stores a vote floor (the last entry that it may have acknowledged), discards what is corrupt, and gets the
+    /// rest from its peers.
+    /// </summary>
     Repair,
 
-    /// <summary>It goes on with what it has in memory, and says so: it could not start again.</summary>
+    /// <summary>It keeps running from memory, and warns that it could not restart.</summary>
     Warn,
 
     /// <summary>It only logs and counts the fault.</summary>
@@ -23,14 +26,14 @@ internal enum Recovery
     Stop,
 }
 
-/// <summary>What decides besides the fault.</summary>
+/// <summary>The node's situation when a fault occurs.</summary>
 /// <param name="IsRunning">The node has its log in memory.</param>
-/// <param name="CanRepair">It has stored its vote twice, and will get back what it discards.</param>
+/// <param name="CanRepair">It has two copies of its vote, and can get back what it discards.</param>
 /// <param name="Failures">Consecutive failures before this one.</param>
-/// <param name="MaxFailures">So many are retried.</param>
+/// <param name="MaxFailures">The limit on consecutive retries.</param>
 internal readonly record struct Circumstances(bool IsRunning, bool CanRepair, int Failures, int MaxFailures)
 {
-    /// <summary>Its state machine has all that its snapshot has.</summary>
+    /// <summary>Whether the state machine holds all the data of the corrupt snapshot.</summary>
     public bool HasState { get; init; }
 }
 
@@ -46,10 +49,10 @@ internal static class RecoveryPolicy
             { Kind: FaultType.Transient } => retry,
             { Kind: FaultType.Rewritten } => Recovery.Report,
             { Component: JournalKind.Snapshots } when now.HasState => Recovery.NewSnapshot,
-            // Only a start finds out all that is lost.
+            // Only a restart finds all that is lost.
             { Component: JournalKind.Snapshots } when now.IsRunning => retry,
             _ when now.IsRunning => now.CanRepair ? retry : Recovery.Warn,
-            // A repair discards data. An error that all nodes have for a moment must not make them all do so.
+            // A repair discards data. A brief read error on all nodes must not make them all do that.
             { Kind: FaultType.ReadError } when now.Failures + 1 < ReadErrorException.MaxAttempts => retry,
             _ when now.CanRepair => Recovery.Repair,
             { Kind: FaultType.ReadError } => retry,

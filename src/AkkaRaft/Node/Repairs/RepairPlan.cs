@@ -3,8 +3,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// How a node's stores become consistent again after a fault: the floor first, then the log, then the snapshots. After
-/// a crash at any point the next start finds the floor, or all as it was.
+/// The steps that make a node's stores consistent after a fault: the vote floor first, then the log, then the
+/// snapshots. After a crash at any point, the next start finds either the floor or nothing changed.
 /// </summary>
 internal sealed class RepairPlan
 {
@@ -59,7 +59,7 @@ internal sealed class RepairPlan
             return term.HasOneCopy ? new RepairPlan(storage) { Fault = term.Fault, Floor = term.Floor } : null;
 
         if (logFault is null) remembered = null;
-        // The node acknowledges a snapshot before its log restarts behind it, so only the directory tells of that.
+        // The node acknowledges a snapshot before its log restarts after it, so only the directory records that.
         var isDirectoryLost = isUncovered || unreadable is { Snapshot: null };
         var last = remembered?.Last ?? (isDirectoryLost || term.IsLogOutdated ? null
             : log.Fault is not null ? log.LostLast

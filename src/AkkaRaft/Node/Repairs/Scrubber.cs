@@ -5,8 +5,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Reads a running node's data now and then, so that corruption is found while memory and peers still have a good copy.
-/// It tells the node a <see cref="NodeFault"/> of the log; of a snapshot the store does.
+/// Periodically verifies a running node's data, so that corruption is found while memory and peers still have an intact
+/// copy. It reports a fault in the log as a <see cref="NodeFault"/>; the snapshot store reports its own.
 /// </summary>
 internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval)
     : UntypedActor, IWithTimers

@@ -6,7 +6,9 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A leader's answers to operators: lists of timers and outbox messages, and orders.</summary>
+/// <summary>
+/// Serves operators on a leader: it lists timers and outbox messages, and appends their orders, such as a retry.
+/// </summary>
 internal sealed class ActionRequests(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints)
 {
     const int MaxShownBytes = 2048;

@@ -2,23 +2,23 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Decides which of the messages that are ready may start. Each outbox has its own slots.</summary>
-/// <param name="slots">Of each outbox.</param>
+/// <summary>Decides which ready outbox messages may start. Each outbox has its own concurrency limit.</summary>
+/// <param name="slots">The limit per outbox.</param>
 internal sealed class DeliveryLanes<T>(int slots) where T : class
 {
-    // Ordered, so that a simulation repeats.
+    // Ordered, so that a simulation is deterministic.
     readonly OrderedDictionary<Type, Lane> _lanes = [];
     readonly Queue<T> _exclusive = [];
     T? _runsAlone;
 
-    /// <summary>An outbox runs one suspect at a time, beside its other messages.</summary>
+    /// <summary>A suspect may have crashed earlier leaders. An outbox runs only one of them at a time.</summary>
     public void Add(Type outbox, T message, bool isSuspect)
     {
         if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = new Lane());
         (isSuspect ? lane.Suspects : lane.Ready).Enqueue(message);
     }
 
-    /// <summary>It goes before all others, and runs while no other does.</summary>
+    /// <summary>The message has priority over all others, and runs alone.</summary>
     public void AddExclusive(T message) => _exclusive.Enqueue(message);
 
     /// <summary>The message holds its slot until <see cref="Release"/>.</summary>

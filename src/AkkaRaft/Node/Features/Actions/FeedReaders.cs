@@ -19,7 +19,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
     (Term Term, TimeSpan At) _notified;
 
-    /// <summary>A node that was removed still names its last leader, and would keep its readers for good.</summary>
+    /// <summary>A removed node still names its last leader, and would keep its readers forever.</summary>
     bool HasLiveLeader => node.State.Role == RaftRole.Leader
         || (node.State.Leader is not null && !node.State.IsLeaderlessAt(context.Now.Monotonic));
 
@@ -48,7 +48,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     public void Close() =>
         _waiting.RemoveAll(waiting => Reply(waiting.Request, waiting.Reader, ChangesOutcome.Unavailable));
 
-    // An announcement costs a round of messages for each lone write, so the leader makes it only on request.
+    // Announcing the commit index costs a round of messages per lone write, so the leader does it only on request.
     void NotifyLeader()
     {
         var (state, now) = (node.State, context.Now.Monotonic);
@@ -61,7 +61,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
 
     bool TryAnswer(ChangesRequest request, IActorRef reader)
     {
-        // Its feed may lack a change, which a reader would skip for good.
+        // Its feed may lack a change, which a reader would then never see.
         if (node.State.IsStateSuspect) return false;
         var (view, after) = (context.Machine.Actions, request.After);
         var feed = view.Feeds.GetValueOrDefault(request.Feed);

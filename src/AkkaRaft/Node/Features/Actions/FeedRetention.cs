@@ -5,7 +5,7 @@ namespace AkkaRaft.Node;
 /// <summary>Within one leadership: appends an entry that trims a feed, when that exceeds the leader's limits.</summary>
 internal sealed class FeedRetention(NodeContext context, ActiveNode node, ProposalQueue proposals)
 {
-    /// <summary>A feed may exceed each limit by this part, so that not every change costs a second entry.</summary>
+    /// <summary>A feed may exceed each limit by 1/16, so that not every change costs a second entry.</summary>
     const int Slack = 16;
 
     int _unappended;

@@ -3,7 +3,10 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A node's part in timers, outbox and feeds. Any node serves readers; only a leader acts.</summary>
+/// <summary>
+/// Runs timers, the outbox and change feeds. Any node serves feed readers; only a leader fires timers, delivers
+/// messages and trims feeds.
+/// </summary>
 internal sealed class NodeActions(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
     LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, SortedSet<ActionOrdinal> survivedAttempts)
     : INodeFeature
@@ -63,7 +66,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
                 if (node.State.Role == RaftRole.Leader) survivedAttempts.Add(survived.Message);
                 break;
             case ReadersWaiting:
-                // Long enough for a lost notice. After more, a reader only waits for the next heartbeat.
+                // Long enough to survive a lost notice. If more are lost, a reader only waits for the next heartbeat.
                 _announcesUntil = Now + (5 * FeedProtocol.LongestWait);
                 break;
             case Wake:
@@ -89,7 +92,8 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
         if (!ReferenceEquals(before, view)) _readers.OnChanged();
         _hasPublished |= !ReferenceEquals(before.Feeds, view.Feeds);
         (_isBusy, _applied) = (node.State.Applied - _applied >= BusyBatch, node.State.Applied);
-        // Also without a change: an obsolete firing has ended, or a new leader has applied its first entry.
+        // Run even if the view is unchanged: an obsolete firing may have ended, or a new leader applied its first
+        // entry.
         _mustRun |= _leading is not null || !view.IsEmpty;
     }
 
@@ -142,7 +146,8 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
     }
 
     /// <summary>
-    /// A leader that stops without a successor first commits that its attempts did not crash it, and starts no more.
+    /// A leader that stops without a successor starts no more outbox attempts, and first commits that the running ones
+    /// did not crash it.
     /// </summary>
     public TimeSpan? DelayStop(Action resume)
     {

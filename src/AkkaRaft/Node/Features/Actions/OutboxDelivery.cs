@@ -24,8 +24,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     GroupUpgrades upgrades, MachineTypes types)
 {
     /// <summary>
-    /// From here on an outbox runs one such message at a time. So a crash takes at most one of its messages to
-    /// <see cref="AloneAfter"/>, where a hung receiver delays all outboxes.
+    /// After this many lost attempts, an outbox runs one such message at a time. So a crash takes at most one of its
+    /// messages to <see cref="AloneAfter"/>, where a hung receiver delays all outboxes.
     /// </summary>
     const int SuspectAfter = 2;
 
@@ -37,7 +37,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     readonly Throttle _warnings = new(TimeSpan.FromSeconds(10));
     readonly Throttle _reoffers = new(TimeSpan.FromSeconds(1));
 
-    // Each message is in one of these, or waits in the line of its key.
+    // Each message is in one of these, or waits in the queue of its key.
     readonly DeliveryLanes<Delivery> _ready = new(context.Settings.OutboxMaxConcurrent);
     readonly List<Delivery> _unmarked = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _marked = [];
@@ -48,7 +48,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     readonly Queue<(LogIndex Index, Delivery Delivery)> _appended = [];
     readonly List<Delivery> _parked = [];
 
-    // For each key of one of those: the messages behind it.
+    // For the key of each message above: the messages behind it.
     readonly Dictionary<string, Queue<Delivery>> _keyQueues = [];
 
     readonly Dictionary<(int Serializer, string Manifest), Type> _outboxes = [];
@@ -60,7 +60,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
     RaftSettings Settings => context.Settings;
 
-    /// <returns>When to look again, by the monotonic clock.</returns>
+    /// <returns>When to call it again, by the monotonic clock.</returns>
     public TimeSpan Advance(OutboxView view)
     {
         var now = context.Now.Monotonic;
@@ -156,7 +156,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         }
     }
 
-    /// <summary>Files the first message of a line by its state; one that is gone makes way for the next.</summary>
+    /// <summary>Schedules the first message of a key by its state. If it is gone, the next one moves up.</summary>
     void Schedule(Delivery delivery)
     {
         for (var next = delivery; next is not null; next = Successor(next))
@@ -387,7 +387,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
         public int Attempts { get; set; }
 
-        /// <summary>Those of earlier leaders.</summary>
+        /// <summary>Attempts of earlier leaders that ended with their process.</summary>
         public int LostAttempts { get; set; }
 
         /// <summary>Whether this leader has put an attempt into the log.</summary>

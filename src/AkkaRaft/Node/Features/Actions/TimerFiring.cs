@@ -28,7 +28,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
 
     public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
 
-    /// <returns>When to look again, by the monotonic clock.</returns>
+    /// <returns>When to call it again, by the monotonic clock.</returns>
     public TimeSpan FireDue(TimerView view)
     {
         while (_byIndex.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
@@ -47,7 +47,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
             Append(due);
         }
 
-        // The next look comes when some of them are applied.
+        // This runs again when some of them are applied.
         if (_inFlight.Count >= MaxInFlight) return TimeSpan.MaxValue;
         var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
         return _next.Wall != long.MaxValue && AskForClocks(now) is var byWall && byWall < byClock ? byWall : byClock;
@@ -91,10 +91,10 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         });
     }
 
-    /// <returns>When a reading is next of use.</returns>
+    /// <returns>When the next reading is needed.</returns>
     TimeSpan AskForClocks(TimeSpan now)
     {
-        // An estimate lags the true clocks by the way of a reply, so the readings that it prompts are not too early.
+        // An estimate lags the true clocks by a reply's latency, so the readings that it prompts are not too early.
         var estimate = WallOfMajority(now, isEstimate: true);
         var wait = estimate < 0 ? TimeSpan.Zero : new TimeSpan(_next.Wall - estimate);
         var pause = wait > TimeSpan.Zero ? IdlePollInterval : context.Settings.TickInterval;

@@ -3,15 +3,15 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A linearizable read finds the index that a backup must reach (thesis 6.4); then the core finds or takes a snapshot.
-/// Clients repeat their request, and give up a silent node.
+/// Tracks pending backup requests. A linearizable read finds the index that a backup must reach (thesis 6.4); then the
+/// core finds or takes a snapshot. Clients poll by repeating their request, and abandon a silent node.
 /// </summary>
 internal sealed class BackupRequests(NodeId me, int pieceBytes)
 {
     /// <summary>One snapshot, or the next, serves all of them.</summary>
     public const int MaxRequests = 16;
 
-    /// <summary>Clients wait some seconds, so a busy node says earlier that it is at work.</summary>
+    /// <summary>Clients time out after some seconds, so a busy node reports earlier that it is working.</summary>
     static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(1);
 
     static readonly TimeSpan MaxIdle = TimeSpan.FromSeconds(30);
@@ -34,7 +34,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
             return null;
         }
 
-        // It is kept only in case its client missed the answer.
+        // A finished request is kept only in case its client missed the answer.
         if (_requests.Count >= MaxRequests
             && _requests.FirstOrDefault(
                 each => each.Value.Ready is not null) is { Key: > 0 and var finished }) _requests.Remove(finished);
@@ -49,7 +49,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
         return _last;
     }
 
-    /// <summary>The core gets the request after its current step.</summary>
+    /// <summary>The read has completed. <see cref="TakeWanted"/> returns the request next.</summary>
     public void OnRead(long id, LogIndex index) => _wanted.Enqueue((id, index));
 
     public (long Id, LogIndex AtLeast)? TakeWanted()

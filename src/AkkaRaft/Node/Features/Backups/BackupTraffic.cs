@@ -3,7 +3,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Connects <see cref="BackupRequests"/> to the core and the snapshot store. Any node gives backups.</summary>
+/// <summary>Connects <see cref="BackupRequests"/> to the core and the snapshot store, on any node.</summary>
 internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnRequests requests, LeaderHints hints,
     StateDoubt doubt) : INodeFeature
 {
@@ -56,7 +56,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
     bool IsUnfitFor(BackupRequest request) => node.State.Machine switch
     {
         RaftMachineCondition.InDoubt => request.IsForAnyNode != false,
-        // A resync by the tool of 0.3 begins with a backup of the minority.
+        // The tool of release 0.3 begins a resync with a backup of the diverged replica.
         RaftMachineCondition.Diverged => request.IsForAnyNode == true,
         RaftMachineCondition.Stalled => request.IsForAnyNode == true && node.State.Role != RaftRole.Leader,
         _ => false,
@@ -81,7 +81,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
             return;
         }
 
-        // A newer snapshot may come before the client asks for the first chunk.
+        // Pin it: a newer snapshot may replace it before the client requests the first chunk.
         context.Children.SnapshotStore.Tell(new LendSnapshot(SnapshotName.Of(snapshot)), context.Self);
         var log = node.State.Log;
         _backups.OnReady(id, snapshot,

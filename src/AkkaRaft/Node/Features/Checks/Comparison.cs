@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// One state check, at the leader. All members hash their whole state. If two differ, it narrows the range of rows
-/// with those two until one row is left. It knows no actor and no clock.
+/// One state check, at the leader. All members hash their state. If two differ, it narrows the range of rows with those
+/// two until one row is left. It uses no actor and no clock.
 /// </summary>
 internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt)
 {
@@ -44,7 +44,8 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
 
     void Compare(List<DigestReply> digests)
     {
-        // Other contracts hash equal data differently. A difference among any equal contracts counts first.
+        // Different type contracts hash equal data differently, so only replicas with equal contracts are compared. A
+        // group of them that shows a difference takes precedence.
         var compared = digests.Where(digest => digest.WhyNone is null).GroupBy(digest => digest.Contracts)
             .Select(alike => alike.GroupBy(digest => (digest.Rows, digest.Hashes[0]))
                 .OrderByDescending(equal => equal.Count()).Select(equal => equal.ToList()).ToList())

@@ -6,13 +6,14 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Node to digester; it replaces the job before. Answered by <see cref="DigestMade"/>.</summary>
+/// <summary>Node to digester; it cancels the previous job. Answered by <see cref="DigestMade"/>.</summary>
 internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : INoSerializationVerificationNeeded;
 
 internal sealed record DigestMade(DigestReply Digest, TimeSpan Took) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Hashes a captured state beside the state machine, in slices: it shares its threads with other actors.
+/// Hashes a captured state concurrently with the state machine, in slices, because it shares its threads with other
+/// actors.
 /// </summary>
 internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : UntypedActor
 {
@@ -39,7 +40,7 @@ internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : Untyped
         }
     }
 
-    /// <summary>Null after each slice of rows, and at last the digest.</summary>
+    /// <summary>Yields null after each slice of rows, and finally the digest.</summary>
     public static IEnumerable<DigestReply?> Slices(DigestReply empty, ComparableState state, IPayloadCodec codec)
     {
         var (_, first, step, parts) = empty.Range;

@@ -16,13 +16,13 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INo
     /// <summary>The time that this node has spent on the latest check.</summary>
     public TimeSpan Took { get; private set; }
 
-    /// <summary>Whether a check has seen this replica's state since the node started.</summary>
+    /// <summary>Whether a check has covered this replica's state since the node started.</summary>
     public bool WasChecked { get; private set; }
 
     public void OnApplied(EntriesApplied applied)
     {
         if (applied.Output?.Captured is { } captured) (_captured, Took) = (captured, captured.Took);
-        // It holds on to rows that have been replaced since.
+        // Release the captured state early: it keeps replaced rows in memory.
         if (_captured is { Check: var check }
             && (applied.Check.CheckedAt >= check.Index || node.State.Term > check.Term))
             _captured = null;

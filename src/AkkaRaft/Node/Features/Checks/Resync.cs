@@ -4,8 +4,8 @@ using Akka.Event;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Replaces this node's state by another member's, on an operator's request. It pulls that member's snapshot as a
-/// backup would, and stores it as its newest. Then the node starts over, with its own log, term and vote.
+/// Replaces this node's state by another member's, on an operator's request. It downloads that member's snapshot as a
+/// backup would, and stores it as its newest. Then the node restarts, with its own log, term and vote.
 /// </summary>
 /// <remarks>
 /// The copy covers all that was committed when the request came, and the node takes no snapshot of its own from then
@@ -30,9 +30,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
     TimeSpan _askedAt;
     long _stored;
 
-    /// <summary>
-    /// A copy is the newest stored snapshot, and the core does not know it: the node must start over.
-    /// </summary>
+    /// <summary>Whether the copy is stored. The core does not know that snapshot, so the node must restart.</summary>
     public bool IsStored { get; private set; }
 
     public bool IsRunning => _request is not null;
@@ -119,7 +117,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
         }
     }
 
-    /// <returns>Whether the store's message is about a resync. No leader has the term zero.</returns>
+    /// <returns>Whether the message belongs to a resync. Those use term zero, which no leader has.</returns>
     public bool OnWritten(Input input)
     {
         var current = _request is null ? (TransferId?)null : TransferOf(_request);

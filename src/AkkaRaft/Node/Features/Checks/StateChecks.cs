@@ -6,15 +6,17 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// Finds replicas that have diverged. The leader appends an entry at which each one captures its state, collects their
-/// digests, and appends the result. Nothing is repaired by itself: a majority may be wrong alike.
+/// digests, and appends the result. Nothing is repaired automatically, because the majority may be the wrong side.
 /// </summary>
 internal sealed class StateChecks(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
     LeaderHints hints, Agreement agreement, ReplicaDigests digests, MachineStarted machine) : INodeFeature
 {
-    /// <summary>The wait after a check, in times its duration: checks take at most 2 % of one core.</summary>
+    /// <summary>The pause after a check, as a multiple of its duration: checks use at most 2 % of a core.</summary>
     const int IdleFactor = 50;
 
-    /// <summary>The wait for a member's digest, in election timeouts or in the leader's own time for it.</summary>
+    /// <summary>
+    /// The timeout for a digest, as a multiple of an election timeout plus the leader's hashing time.
+    /// </summary>
     const int TimeoutFactor = 5;
 
     /// <summary>Members differ in their types during a rolling deployment, which seldom takes longer.</summary>
@@ -40,7 +42,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     public bool IsInMinority => Status.Divergence is { Replicas: var sets }
         && context.Settings.StateCheck != RaftStateCheckMode.Off && IsOutnumberedIn(sets);
 
-    /// <summary>Null unless this leader's checks have been blind to a member for long.</summary>
+    /// <summary>Null unless this leader's checks have long been unable to compare a member.</summary>
     public string? Problem => _uncompared is var (replica, since) && Now - since >= LongestDeployment
         && node.State.Configuration.Find(replica.Node) is not null
         ? $"for {Diagnosis.In(LongestDeployment)} state checks could not notice a divergence, since node "
@@ -75,7 +77,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         context.Publish(new Events.DivergenceChanged(status.Divergence));
     }
 
-    /// <summary>This replica may differ from the others.</summary>
+    /// <summary>Requests a check soon, because this replica may differ from the others.</summary>
     public void RequestCheck() => _isWanted = true;
 
     public bool OnMessage(object message, IActorRef sender)
@@ -112,7 +114,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     {
         if (_running is { Result: null } running && running.Range != _asked.Range) Ask(running, since: Now);
         if (_running is { Result: { } result } && proposals.MayPropose) End(result);
-        // Then a status that the client asks for has the result.
+        // Answer only now, so that the client's next status request shows the result.
         if (_ended is not null && !_awaitsAppend && node.State.Applied >= _endedAt) Answer(_ended);
         if (_nextClients.Count > 0 && MayBegin) Begin();
     }
@@ -133,7 +135,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         && node.State.LastMoment.Format >= Formats.Tables
         && (node.State.Configuration.Members.Length > 1 || Status.Divergence is not null);
 
-    // A replay or a resync makes the state anew, also in a group that gets no further command.
+    // A replay or a resync rebuilds the state, which needs a check even if no further command arrives.
     bool IsUnchecked() => !digests.WasChecked && Now - _uncheckedSince >= context.Settings.StateCheckInterval
         && RunsInBackground && (node.OpenedWith > LogIndex.Zero || Status.CheckedAt > LogIndex.Zero)
         && node.State.Applied >= node.State.LeaderCommit;
@@ -214,7 +216,8 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         sets.Any(nodes => nodes.Count < sets[0].Count && nodes.Contains(context.Id))
         && sets[0].Any(id => node.State.Configuration.Find(id) is not null);
 
-    // A member that is down, or catching up, is reported as that.
+    // A member that is down or catching up is reported elsewhere. The wire carries only the reason's text, and every
+    // release begins it with "could not" when capturing or hashing fails.
     static bool IsPersistent(RaftSkippedReplica skipped) => skipped.Reason == Comparison.NotComparable
         || skipped.Reason.StartsWith("could not", StringComparison.Ordinal);
 
@@ -222,7 +225,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     {
         var known = Status.Divergence;
         var found = IsTrusted ? result.Divergence : null;
-        // Only a check of those very nodes ends a divergence.
+        // Only a check that includes all nodes of a divergence ends it.
         var sawAll = known?.Replicas.SelectMany(nodes => nodes)
             .All(id => result.Compared.Contains(id) || node.State.Configuration.Find(id) is null) != false;
         var isOver = result.Divergence is null && sawAll;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>From it, an overloaded node says when to try again.</summary>
+/// <summary>Measures answers per second, to compute <c>RetryAfter</c> under overload.</summary>
 internal sealed class AnswerRate
 {
     static readonly TimeSpan Window = TimeSpan.FromMilliseconds(200);

@@ -3,7 +3,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Answers under way to one client process. Only <see cref="ClientConnections"/> changes it.</summary>
+/// <summary>The flow-control state of one client process. Only <see cref="ClientConnections"/> changes it.</summary>
 internal sealed class ClientConnection(string address)
 {
     /// <summary>For all clients in this process: their answers cross no network.</summary>
@@ -13,29 +13,29 @@ internal sealed class ClientConnection(string address)
 
     public bool IsLocal => ReferenceEquals(this, Local);
 
-    /// <summary>The newest format that it reads, by its last request.</summary>
+    /// <summary>The highest format that the client can read, according to its last request.</summary>
     public int HighestFormat { get; set; } = Formats.First;
 
-    /// <summary>Bytes sent since the last question.</summary>
+    /// <summary>Bytes sent since the last probe.</summary>
     public long UnprobedBytes { get; set; }
 
-    /// <summary>Bytes before an unanswered question.</summary>
+    /// <summary>Bytes sent before a probe that is not answered yet.</summary>
     public long UnackedBytes { get; set; }
 
     /// <summary>Queries in the state machine.</summary>
     public int Running { get; set; }
 
-    /// <summary>Unanswered ones, with the bytes sent before each.</summary>
+    /// <summary>Unanswered probes, with the bytes that each one covers.</summary>
     public Queue<(string Id, long Bytes, TimeSpan At)> Probes { get; } = new();
 
-    /// <summary>Queries that wait for room.</summary>
+    /// <summary>Queries that wait for memory for their answers.</summary>
     public Queue<RunQuery> Delayed { get; } = new();
 
-    /// <summary>When it last answered a question.</summary>
+    /// <summary>When the client last answered a probe.</summary>
     public TimeSpan AckedAt { get; set; }
 
     public (IActorRef Client, TimeSpan At) LastProbe { get; set; } = (ActorRefs.Nobody, TimeSpan.Zero);
 
-    /// <summary>Whether a request came since the last question.</summary>
+    /// <summary>Whether a request has arrived since the last probe.</summary>
     public bool HasNewRequest { get; set; }
 }

@@ -4,23 +4,23 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Bounds the answers that clients do not take: Akka.Remote keeps them in memory, and never says so. After every
-/// <see cref="ProbeEvery"/> bytes the node sends a probe, <see cref="Identify"/>, which Akka answers for any actor:
-/// then the client has taken everything before it. Queries run only while there is room for their answers.
+/// Backpressure for answers. Akka.Remote buffers unsent messages without limit and without notice. So after every <see
+/// cref="ProbeEvery"/> bytes the node sends a probe, an <see cref="Identify"/>, which Akka answers for any actor: the
+/// answer acknowledges all earlier bytes. A query runs only when memory can be reserved for its answer.
 /// </summary>
 /// <remarks>
-/// A connection may use as many bytes as all together leave free of <paramref name="maxBytes"/>: one alone gets half, and
-/// the next one always as much as each of the others.
+/// A connection may use as many bytes of <paramref name="maxBytes"/> as all connections together leave free. So a
+/// single one gets half, and a further one always gets as much as each of the others.
 /// </remarks>
 internal sealed class ClientConnections(long maxBytes, int largestAnswer, int maxDelayed)
 {
-    /// <summary>Larger: that much more memory per connection, beside the bound.</summary>
+    /// <summary>Each connection may use this much memory beyond the bound.</summary>
     public const int ProbeEvery = 64 * 1024;
 
     /// <summary>A broken connection may lose a probe.</summary>
     public static readonly TimeSpan ReprobeAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>Then the queries of a client that takes nothing are given up.</summary>
+    /// <summary>After this long without an acknowledgment, a client's delayed queries are abandoned.</summary>
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(10);
 
     const string ProbePrefix = "akka-raft-";
@@ -33,7 +33,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
     long _inFlightBytes;
     long _lastProbe;
 
-    // Requests come in batches of one client, and the hash of an address is dear.
+    // Requests come in batches from one client, and hashing an address is expensive.
     (IActorRef Client, ClientConnection Connection) _last;
 
     public int Delayed { get; private set; }
@@ -59,7 +59,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
 
     public bool MayDelay(ClientConnection connection) => connection.Delayed.Count < maxDelayed - Delayed;
 
-    /// <returns>False if the query waits for room.</returns>
+    /// <returns>False if the query is delayed.</returns>
     public bool ReserveOrDelay(ClientConnection connection, RunQuery query)
     {
         if (connection.IsLocal) return true;
@@ -80,7 +80,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         if (!connection.IsLocal) Count(connection, -1);
     }
 
-    /// <summary>Queries that have room now, and count as running.</summary>
+    /// <summary>Takes the delayed queries that fit now, and reserves memory for them.</summary>
     public IReadOnlyList<RunQuery> TakeReady()
     {
         if (Delayed == 0) return [];
@@ -99,12 +99,12 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return ready;
     }
 
-    /// <summary>For the result of a command: no room is reserved for it.</summary>
+    /// <summary>For the result of a command, for which no memory is reserved.</summary>
     public bool HasRoomFor(ClientConnection connection, long bytes) =>
         connection.IsLocal || connection.UnackedBytes == 0
         || BytesOf(connection) + bytes <= maxBytes - _inFlightBytes;
 
-    /// <summary>For a refusal. Only a client that asks on and takes nothing gets none.</summary>
+    /// <summary>False only for a client that keeps sending requests, and acknowledges nothing.</summary>
     public bool HasRoomForRefusal(ClientConnection connection) => connection.UnackedBytes <= maxBytes;
 
     /// <returns>The probe to send now, if one is due.</returns>
@@ -115,7 +115,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return connection.UnprobedBytes < ProbeEvery ? null : NewProbe(connection, client, now);
     }
 
-    /// <summary>Unanswered questions to clients that wait for this node.</summary>
+    /// <summary>New probes for clients that wait for this node, and have not answered the last one.</summary>
     public IReadOnlyList<(IActorRef Client, Identify Probe)> Reprobe(TimeSpan now)
     {
         List<ClientConnection> due = [.. _remote.Values.Where(connection =>
@@ -171,7 +171,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return null;
     }
 
-    /// <summary>The processes may be long gone.</summary>
+    /// <summary>Removes idle connections, whose processes may have ended long ago.</summary>
     public void RemoveIdle()
     {
         foreach (var (address, connection) in _remote)
@@ -197,7 +197,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
 
     long BytesOf(ClientConnection connection) => connection.UnackedBytes + ((long)connection.Running * largestAnswer);
 
-    // One query always runs, or nothing would go on.
+    // One query may always run, or the connection would never make progress.
     bool HasRoomForAnswer(ClientConnection connection) =>
         BytesOf(connection) is var own && (own == 0 || own + largestAnswer <= maxBytes - _inFlightBytes);
 

@@ -4,17 +4,17 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Pulls large commands and queries from their clients. Once one is whole, it is checked and answered like any other.
-/// Nothing of it is in the log before, so a dead client leaves only memory behind, for some seconds.
+/// Downloads large commands and queries from their clients in pieces. A complete one is admitted like any other
+/// request. Nothing reaches the log before, so a dead client only holds memory for some seconds.
 /// </summary>
 internal sealed class LargeRequests(NodeContext context, ClientReplies replies) : INodeFeature
 {
     static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A client that takes no answers gets no reply, which would end its request here.</summary>
+    /// <summary>A safety net: normally the reply removes a request.</summary>
     static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
-    // From the reference until the reply: a retry meanwhile would fetch and append it all again.
+    // Kept until the reply, or a retry would download and append the request again.
     readonly List<Download> _downloads = [];
 
     TimeSpan Now => context.Now.Monotonic;
@@ -92,7 +92,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
     sealed record Download(IActorRef Client, IClientBatch Batch, ClientRequest Request, PayloadReference Large,
         PiecePull Pull)
     {
-        /// <summary>Null once it is whole.</summary>
+        /// <summary>Null once the download is complete.</summary>
         public byte[]? Bytes { get; set; } = GC.AllocateUninitializedArray<byte>(Large.Length);
 
         public bool Is(IActorRef client, long requestId) => Request.RequestId == requestId && Client.Equals(client);

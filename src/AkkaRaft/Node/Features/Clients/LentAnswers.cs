@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>Large answers, kept while their clients pull them.</summary>
-/// <param name="maxBytes">Of all of them. One always has room.</param>
-/// <param name="first">Random: a client must not get another answer from the node's next run.</param>
+/// <param name="maxBytes">The limit for all answers together. A single one always fits.</param>
+/// <param name="first">A random first id, so that an id from before a restart matches no answer.</param>
 /// <param name="now">The monotonic time.</param>
 internal sealed class LentAnswers(long maxBytes, long first, Func<TimeSpan> now)
 {
@@ -10,7 +10,7 @@ internal sealed class LentAnswers(long maxBytes, long first, Func<TimeSpan> now)
     long _last = first;
     long _bytes;
 
-    /// <returns>A reference for the client; null if there is no room.</returns>
+    /// <returns>A reference for the client; null if the limit is reached.</returns>
     public Payload? Lend(Payload answer)
     {
         if (_lent.Count > 0 && _bytes + answer.Size > maxBytes) return null;

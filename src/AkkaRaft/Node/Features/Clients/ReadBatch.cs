@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>Each kind of read becomes one input of the core.</summary>
+/// <summary>Groups reads by consistency. Each group becomes one input of the core.</summary>
 internal sealed class ReadBatch
 {
     const int Anywhere = 1;

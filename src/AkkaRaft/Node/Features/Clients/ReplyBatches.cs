@@ -8,10 +8,10 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
 {
     readonly Dictionary<IActorRef, List<ClientReply>> _replies = [];
 
-    // The client that got the last reply mostly gets the next one, and the hash of its path is expensive.
+    // Consecutive replies usually go to the same client, and hashing its path is expensive.
     (IActorRef Client, List<ClientReply> Replies) _last;
 
-    /// <summary>Hears the client and the request id of each reply, also of one that is dropped.</summary>
+    /// <summary>Called with the client and request id of each reply, even of a dropped one.</summary>
     public Action<IActorRef, long>? OnReply { get; set; }
 
     public void Add(IActorRef client, ClientReply reply)
@@ -26,7 +26,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
         _last.Replies.Add(reply);
     }
 
-    /// <summary>Drops the reply if the client has too many that it has not taken.</summary>
+    /// <summary>Drops the reply if the client has too many unacknowledged bytes.</summary>
     public void AddOrDrop(IActorRef client, ClientReply reply)
     {
         if (connections.HasRoomForRefusal(connections.Of(client))) Add(client, reply);
@@ -48,7 +48,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
         }
     }
 
-    /// <returns>Whether a client was hasProbed what it has taken.</returns>
+    /// <returns>Whether a probe was sent.</returns>
     public bool Send(LeaderHint leader, Bundler bundler, IActorRef self, TimeSpan now)
     {
         if (_replies.Count == 0) return false;

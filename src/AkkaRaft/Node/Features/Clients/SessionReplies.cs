@@ -2,7 +2,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Client sessions (thesis 6.3).</summary>
+/// <summary>Builds the proposals and replies of client sessions (thesis 6.3).</summary>
 internal static class SessionReplies
 {
     public static SessionRequest ProposalOf(SessionCall call, BatchSession? session,
@@ -15,8 +15,8 @@ internal static class SessionReplies
             { Session = new SessionGrant(limits.Timeout, limits.MaxResults) };
 
     /// <summary>
-    /// Clients of release 0.2 do not know the failure. Rejected makes them say "not applied", and only SessionExpired
-    /// makes them say "unknown" without a retry.
+    /// Clients of release 0.2 ignore the failure field. They read Rejected as "not applied", and SessionExpired is the
+    /// only outcome that they read as "unknown" without a retry.
     /// </summary>
     public static ClientReply Failed(long requestId, LogIndex index, CommandFailure failure) => new(requestId,
         failure.Effect == FailureEffect.RolledBack ? ClientOutcome.Rejected : ClientOutcome.SessionExpired, index, null,

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// An empty node's half of a bootstrap: which attempts it accepts, and which cluster it may follow. Pure. An attempt is
-/// a first configuration that names the storage of each initial member, with a random mark. It is complete when all of
-/// them have accepted it; only then may its cluster hold an election.
+/// An empty node's side of a bootstrap: which attempts it accepts, and which cluster it may follow. It does no I/O. An
+/// attempt is a first configuration that names the storage of each initial member, with a random epoch. It is complete
+/// when all of them have accepted it; only then may its cluster hold an election.
 /// </summary>
 /// <remarks>
 /// <para>Of two complete attempts the earlier one never commits an entry, if one initial member keeps its storage.
@@ -25,7 +25,7 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     /// <summary>Oldest first. Nothing may be reported of the last one before it is durable.</summary>
     public IReadOnlyList<Configuration> All { get; private set; } = stored;
 
-    /// <summary>The only history whose messages the node may take while it is empty; null for any.</summary>
+    /// <summary>The only history whose messages the node accepts while it is empty; null for any.</summary>
     public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryEpoch : null;
 
     /// <summary>

@@ -4,9 +4,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>
-/// Runs the bootstrap of auto-join in a node: it stores acceptances, and tells the core of the result.
-/// </summary>
+/// <summary>Runs the bootstrap of auto-join: it stores accepted attempts, and passes the result to the core.</summary>
 internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAdmission admission,
     HistoryTracker history, StartupStep.Ready start)
 {
@@ -37,7 +35,7 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAd
         }
     }
 
-    /// <summary>What a node that is no member waits for.</summary>
+    /// <summary>Describes what a non-member waits for.</summary>
     public string Waiting => !TakesPart ? "it waits for a leader to add it"
         : _rounds.NodeWithData is { } other ? $"node {other} has data of the group, so it waits for a leader to add it"
         : _accepted.HasLostMajority
@@ -51,7 +49,7 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAd
             + $"waits for {Diagnosis.Nodes(missing)}"
         : $"all initial members are empty, and node {_rounds.First} bootstraps the cluster";
 
-    // A node that began as a founder without auto-join stays one.
+    // A node that began as an initial member without auto-join stays one.
     bool TakesPart => context.Settings.AutoJoin && admission.InitialMembers == 0 && !admission.HasData;
 
     // Nothing of another cluster may be on its way into the node: no deferred message, no snapshot, no vote.

@@ -13,7 +13,7 @@ namespace AkkaRaft.Node;
 internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     LeaderHints hints, StartupStep.Ready start, AutoBootstrap bootstrap, JoinRequests requests) : INodeFeature
 {
-    /// <summary>Akka.Remote logs each failed connection, so a silent address gets only one of so many probes.</summary>
+    /// <summary>Akka.Remote logs each failed connection, so a silent address is probed less often.</summary>
     const int RoundsPerSilentProbe = 5;
 
     const int MaxAddresses = 256;
@@ -35,7 +35,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         : node.State is { Leader: { } known, LeaderIsAlive: true } ? $"it gets the log from node {known}"
         : bootstrap.Waiting;
 
-    // A founder's first configuration names no storage.
+    // An initial member's first configuration names no storage.
     bool IsMember => admission.HasData && node.State.Configuration.Find(context.Id) is { } self
         && (self.Storage is null ? admission.InitialMembers != 0 : self.Storage == start.Identity.Storage);
 
@@ -101,8 +101,8 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     }
 
     /// <summary>
-    /// The sender may mean this node's lost storage. It is then the only way to the leader if the other initial
-    /// members are empty or removed.
+    /// The sender may be addressing this node's lost storage. If the other initial members are empty or removed, that
+    /// sender is the only route to the leader.
     /// </summary>
     public void OnDropped(PeerHeader header)
     {
@@ -166,7 +166,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     JoinProbe ProbeFor(NodeId peer) => new(peers.HeaderTo(peer), IsReply: false, bootstrap.Report)
         { Offer = peer == context.Id ? null : bootstrap.OfferTo(peer) };
 
-    // Another process may have gone on as this node.
+    // Another process may have claimed this node's journal, and then this one must not send.
     void Send(string address, JoinProbe probe)
     {
         if (address != context.Address && context.Options.Claim.IsCurrent) context.Tell(address, probe);

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// What an empty node has heard of its peers, and the first initial member's two rounds: all initial members report
-/// that they are empty, and all accept the attempt that names their storages (<see cref="AcceptedAttempts"/>). Pure.
-/// No timeout replaces an answer.
+/// The peers' reports to an empty node, and the two rounds that the first initial member runs: all initial members
+/// report that they are empty, and all accept the attempt that names their storages (<see cref="AcceptedAttempts"/>).
+/// It does no I/O, and never treats a timeout as an answer.
 /// </summary>
 internal sealed class BootstrapRounds(Configuration initial)
 {
@@ -18,7 +18,7 @@ internal sealed class BootstrapRounds(Configuration initial)
 
     public NodeId First => initial.Members[0].Id;
 
-    /// <summary>This node's own, in progress or complete.</summary>
+    /// <summary>This node's own attempt, in progress or complete.</summary>
     public Configuration? Attempt { get; private set; }
 
     /// <summary>

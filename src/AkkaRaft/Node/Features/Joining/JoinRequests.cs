@@ -5,18 +5,18 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// The leader's half of auto-join. Each request makes it ask the <see cref="AutopilotPolicy"/> for one change; nodes
-/// repeat their requests until a leader speaks to them, so it needs no timer.
+/// The leader's side of auto-join. For each request it asks the <see cref="AutopilotPolicy"/> for one change. Nodes
+/// repeat their requests until a leader replicates to them, so it needs no timer.
 /// </summary>
 internal sealed class JoinRequests(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     MembershipRequests members)
 {
-    /// <summary>A node that has not asked for so many greeting intervals is gone.</summary>
+    /// <summary>A request expires after this many <c>greeting-interval</c>s without a repeat.</summary>
     const int MissedRequests = 4;
 
     readonly Dictionary<NodeId, Request> _requests = [];
 
-    // Learners for good that this leader has removed to replace their storage.
+    // Permanent learners that this leader has removed to replace their storage.
     readonly HashSet<NodeId> _learners = [];
 
     AutopilotMemory _memory = AutopilotMemory.Empty;

@@ -3,14 +3,12 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>
-/// What follows when a handler throws and the machine goes on.
-/// </summary>
+/// <summary>Makes a command's failure permanent, when its handler has thrown and the machine continues.</summary>
 /// <remarks>
-/// <para>The next build will fix the handler, and its replay must not apply a command whose caller heard that it
+/// <para>The next build will fix the handler, and its replay must not apply a command whose caller was told that it
 /// failed. So the leader appends a <see cref="FailureRecord"/>, and answers only when that is committed.</para>
-/// <para>It records only entries of its own term. It is the only node that has answered for those. An earlier leader
-/// with another build may have acknowledged its own entries, and a record would take that back.</para>
+/// <para>It records only entries of its own term, for which no other node has answered. An earlier leader with another
+/// build may have acknowledged its own entries, and a record would revoke that.</para>
 /// <para>Only failures that <see cref="FailureConfirmations"/> accepts get here. Replay could not skip one that stays
 /// without a record. So the node takes a snapshot that covers the entry, and asks for a state check.</para>
 /// </remarks>
@@ -88,7 +86,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
         }
     }
 
-    /// <summary>The callers hear that the outcome is unknown, and those with a session ask the next leader.</summary>
+    /// <summary>Callers get an unknown outcome, and those with a session retry at the next leader.</summary>
     public void OnLeadershipLost(string why)
     {
         _toRecord.Clear();

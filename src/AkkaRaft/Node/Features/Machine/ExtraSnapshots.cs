@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Snapshots that the log's size does not call for: after a failed command, after tables on disk have shrunk, and
-/// before a clean stop.
+/// Requests snapshots regardless of the log's size: after a failed command, which a later build must not replay; after
+/// tables on disk have shrunk; and before a clean stop.
 /// </summary>
 internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRequests requests,
     CommandFailures failures) : INodeFeature

@@ -5,10 +5,10 @@ namespace AkkaRaft.Node;
 
 /// <summary>Decides whether a command that threw here has failed in the group, or on this replica alone.</summary>
 /// <remarks>
-/// <para>The exception does not tell: a bug throws on every replica, and a logger with a full disk on one. So a leader
-/// asks the voters, and a follower its leader, whether the command changed their state. A failure is confirmed if it
-/// changed nothing on a majority, or on the follower's leader, or if the log has its record. Failures are decided in
-/// log order, since a wrong one may cause the next. One that is not confirmed puts the replica in doubt.</para>
+/// <para>The exception does not show which: a bug throws on every replica, and a logger with a full disk on one. So a
+/// leader asks the voters, and a follower its leader, whether the command changed their state. A failure is confirmed
+/// if it changed nothing on a majority, or on the follower's leader, or if the log has its record. Failures are decided
+/// in log order, since a wrong one may cause the next. One that is not confirmed puts the replica in doubt.</para>
 /// <para>There may be no witness: with one voter, older releases, or replicas that have forgotten. A leader then
 /// decides alone for its own term, in which nobody else has answered a client. That counts once the record is
 /// committed: before, a crash and a replay could still undo it. Any other command must fail again in a replay.</para>
@@ -82,7 +82,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         if (_open.Count > 0 && Now >= _askAt) Ask();
     }
 
-    // From the log: the gate may keep the machine from ever getting to a record.
+    // Read from the log, because the gate's backpressure may keep the machine from ever reaching a record.
     void ReadRecords()
     {
         var state = node.State;
@@ -120,7 +120,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
             || (!node.State.IsOnlyVoter && QuorumSays(failure, outcome => outcome == ReplicaOutcome.Unchanged));
         if (failure.IsConfirmed) return true;
         if (!QuorumSays(failure, _ => true) || IsRefuted(failure) || MayStillBeWitnessed(failure)) return false;
-        // Fields have no records, so every failure in a long log would cost a replay.
+        // State in fields gets no failure records, so each failure in a long log would cost a replay.
         failure.IsConfirmed = !failure.IsRolledBack || replays.HasFailed(failure.Index);
         return failure.IsConfirmed
             || (failures.CanRecord(failure.Thrown)
@@ -145,13 +145,13 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
     bool NeedsRecord(Failure failure) => failure.IsRolledBack && failure.Thrown.Entry.Term == node.State.Term
         && node.State is { Role: RaftRole.Follower, Leader: { } leader } && IsOfOlderRelease(leader);
 
-    // An abstention takes no time, and must not overtake a voter that knows. Only a leader knows who is down.
+    // An abstention arrives at once, and must not outrun a voter that knows. Only a leader knows who is down.
     bool MayStillBeWitnessed(Failure failure) => Now - failure.Since < context.Settings.ElectionTimeoutMin
         && node.State.Quorum.Voters.Any(voter => voter != context.Id && AnswerOf(voter, failure) is null
             && (node.State.Role != RaftRole.Leader
                 || Now - peers.HeardAt(voter) < context.Settings.ElectionTimeoutMin));
 
-    /// <summary>Whether a leader's majority, itself included, or a follower's leader has answered so.</summary>
+    /// <summary>Whether a leader's majority, itself included, or a follower's leader gave such an answer.</summary>
     bool QuorumSays(Failure failure, Func<ReplicaOutcome, bool> counts)
     {
         return node.State.Role == RaftRole.Leader

@@ -3,7 +3,9 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Tells a peer what the commands that threw there did here (<see cref="FailureConfirmations"/>).</summary>
+/// <summary>
+/// Tells a peer whether the commands that threw there changed the state here (<see cref="FailureConfirmations"/>).
+/// </summary>
 internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerLinks peers,
     FailureConfirmations confirmations, StateDoubt doubt) : INodeFeature
 {
@@ -13,7 +15,7 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
     RecentWrites? _writes;
     LogIndex _applied = node.State.Applied;
 
-    /// <summary>Also for what the gate holds: if all replicas wait for each other, all must answer.</summary>
+    /// <summary>Includes output that the gate holds, or replicas that wait for each other would deadlock.</summary>
     public void OnProgress(LogIndex upTo, RecentWrites? writes) => (_applied, _writes) = (upTo, writes);
 
     public bool OnMessage(object message, IActorRef sender)

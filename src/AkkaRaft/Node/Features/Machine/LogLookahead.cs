@@ -2,8 +2,11 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Tells the state machine what committed entries say of earlier ones that it has yet to apply.</summary>
-/// <param name="knownCommitted">An entry that was committed before the node started over, which forgets that.</param>
+/// <summary>
+/// Scans the committed log ahead of the state machine, and annotates entries with what later ones record about them: a
+/// failure, or the end of a state check.
+/// </summary>
+/// <param name="knownCommitted">The commit point before an internal restart, which resets the core's.</param>
 internal sealed class LogLookahead(EntryId knownCommitted)
 {
     readonly Dictionary<LogIndex, CommandFailure> _recorded = [];

@@ -4,11 +4,13 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Watches the state machine, reports its condition, and makes a leader that cannot serve hand over.</summary>
+/// <summary>
+/// Monitors the state machine, reports its condition, and makes a leader that cannot serve transfer its leadership.
+/// </summary>
 /// <remarks>
-/// A slow handler must not cause one election after the other. A command is slow on every replica: so a leader waits
-/// twice as long as its followers take to report their own stall, and hands over only to one that has not. A query is
-/// slow on each leader in turn: so a node whose machine has come back waits twice that long the next time.
+/// A slow handler must not cause repeated elections. A command is slow on every replica: so a leader waits twice as
+/// long as its followers take to report their own stall, and transfers only to one that has not. A query is slow on
+/// each leader in turn: so after a stall that caused a transfer, a node tolerates one of twice that length.
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateDoubt doubt, StateChecks checks,
     FailureConfirmations confirmations, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,

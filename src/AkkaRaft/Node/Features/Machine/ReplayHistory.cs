@@ -9,10 +9,12 @@ internal sealed class ReplayHistory
     readonly HashSet<LogIndex> _failed = [];
     TimeSpan _backoff;
 
-    /// <summary>The last command that threw here and changed another replica, which may have forgotten that.</summary>
+    /// <summary>
+    /// The last command that threw here but succeeded on another replica, which may have forgotten it since.
+    /// </summary>
     public LogIndex Refuted { get; set; }
 
-    /// <summary>The command that called for the latest replay.</summary>
+    /// <summary>The command that caused the latest replay.</summary>
     public LogIndex Last { get; private set; }
 
     /// <summary>Whether <see cref="Last"/> has thrown in a replay too.</summary>
@@ -20,9 +22,9 @@ internal sealed class ReplayHistory
 
     public bool HasFailed(LogIndex command) => _failed.Contains(command);
 
-    /// <param name="command">The failure that calls for a replay.</param>
-    /// <param name="unconfirmed">All that the replay tries again.</param>
-    /// <param name="compacted">No replay goes back to here.</param>
+    /// <param name="command">The failure that causes the replay.</param>
+    /// <param name="unconfirmed">All failures that the replay retries.</param>
+    /// <param name="compacted">The log is compacted up to here.</param>
     /// <returns>The wait before the replay; zero for a command's first one.</returns>
     public TimeSpan Add(LogIndex command, IEnumerable<LogIndex> unconfirmed, LogIndex compacted)
     {

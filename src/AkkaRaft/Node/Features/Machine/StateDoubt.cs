@@ -2,12 +2,15 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A replica on which a command threw that the group has not failed: it may lack a write.</summary>
+/// <summary>
+/// Handles a replica <em>in doubt</em>: a command threw here without confirmation by the group, so the state may lack a
+/// write.
+/// </summary>
 /// <remarks>
 /// Its last snapshot and its log still have the write, so it takes no further snapshot, and replays. If the command
-/// throws again, the cause lasts or the replicas had diverged before. Between further replays a follower then applies
-/// entries, so that a state check can name the difference, and an operator can copy a state in either direction. A
-/// leader never does: it would acknowledge results of that state.
+/// throws again, the cause is persistent or the replicas had diverged before. Between further replays a follower then
+/// applies entries, so that a state check can name the difference, and an operator can copy a state in either
+/// direction. A leader never does: it would acknowledge results of that state.
 /// </remarks>
 internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChecks checks, Resync resync,
     TransferRequests transfers, ReplayHistory replays) : INodeFeature
@@ -49,30 +52,30 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChec
     }
 
     /// <summary>
-    /// An operator has asked for this very replica's state. A replay would begin behind the command once that snapshot
-    /// is stored, so none follows.
+    /// An operator has requested this replica's state. Once that snapshot is stored, a replay would begin after the
+    /// command, so replays stop.
     /// </summary>
     public void KeepState() => _isKept = IsPersistent;
 
-    /// <summary>A check has found all members equal there.</summary>
+    /// <summary>A state check that finds all members equal ends the doubt.</summary>
     public void OnApplied(EntriesApplied applied)
     {
         if (applied.Check.EqualAt > LastThrown) Problem = null;
     }
 
-    /// <summary>A leader's snapshot has replaced the state. Starting over discards the old one's output.</summary>
+    /// <summary>A leader's snapshot has replaced the state. A restart discards the old state's output.</summary>
     public void OnStateReplaced(bool hasHeldOutput)
     {
         _hasObsoleteOutput = hasHeldOutput;
         Problem = null;
     }
 
-    /// <returns>Null unless the node must start over now.</returns>
+    /// <returns>Why the node must restart and replay now; otherwise null.</returns>
     public string? WhyReplay()
     {
         if (_hasObsoleteOutput) return "a leader's snapshot has replaced a state with an unconfirmed failure";
         if (!IsInDoubt) return null;
-        // A leader first tries to hand over, and stays until its successor has its vote.
+        // A leader first tries to transfer its leadership, and stays up until its successor has its vote.
         _leadsSince = node.State.Role == RaftRole.Leader ? _leadsSince ?? Now : null;
         var isDue = _leadsSince is { } since
             ? node.State.IsOnlyVoter || Now - since >= 2 * context.Settings.ElectionTimeoutMax

@@ -55,7 +55,7 @@ internal sealed class MembershipEvents(NodeContext context)
                 + "{0}={1}, or RaftClient.MoveMember.", context.Id, context.Address, self.Address);
     }
 
-    /// <summary>The group cannot go back, so operators must see the change.</summary>
+    /// <summary>A format upgrade cannot be rolled back, so operators must see it.</summary>
     public void ReportFormat(NodeState state)
     {
         var format = state.LastMoment.Format;

@@ -5,7 +5,7 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Changes of the members: those that clients ask for, and addresses that an operator changed offline.
+/// Passes membership changes to the core: those that clients request, and addresses that an operator changed offline.
 /// </summary>
 internal sealed class MembershipRequests(NodeContext context, ActiveNode node, PeerLinks peers, LeaderHints hints)
     : INodeFeature
@@ -34,7 +34,7 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
         return true;
     }
 
-    /// <summary>Only the other nodes know what became of the changes.</summary>
+    /// <summary>The outcome of pending changes is unknown here.</summary>
     public void Close(string why)
     {
         foreach (var (client, requestId) in _changes.OrderBy(pair => pair.Key).Select(pair => pair.Value))
@@ -43,8 +43,8 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
     }
 
     /// <summary>
-    /// Members moved while there was no leader. The next leader writes their new addresses to the log, each once the
-    /// member has spoken from there.
+    /// An operator may have moved members while there was no leader. The next leader writes each new address to the
+    /// log, once it has received a message from there.
     /// </summary>
     public void OnTick()
     {
@@ -70,7 +70,7 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
         Change(next.Voters, next.Learners);
     }
 
-    /// <summary>A change of the node's own, to the configuration in force.</summary>
+    /// <summary>Requests a change of the effective configuration on the node's own behalf.</summary>
     public void Change(IReadOnlyList<Member> voters, IReadOnlyList<Member> learners,
         (NodeId, StorageId)? joiner = null) =>
         node.Step(new ChangeMembership(++_lastChange, voters, learners)
@@ -85,7 +85,7 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Harmless: a stored move is void once the log no longer has its old address.
+            // Harmless: a stored move is ignored once the log no longer has its old address.
             context.Log.Warning("node {0}: the log has the new addresses of its members, but the file that had them "
                 + "before cannot be updated: {1}", context.Id, failure.Message);
         }

@@ -4,7 +4,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Leadership transfer, for a client or before a stop.</summary>
+/// <summary>Transfers leadership for a client, before a stop, or after a journal failure.</summary>
 internal sealed class TransferRequests(NodeContext context, ActiveNode node, LeaderHints hints) : INodeFeature
 {
     const string TransferTimer = "transfer";
@@ -18,14 +18,14 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     bool _stopsAfterTransfer;
     TimeSpan? _heldUntil;
 
-    /// <summary>Set while a leader whose journal has failed transfers leadership, before it starts over.</summary>
+    /// <summary>Set while a leader whose journal has failed transfers leadership, before it restarts.</summary>
     public NodeFault? JournalFault { get; private set; }
 
     bool TransfersBeforeStop => _transfersAwaited.Count > 0 || _stopsAfterTransfer || JournalFault is not null;
 
     /// <summary>
-    /// Whether requests wait here: during a transfer no node takes them. They are not appended, so a client that must
-    /// go to another node loses only time.
+    /// Whether client requests are held, because no node accepts them during a transfer. They are not appended, so the
+    /// client can safely retry them at the next leader.
     /// </summary>
     public bool HoldsRequests => node.State.Leadership is { Transfer: not null } || (_heldUntil is { } until
         && node.State is { Role: not RaftRole.Leader, Leader: null } && context.Now.Monotonic < until);

@@ -3,15 +3,15 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Clients that asked for the leader lately, and hear of the next one at once. Waiting until they ask again would
-/// lengthen every fail-over.
+/// Clients that recently asked for the leader, and are notified of the next one at once. Waiting for their next poll
+/// would lengthen every failover.
 /// </summary>
 internal sealed class LeaderSubscribers
 {
-    /// <summary>Forgotten clients ask again anyway.</summary>
+    /// <summary>An evicted client polls again anyway.</summary>
     const int MaxSubscribers = 1000;
 
-    /// <summary>Longer than a search for a leader lasts, if there is one.</summary>
+    /// <summary>Longer than a successful search for a leader takes.</summary>
     static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
 
     readonly List<(IActorRef Client, TimeSpan At)> _subscribers = [];

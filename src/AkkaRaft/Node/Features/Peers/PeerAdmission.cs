@@ -4,8 +4,8 @@ namespace AkkaRaft.Node;
 internal readonly record struct PeerVerdict(string? Dropped, string Why);
 
 /// <summary>
-/// Decides by a message's header whether this node accepts it. A node is its id and its storage (B71), and belongs to
-/// one history: that of the last recovery.
+/// Decides by a message's header whether this node accepts it. A node is identified by its id and its storage id (B71).
+/// It belongs to one history: that of the last bootstrap or forced recovery.
 /// </summary>
 internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
 {
@@ -18,16 +18,16 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     LogIndex _configurationIndex;
     ulong _recoveryEpoch;
 
-    // The newest configuration by which a leader sent entries to this storage.
+    // The newest configuration under which a leader has replicated to this storage.
     LogIndex _replicatedUnder;
 
     RaftMember? _existingCluster;
     (RaftMember Node, TimeSpan At)? _otherCluster;
 
-    /// <summary>The mark of the founding members; 0 if this node joined.</summary>
+    /// <summary>The fingerprint of the initial members; 0 if this node joined later.</summary>
     public uint InitialMembers { get; } = me.FirstConfiguration.Members.IsEmpty ? 0 : me.FirstConfiguration.Fingerprint;
 
-    /// <summary>As the log journal stores it; null if the configurations in the log tell it.</summary>
+    /// <summary>The stored history; null if it follows from the configurations in the log.</summary>
     public ulong? History { get; set; }
 
     public bool HasData { get; set; }
@@ -38,12 +38,12 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     /// <summary>The configuration's index if it names this node with this storage, else 0.</summary>
     public LogIndex NamedBy { get; private set; }
 
-    /// <summary>Whether this node is a founder, or the configuration names it with its storage.</summary>
+    /// <summary>Whether this node is an initial member, or the configuration names its storage.</summary>
     public bool IsNamed => InitialMembers != 0 || NamedBy != LogIndex.Zero;
 
     /// <summary>
-    /// The history of this node's data. An empty node has none until it is named, unless it is a founder or has
-    /// accepted a bootstrap.
+    /// The history of this node's data. An empty node has none until the configuration names it, unless it is an
+    /// initial member or has accepted a bootstrap.
     /// </summary>
     public ulong? OwnHistory => HasData ? History ?? _recoveryEpoch : IsNamed ? _recoveryEpoch : Attempt;
 
@@ -101,8 +101,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
             return new(RaftDroppedMessages.OfOtherHistory(header.From),
                 $"{MessageOf(header)} was dropped: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered or "
                 + "restored, and the two nodes have different histories since then (the mark there is "
-                + $"{EpochText(header.RecoveryEpoch)}, here {EpochText(own)}). {leftBehind} must not go on with its data: "
-                + "empty its folder, start it with akka.raft.join = on, and add it to the members of the other one.");
+                + $"{EpochText(header.RecoveryEpoch)}, here {EpochText(own)}). {leftBehind} must not go on with its "
+                + "data: empty its folder, start it with akka.raft.join = on, and add it to the members of the other "
+                + "one.");
         }
 
         if (header.ToStorage is { } meant && meant != me.Storage)
@@ -125,8 +126,8 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     }
 
     /// <summary>
-    /// Whether this is the first message to show an initial member without data that its cluster exists already
-    /// (<see cref="Bootstrapping"/>). A sender that joined has no mark, and proves that as well.
+    /// Whether this is the first message to show an empty initial member that its cluster already exists (<see
+    /// cref="Bootstrapping"/>). A sender that joined later has no fingerprint, and proves that as well.
     /// </summary>
     public bool RevealsExistingCluster(PeerHeader header, TimeSpan now)
     {
@@ -145,11 +146,11 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
         OtherCluster = _otherCluster is var (node, at) && now - at < OtherClusterIsRecentFor ? node : null,
     };
 
-    /// <summary>A newcomer without a mark has no history yet, and sends only answers.</summary>
+    /// <summary>A newcomer without an epoch has no history yet, and sends only replies.</summary>
     public bool IsOfOtherHistory(PeerHeader header) =>
         OwnHistory is { } own && header.RecoveryEpoch != own && header is not { IsNewcomer: true, RecoveryEpoch: 0 };
 
-    /// <summary>Then the sender logs why it is refused.</summary>
+    /// <summary>Whether the sender needs this node's history, to log why it is refused.</summary>
     public bool NeedsOwnHistory(PeerHeader header) =>
         IsOfGroup(header) && (IsOfOtherHistory(header) || HasOtherInitialMembers(header));
 
@@ -161,14 +162,17 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
         && header.Configuration <= index
         && committed.Find(header.From)?.Storage is { } known && known != header.FromStorage ? known : null;
 
-    /// <summary>The leader means this storage: a peer that names another one lags.</summary>
+    /// <summary>Once a leader has addressed this storage, a peer that names another one is lagging.</summary>
     public void OnAccepted(PeerHeader leader, RaftMessage message)
     {
         if (message is AppendEntries or InstallSnapshot && leader.ToStorage == me.Storage)
             _replicatedUnder = LogIndex.Max(_replicatedUnder, leader.Configuration);
     }
 
-    /// <summary>A recovery by mistake must not stop a living majority, not even during an election.</summary>
+    /// <summary>
+    /// The error if the group was recovered without this node. A mistaken recovery must not stop a live majority, not
+    /// even during an election.
+    /// </summary>
     public RaftNodeException? WhyLeftBehind(PeerHeader header, bool isOfLivingMajority)
     {
         var isLeftBehind = (HasData || IsNamed) && !Configuration.IsRecovery(OwnHistory!.Value)
@@ -185,8 +189,8 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     }
 
     /// <summary>
-    /// While a leader feeds this node, a peer that names another storage lags, even with a higher index: after a start
-    /// from a snapshot it has the snapshot's.
+    /// The error if this node's name now belongs to another storage. While this node has a leader, a peer that claims
+    /// so is lagging, even with a higher index: after a start from a snapshot it reports the snapshot's.
     /// </summary>
     public RaftNodeException? WhyReplaced(IdentityRefused refused, bool hasLeader, LogIndex effective)
     {
@@ -213,7 +217,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
 
     bool IsOfGroup(PeerHeader header) => header.Cluster == me.Cluster && header.Group == me.Group;
 
-    /// <summary>Clusters with different founders could undo what the other one acknowledged.</summary>
+    /// <summary>Clusters with different initial members could undo each other's acknowledged writes.</summary>
     bool HasOtherInitialMembers(PeerHeader header) =>
         header.InitialMembers != 0 && InitialMembers != 0 && header.InitialMembers != InitialMembers;
 

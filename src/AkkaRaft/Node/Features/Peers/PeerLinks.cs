@@ -16,13 +16,13 @@ internal sealed class PeerLinks
     /// <summary>The longest that a learner waits for its leader after the network has healed.</summary>
     static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between a messageId to a silent peer's ActorSystem and what follows from its answer.</summary>
+    /// <summary>The time that a silent peer's ActorSystem has to answer a probe.</summary>
     static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Between two warnings about one outage.</summary>
     static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
 
-    /// <summary>Begins the id of such a messageId.</summary>
+    /// <summary>The prefix of a probe's message id.</summary>
     const string ProbePrefix = "peer-";
 
     readonly NodeIdentity _me;
@@ -64,15 +64,17 @@ internal sealed class PeerLinks
 
     public Action<string> Reconnect { get; init; } = _ => { };
 
-    /// <summary>The silence before <see cref="Reconnect"/>, which also drops what the application has queued for the
-    /// peer. Less than twice <see cref="ProbeInterval"/> has no effect.</summary>
+    /// <summary>
+    /// How long a peer is silent before <see cref="Reconnect"/>, which also drops the application's queued messages.
+    /// Values below twice <see cref="ProbeInterval"/> have no effect.
+    /// </summary>
     public TimeSpan ReconnectAfter { get; init; }
 
     public Func<string, bool> IsFirstNotice { get; init; } = _ => true;
 
     public TimeSpan? HeardAt(NodeId node) => _peers.TryGetValue(node, out var peer) ? peer.HeardAt : null;
 
-    /// <summary>By reason.</summary>
+    /// <summary>The number of dropped messages, by reason.</summary>
     public IReadOnlyDictionary<string, long> Dropped => _dropped;
 
     /// <summary>Keeps the addresses of removed members, so that they can learn of their removal.</summary>
@@ -106,7 +108,7 @@ internal sealed class PeerLinks
         ? moved
         : AddressOf(node);
 
-    /// <summary>A peer may be rolled back to any release that sharedFormat <paramref name="format"/>, the group's.</summary>
+    /// <summary>A peer may be rolled back to any release that reads the group's <paramref name="format"/>.</summary>
     public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self, int format)
     {
         var isReply = message is VoteReply or AppendEntriesReply or InstallSnapshotReply or ReadIndexReply;
@@ -124,8 +126,8 @@ internal sealed class PeerLinks
     }
 
     /// <summary>
-    /// Akka.Remote opens a connection for each message to a dead peer, and logs the failure. So the longer a peer is
-    /// silent, the rarer this node tries. A voter that comes back speaks first.
+    /// Akka.Remote opens a connection for each message to a dead peer, and logs the failure. So this node backs off as
+    /// the silence grows. That delays no voter: one that comes back sends first.
     /// </summary>
     bool MayTrySend(Peer peer, TimeSpan now)
     {
@@ -137,7 +139,7 @@ internal sealed class PeerLinks
 
     static TimeSpan BackoffAfter(TimeSpan silence) => silence / 3 < MaxBackoff ? silence / 3 : MaxBackoff;
 
-    /// <summary>Without it, a restarted node hears nothing until its peers' remoting opens the gates again.</summary>
+    /// <summary>Without them, a restarted node receives nothing until its peers' remoting ungates it.</summary>
     public void SendHandshakes(TimeSpan now, IActorRef self)
     {
         foreach (var (id, peer) in _peers) SendHandshake(id, peer, now, self);
@@ -154,7 +156,7 @@ internal sealed class PeerLinks
             SendHandshake(id, peer, now, self);
     }
 
-    /// <summary>Notes that the sender of an accepted message lives, and where.</summary>
+    /// <summary>Records that the sender of an accepted message is alive, and its address.</summary>
     public void OnMessage(PeerHeader header, TimeSpan now)
     {
         RememberWhereToReply(header);
@@ -164,11 +166,11 @@ internal sealed class PeerLinks
         Heard(header.From, peer, now);
     }
 
-    /// <summary>Where these peers were last heard, and in which start.</summary>
+    /// <summary>The last known address and incarnation of these peers.</summary>
     public IEnumerable<PeerStart> IncarnationsOf(IEnumerable<NodeId> peers) =>
         peers.Select(id => _peers.GetValueOrDefault(id)?.Start).OfType<PeerStart>();
 
-    /// <summary>The peer's process says that the peer rests.</summary>
+    /// <summary>A coalesced heartbeat has listed the peer as quiescent.</summary>
     public void OnHeartbeat(NodeId id, TimeSpan at)
     {
         if (_peers.TryGetValue(id, out var peer) && at > peer.SilentSince) Heard(id, peer, at);
@@ -179,7 +181,7 @@ internal sealed class PeerLinks
         header.FromAddress != peer.Address && header.FromAddress != peer.FormerAddress
         && _admission.StorageOf(header.From) == header.FromStorage;
 
-    /// <summary>Greets a node of another history or founding, which then logs why it is refused.</summary>
+    /// <summary>Sends a handshake to a node of another history or cluster, which then logs the reason.</summary>
     public void SendOwnHistory(PeerHeader header, TimeSpan now, IActorRef self)
     {
         if (_admission.NeedsOwnHistory(header) && MayRefuse(header.From, now))
@@ -187,7 +189,7 @@ internal sealed class PeerLinks
                 self);
     }
 
-    /// <summary>Whether a member sharedFormat another format than before, since it runs another release.</summary>
+    /// <summary>Records a member's highest format. Returns whether it has changed.</summary>
     public bool IsNewsOfFormats(PeerHeader header)
     {
         if (!_peers.TryGetValue(header.From, out var peer) || peer.HighestFormat == header.HighestFormat) return false;
@@ -239,7 +241,7 @@ internal sealed class PeerLinks
     /// <summary>Logs the first message of each kind.</summary>
     public void Drop(string kind, string message)
     {
-        // A sender may make up the text in a kind.
+        // A kind may contain text from the sender, so their number must be bounded.
         if (_dropped.Count >= MaxDroppedKinds && !_dropped.ContainsKey(kind)) kind = "of further kinds";
         _dropped[kind] = _dropped.GetValueOrDefault(kind) + 1;
         if (_dropped[kind] == 1 && IsFirstNotice(message))
@@ -296,9 +298,9 @@ internal sealed class PeerLinks
     }
 
     /// <summary>
-    /// After a pause of the other process Akka.Remote may keep a connection open that nobody sharedFormat there, for ever. A
-    /// living ActorSystem answers <see cref="Identify"/>, whatever became of its node; without an answer the next
-    /// message goes through a new connection.
+    /// After a pause of the remote process, Akka.Remote may forever keep a connection that nobody reads there. A live
+    /// ActorSystem answers <see cref="Identify"/> even if its node has stopped. Without an answer, the connection is
+    /// replaced.
     /// </summary>
     void ProbeConnection(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
@@ -309,7 +311,7 @@ internal sealed class PeerLinks
         peer.IsProbePending = !peer.IsProbePending;
     }
 
-    /// <summary>Whether an answer is to such a messageId.</summary>
+    /// <summary>Returns false if the answer is not to a probe of a peer.</summary>
     public bool OnProbeAnswered(object messageId)
     {
         if (messageId is not string probe || !probe.StartsWith(ProbePrefix, StringComparison.Ordinal)) return false;
@@ -361,9 +363,7 @@ internal sealed class PeerLinks
         if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self, Formats.First);
     }
 
-    /// <summary>
-    /// A hint counts once the peer has spoken from there: a wrong one never costs a working connection.
-    /// </summary>
+    /// <summary>A hint is used only after the peer has sent from it, so a wrong one breaks nothing.</summary>
     string RouteTo(NodeId id, Peer peer) =>
         Hints.Of(id) is { } hint && UnprovenHint(id, peer) is null ? hint : peer.Address;
 
@@ -404,7 +404,7 @@ internal sealed class PeerLinks
 
         public PeerStart? Start { get; set; }
 
-        /// <summary>A format; 0 until the peer has said it.</summary>
+        /// <summary>0 until the peer has announced it.</summary>
         public int HighestFormat { get; set; }
 
         public string? Release { get; set; }
@@ -413,7 +413,7 @@ internal sealed class PeerLinks
 
         public TimeSpan ProbedAt { get; set; }
 
-        /// <summary>Its ActorSystem has not answered the last messageId yet.</summary>
+        /// <summary>Its ActorSystem has not answered the last probe yet.</summary>
         public bool IsProbePending { get; set; }
 
         public bool EverHeard { get; set; }

@@ -1,15 +1,15 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// What peers have confirmed to this node, for them to hear when they restart: they cannot know that their own disk or
-/// database has lost rows.
+/// Remembers what each peer has acknowledged, and reports it to a peer that restarts: a node cannot know by itself that
+/// its disk or database has lost rows.
 /// </summary>
 internal sealed class PeerMemory
 {
     /// <summary>Far more than a group has members.</summary>
     const int MaxNodes = 256;
 
-    /// <summary>More than may have messages under way at once.</summary>
+    /// <summary>More incarnations than can have messages in flight at once.</summary>
     const int MaxStarts = 16;
 
     readonly Dictionary<NodeId, Known> _nodes = [];
@@ -28,7 +28,7 @@ internal sealed class PeerMemory
         known.Heard = heard;
     }
 
-    /// <summary>What the node had confirmed before its current start.</summary>
+    /// <summary>What the node had acknowledged before its current incarnation.</summary>
     public Confirmed? BeforeStartOf(PeerHeader header) =>
         Of(header).Starts.Find(start => start.Incarnation == header.Incarnation) is { Term.Value: > 0 } before
         ? before
@@ -42,7 +42,7 @@ internal sealed class PeerMemory
             _nodes[header.From] = known = new Known { Storage = header.FromStorage };
         }
 
-        // A late message may come from an earlier start, which has its own past.
+        // A late message may come from an earlier incarnation, which keeps its own record.
         if (known.Starts.Exists(start => start.Incarnation == header.Incarnation)) return known;
         if (known.Starts.Count >= MaxStarts) known.Starts.RemoveAt(0);
         known.Starts.Add(known.Heard with { Incarnation = header.Incarnation });
@@ -55,7 +55,7 @@ internal sealed class PeerMemory
 
         public Confirmed Heard { get; set; } = new(Term.Zero);
 
-        /// <summary>What was confirmed before each start, oldest first.</summary>
+        /// <summary>What was acknowledged before each incarnation, oldest first.</summary>
         public List<Confirmed> Starts { get; } = [];
     }
 }

@@ -4,12 +4,14 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>What peers send: it checks who speaks, with which storage and history, before the core hears it.</summary>
+/// <summary>
+/// Connects the core to its peers. It checks the sender's identity, storage and history before the core sees a message.
+/// </summary>
 internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered)
     : INodeFeature
 {
-    /// <summary>Without a leader for so long, a node is not part of a living majority.</summary>
+    /// <summary>After this many election timeouts without a leader, a node is not in a live majority.</summary>
     const int ElectionsBeforeGivingUp = 4;
 
     public void Start() => peers.SendHandshakes(node.ReadySince, context.Self);
@@ -60,7 +62,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         node.Step(admission.IsUnnamed(header) ? message with { FromStorage = header.FromStorage } : message);
     }
 
-    /// <returns>What the node's journals have lost, by the peer's account; null if nothing.</returns>
+    /// <returns>What this node's journals have lost, according to the peer; null if nothing.</returns>
     public string? OnHandshake(Handshake handshake)
     {
         if (!Accepts(handshake.Header, handshake.IsReply)) return null;
@@ -71,7 +73,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         return null;
     }
 
-    /// <summary>A refused sender may have to hear why. An answer gets no greeting back.</summary>
+    /// <summary>A refused sender may be told why. A reply never gets a handshake back, or they would loop.</summary>
     bool Accepts(PeerHeader header, bool isReply = false)
     {
         var state = node.State;
@@ -80,8 +82,9 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         {
             var reason = $"it does not bootstrap a cluster, because node {header.From} at {header.FromAddress} already "
                 + $"has data of group {header.Group} in cluster {header.Cluster}";
-            // A member that joined may be of this node's own cluster, whose leader is about to speak.
-            if (header.InitialMembers == 0) context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, reason);
+            // A member that joined later may belong to this node's own cluster, whose leader is about to send.
+            if (header.InitialMembers == 0)
+                context.Log.Info("node {0}: {1}. It waits for a leader", context.Id, reason);
             else context.Log.Warning("node {0}: {1}. {2}", context.Id, reason, ClustersDiagnosis.InsteadOfBootstrap);
             node.Step(new ClusterHeard());
         }
@@ -119,10 +122,10 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
             refused, hasLeader: node.State.Leader is not null, node.State.Configurations.EffectiveIndex);
 
     /// <summary>
-    /// Journals may hold less than this node had confirmed to a peer: a database failed over to a standby without the
-    /// newest rows, or an old copy of a folder was put back. Then the node could vote twice, or count for entries that
-    /// it lacks. In a later term than the peer's nothing can be said: the log may have been cut. What a floor covers is
-    /// being repaired.
+    /// Journals may hold less than this node had acknowledged to a peer: a database failed over to a standby without
+    /// the newest rows, or an old copy of a folder was restored. Then the node could vote twice, or count for entries
+    /// that it lacks. If its term is later than the peer's record, the log may have been truncated legitimately.
+    /// Entries that a vote floor covers are being repaired.
     /// </summary>
     string? WhatIsMissing(Handshake handshake)
     {

@@ -4,7 +4,8 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Sends and gets the pulses of this process, and wakes its nodes: one timer and one message for all groups.
+/// Sends and receives the coalesced heartbeats of this process, and ticks its quiescent nodes: one timer, and one
+/// message per remote process, for all groups.
 /// </summary>
 internal sealed class HeartbeatActor : UntypedActor, IWithTimers
 {

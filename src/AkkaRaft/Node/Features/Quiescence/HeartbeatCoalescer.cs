@@ -3,12 +3,12 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Which nodes of this process rest, and what the other processes say of theirs (<see cref="Quiescence"/>). The nodes and
-/// <see cref="HeartbeatActor"/> use it from several threads. It reads no clock.
+/// Tracks which nodes are quiescent, in this process and in remote ones (<see cref="Quiescence"/>). The nodes and <see
+/// cref="HeartbeatActor"/> use it from several threads. It reads no clock.
 /// </summary>
 internal sealed class HeartbeatCoalescer(string address, ulong start)
 {
-    /// <summary>So often a resting node looks at what needs no precise time.</summary>
+    /// <summary>The tick interval of a quiescent node, for work that needs no precise timing.</summary>
     public static readonly TimeSpan QuiescentTick = TimeSpan.FromSeconds(1);
 
     static readonly TimeSpan AfterPause = TimeSpan.FromSeconds(1);
@@ -21,10 +21,10 @@ internal sealed class HeartbeatCoalescer(string address, ulong start)
 
     TimeSpan _ranUntil;
 
-    /// <summary>Between two pulses: the shortest heartbeat interval of the nodes.</summary>
+    /// <summary>The interval of coalesced heartbeats: the shortest heartbeat interval of the nodes.</summary>
     public TimeSpan Interval { get; private set; } = QuiescentTick;
 
-    /// <summary>After <paramref name="timeout"/> without a pulse the node gets a tick.</summary>
+    /// <summary>Registers a node. It gets a tick when a watched process is silent for the timeout.</summary>
     public QuiescentNode Enter(IActorRef node, ulong incarnation, TimeSpan interval, TimeSpan timeout)
     {
         lock (_changing)
@@ -45,14 +45,14 @@ internal sealed class HeartbeatCoalescer(string address, ulong start)
         }
     }
 
-    /// <summary>The node tells these processes that it isQuiescent, from the next pulse on.</summary>
+    /// <summary>Lists the node as quiescent in the next heartbeats to these processes.</summary>
     public void Advertise(QuiescentNode quiescent, IEnumerable<string> processes, bool isQuiescent, TimeSpan now)
     {
         lock (_changing)
             quiescent.Advertise([.. processes.Select(process => LinkTo(process, now))], isQuiescent, now);
     }
 
-    /// <summary>What the processes of these peers last said, if it was that they rest.</summary>
+    /// <summary>Watches these peers, and returns the last heartbeats that list them as quiescent.</summary>
     public HeartbeatsHeard Watch(QuiescentNode quiescent, IEnumerable<PeerStart> peers, TimeSpan now)
     {
         lock (_changing)
@@ -98,7 +98,7 @@ internal sealed class HeartbeatCoalescer(string address, ulong start)
         {
             var work = new HeartbeatWork();
             DetectPause(now, work);
-            // Nobody here asks for that process, or a later pulse was faster.
+            // No local node watches that process, or a later heartbeat has overtaken this one.
             if (!_links.TryGetValue(heartbeat.From, out var link) || !link.IsNewer(heartbeat)) return work;
             var before = link.Quiescent;
             link.OnHeartbeat(heartbeat, _pauses.Arrival(now));
@@ -110,14 +110,15 @@ internal sealed class HeartbeatCoalescer(string address, ulong start)
                 }
             }
 
-            // The answer goes while this thread is awake, and the other process need not wake it again.
+            // Reply while this thread is running, which saves a wake-up later.
             if (link.MustSend && now - link.SentAt >= Interval / 2) Send(link, now, work);
             return work;
         }
     }
 
     /// <summary>
-    /// After a pause other nodes may lead, or have forgotten this process: nobody isQuiescent before it has looked (B91).
+    /// After a process pause, other nodes may lead or have given up on this process. So no node is listed as quiescent
+    /// until it has rechecked its peers (B91).
     /// </summary>
     void DetectPause(TimeSpan now, HeartbeatWork work)
     {
@@ -153,5 +154,5 @@ internal sealed class HeartbeatWork
     public List<(string To, CoalescedHeartbeat Heartbeat)> ToSend { get; } = [];
 }
 
-/// <summary>One start of a peer, and the address of its process.</summary>
+/// <summary>One incarnation of a peer, and the address of its process.</summary>
 internal readonly record struct PeerStart(NodeId Node, string Address, ulong Incarnation);

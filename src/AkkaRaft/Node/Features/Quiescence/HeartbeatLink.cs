@@ -1,9 +1,9 @@
 namespace AkkaRaft.Node;
 
-/// <summary>What this process and another one tell each other.</summary>
+/// <summary>The coalesced heartbeats between this process and one remote process.</summary>
 internal sealed class HeartbeatLink(string address)
 {
-    /// <summary>So often it says that nobody rests any more: a lost pulse costs the other side its patience.</summary>
+    /// <summary>Heartbeats sent after the last node has woken. If all are lost, the peer waits for a timeout.</summary>
     const int FinalHeartbeats = 3;
 
     readonly SortedSet<ulong> _advertised = [];
@@ -24,7 +24,7 @@ internal sealed class HeartbeatLink(string address)
 
     public TimeSpan HeardSentAt { get; private set; }
 
-    /// <summary>The starts of nodes that rest there, sorted; the same array while it does not change.</summary>
+    /// <summary>The sorted incarnations that are quiescent there; the same array until they change.</summary>
     public ulong[] Quiescent { get; private set; } = [];
 
     public bool IsQuiescent(ulong incarnation) => Array.BinarySearch(Quiescent, incarnation) >= 0;
@@ -48,7 +48,7 @@ internal sealed class HeartbeatLink(string address)
         return _payload ??= [.. _advertised];
     }
 
-    /// <summary>A process that was started again has a clock of its own.</summary>
+    /// <summary>A restarted process has a new clock, so its times cannot be compared.</summary>
     public bool IsNewer(CoalescedHeartbeat heartbeat) =>
         heartbeat.Start != _start || heartbeat.SentAt > HeardSentAt;
 

@@ -3,8 +3,8 @@ using AkkaRaft.Dispatch;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// While its group rests, a node has no timer of its own (<see cref="Quiescence"/>): <see cref="HeartbeatActor"/> sends it a
-/// tick now and then, and when a peer is silent or awake.
+/// Owns the node's tick timer. While its group is quiescent (<see cref="Quiescence"/>), the timer is off, and <see
+/// cref="HeartbeatActor"/> sends a tick once per second, and when a peer falls silent or wakes.
 /// </summary>
 internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, PeerLinks peers) : INodeFeature
 {
@@ -29,7 +29,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
         StartTicks();
     }
 
-    /// <summary>Before anything else, so that all of it knows how long ago the peers were heard.</summary>
+    /// <summary>Runs before a message is handled, so that all rules see when the peers were last heard.</summary>
     public void ReadHeartbeats()
     {
         if (_quiescent is null || !Quiescence.Listens(node.State)) return;
@@ -39,9 +39,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
         node.Step(heard);
     }
 
-    /// <summary>
-    /// Before the effects of a step: no pulse may leave that says that the node rests when it does not any more.
-    /// </summary>
+    /// <summary>Once the node has woken and sends messages, no heartbeat may list it as quiescent.</summary>
     public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
     {
         var state = node.State;

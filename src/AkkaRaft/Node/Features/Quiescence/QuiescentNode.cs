@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A node of this process that may rest. Only <see cref="HeartbeatCoalescer"/> calls it, under its lock.</summary>
+/// <summary>
+/// A local node that may be quiescent. Only <see cref="HeartbeatCoalescer"/> calls it, under its lock.
+/// </summary>
 internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan timeout)
 {
     IReadOnlyList<HeartbeatLink> _links = [];
@@ -13,7 +15,7 @@ internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan 
 
     public IActorRef Node => node;
 
-    /// <summary>On whom the node relies.</summary>
+    /// <summary>The peers whose heartbeats keep the node quiescent.</summary>
     public List<(HeartbeatLink Link, ulong Incarnation)> Watched { get; } = [];
 
     bool IsWatched => _isQuiescent || _links.Count > 0;
@@ -31,7 +33,7 @@ internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan 
         _isQuiescent = isQuiescent;
     }
 
-    /// <summary>Until when the process was seen to work without a pause since the node last looked.</summary>
+    /// <summary>Until when the process has run without a pause, since the last call.</summary>
     public TimeSpan TakeRanUntil(TimeSpan now)
     {
         var ran = _pausedAt ?? now;
@@ -40,16 +42,17 @@ internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan 
         return ran;
     }
 
-    /// <summary>A process on which the node relies is silent.</summary>
+    /// <summary>Whether a watched process has been silent for too long.</summary>
     public bool MustWake(TimeSpan now) =>
         _isQuiescent && Watched.Exists(on => now - on.Link.Heard.Latest > timeout);
 
-    /// <summary>A peer on which the node relies no longer isQuiescent.</summary>
+    /// <summary>Whether a watched peer is no longer quiescent.</summary>
     public bool Misses(HeartbeatLink link) =>
         _isQuiescent && Watched.Exists(on => on.Link == link && !link.IsQuiescent(on.Incarnation));
 
     /// <summary>
-    /// Whether the node gets a tick now. One that has not taken the last one hangs, and must keep nobody quiet (B90).
+    /// Whether the node gets a tick now. One that has not handled the last tick hangs, and is no longer listed, so that
+    /// its peers wake (B90).
     /// </summary>
     public bool IsDue(TimeSpan now)
     {
@@ -60,7 +63,7 @@ internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan 
         return _isQuiescent;   // an active node has its own timer
     }
 
-    /// <returns>Whether the node rested, and has to look now.</returns>
+    /// <returns>Whether the node is quiescent, and needs a tick now.</returns>
     public bool OnPause(TimeSpan since, TimeSpan pause)
     {
         if (pause <= timeout) return false;

@@ -5,7 +5,10 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Snapshots (Raft 7): the core decides, the machine makes and restores them, the store keeps them.</summary>
+/// <summary>
+/// Executes the core's snapshot effects (Raft 7): the machine captures and restores snapshots, and the store keeps
+/// them.
+/// </summary>
 internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, PeerTraffic peers, Resync resync,
     RetainedState retained) : INodeFeature
 {
@@ -62,7 +65,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
                 node.Step(new SnapshotNotStored(failed.At));
                 return true;
             case SnapshotChunkRead read when sender.Equals(context.Children.SnapshotStore):
-                // Chunks that were read in an earlier term are void.
+                // A chunk that was read in an earlier term must not be sent.
                 if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
                     peers.Send(read.To, read.Message);
                 return true;
@@ -105,7 +108,10 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
         context.Publish(new Events.SnapshotTaken(taken.Last, taken.Length, context.Now.Monotonic - _takingSince));
     }
 
-    /// <summary>Whether the state machine ended on a snapshot that does not count yet.</summary>
+    /// <summary>
+    /// Replaces a machine that failed while it restored a snapshot that is still being received. Returns false if it
+    /// ended for another reason.
+    /// </summary>
     public bool TryRenewMachine(Exception? cause)
     {
         if (node.State.Incoming is not { FeedsMachine: true } incoming) return false;

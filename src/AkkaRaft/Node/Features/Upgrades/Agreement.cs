@@ -3,16 +3,16 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// What the group's state machines can do together. A node without a handler for a committed command stops, so a newer
-/// leader must not propose what other members cannot apply. An entry of the log records what all members can do, and
-/// holds from then on.
+/// Tracks the capabilities that all members share. A node without a handler for a committed command stops, so a newer
+/// leader must not propose what other members cannot apply. An entry of the log records the shared capabilities, which
+/// hold from then on.
 /// </summary>
 internal sealed class Agreement(NodeId me, MachineTypes mine)
 {
-    // Null for a release that does not say it.
+    // From each peer's handshake. Null for a release that announces none.
     readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities)> _announced = [];
 
-    // A cache.
+    // A cache for Accepts.
     readonly HashSet<Type> _accepted = [];
 
     Configuration? _members;
@@ -23,7 +23,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public Capabilities Mine => mine.Capabilities;
 
-    /// <summary>As far as the log is applied here.</summary>
+    /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
     {
         get => _agreed;
@@ -35,7 +35,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         }
     }
 
-    /// <summary>That of the group's state machine.</summary>
+    /// <summary>The version of the state machine that the group has agreed on.</summary>
     public int Version => _agreed?.Version ?? 1;
 
     /// <summary>The format that all peers can read. An applied entry is committed, so it never decreases.</summary>
@@ -49,7 +49,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         ClearCaches();
     }
 
-    /// <summary>After a restart, a node may run another release, and its greeting may be lost or late.</summary>
+    /// <summary>After a restart, a node may run another release, and its handshake may be lost or late.</summary>
     public void OnMessage(PeerHeader from)
     {
         if (!_announced.TryGetValue(from.From, out var known) || known.Incarnation == from.Incarnation) return;
@@ -57,13 +57,14 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         ClearCaches();
     }
 
-    public Capabilities? AnnouncedBy(NodeId node) => node == me ? Mine : _announced.GetValueOrDefault(node).Capabilities;
+    public Capabilities? AnnouncedBy(NodeId node) =>
+        node == me ? Mine : _announced.GetValueOrDefault(node).Capabilities;
 
-    /// <summary>Members that have said nothing since they started.</summary>
+    /// <summary>Members whose handshake has not arrived since they started.</summary>
     public IEnumerable<NodeId> Unannounced(Configuration members) =>
         members.Members.Select(member => member.Id).Where(id => id != me && !_announced.ContainsKey(id));
 
-    /// <summary>What all members can do beyond the agreement, once in each term.</summary>
+    /// <summary>The shared capabilities, if they exceed the agreement. Returned once per term.</summary>
     public Capabilities? ToPropose(Configuration members, Term term)
     {
         // Runs at each tick, so the result is kept.
@@ -83,7 +84,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         return common;
     }
 
-    /// <summary>For a member that has said nothing, the agreement counts.</summary>
+    /// <summary>What all members can read. Without a member's handshake, the agreement counts.</summary>
     public Capabilities ReadersIn(Configuration members)
     {
         UseConfiguration(members);
@@ -95,22 +96,24 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     {
         UseConfiguration(members);
         if (_accepted.Contains(type)) return true;
-        return IsAgreedOn(type) && !members.Members.Any(member => IsKnownToLack(member.Id, type)) && _accepted.Add(type);
+        return IsAgreedOn(type) && !members.Members.Any(member => IsKnownToLack(member.Id, type))
+            && _accepted.Add(type);
     }
 
-    /// <summary>Null if all members know the type by now: the entry that says so comes first.</summary>
+    /// <summary>Null if all members know the type by now: the agreement is then appended first.</summary>
     public string? WhyNot(Type type, Configuration members)
     {
         var needsAll = !IsAgreedOn(type);
         List<string> lacking = [.. members.Members.Select(member => member.Id)
-            .Where(id => IsKnownToLack(id, type) || (needsAll && AnnouncedBy(id) is null)).Select(id => Lack(id, type))];
+            .Where(id => IsKnownToLack(id, type) || (needsAll && AnnouncedBy(id) is null))
+            .Select(id => Lack(id, type))];
         return lacking.Count == 0 ? null
             : $"The group does not take commands of type {type} yet: {string.Join(", ", lacking)}. This one was "
               + "definitely not applied, because such a node would stop at it. Update these nodes, or remove them; "
               + "then the group takes such commands by itself.";
     }
 
-    /// <summary>The same before the log's format has agreements.</summary>
+    /// <summary>Like <c>WhyNot</c>, for a log format that has no agreements yet.</summary>
     public string? WhyNotYet(Type type, Configuration members) => mine.VersionOf(type) is > 1 and var version
         ? $"The group does not take commands of type {type} yet: they need version {version} of the state machine, and "
           + $"the group agrees on versions from format {Formats.Upgrades} on. This one was definitely not applied. The "
@@ -131,7 +134,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             : NotYet($"this version of {name}", "has another one", older);
     }
 
-    /// <summary>This node would drop the member's value.</summary>
+    /// <summary>The error for a command with a member whose value this node would drop.</summary>
     public string WhyNot(UnknownMember member, Configuration members)
     {
         var lacking = Lacking(members, known => known.MembersOf(member.Type).Contains(member.Name));
@@ -152,7 +155,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         + "This command was definitely not applied. Update these nodes, or remove them; then the group takes such "
         + "commands by itself.";
 
-    /// <summary>What the newest state machines can do and the group does not use yet.</summary>
+    /// <summary>Describes the capabilities of the newest members that the group cannot use yet.</summary>
     public IEnumerable<string> Blocked(Configuration members)
     {
         var newest = members.Members.Select(member => AnnouncedBy(member.Id)).OfType<Capabilities>()
@@ -174,7 +177,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         return lacking.Count == 0 ? null : $"{(lacking.Count == 1 ? "node" : "nodes")} {string.Join(", ", lacking)}";
     }
 
-    /// <summary>Though the group takes others of its type.</summary>
+    /// <summary>The error for one command that cannot be encoded for all, although its type is accepted.</summary>
     public string WhyNotThisOne(Type type, Configuration members, PayloadUnwritableException unreadable)
     {
         var others = Lacking(members,

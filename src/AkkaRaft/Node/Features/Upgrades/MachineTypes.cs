@@ -3,6 +3,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
+/// <summary>The commands and queries that this node's state machine handles.</summary>
 internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
 {
     readonly HashSet<Type> _commands = [.. machine.CommandTypes];
@@ -10,7 +11,7 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
 
     public MachineStarted Machine => machine;
 
-    /// <summary>For the peers.</summary>
+    /// <summary>What this node announces to its peers.</summary>
     public Capabilities Capabilities { get; } = new()
     {
         Commands = Capabilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
@@ -30,6 +31,6 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
 
     static IEnumerable<string> Names(Type type, IPayloadCodec? codec) => codec?.NamesOf(type) ?? [TypeNames.Of(type)];
 
-    /// <summary>From this version on, the group takes the command.</summary>
+    /// <summary>The group accepts the command from this version on.</summary>
     public int VersionOf(Type type) => machine.Since.GetValueOrDefault(type, 1);
 }

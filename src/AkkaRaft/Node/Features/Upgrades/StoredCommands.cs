@@ -3,7 +3,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Checks the stored log at a start: later, the node would stop at an entry that it cannot apply.</summary>
+/// <summary>Checks at startup that the stored commands can be applied, rather than stop at one later.</summary>
 internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec)
 {
     readonly HashSet<Type> _types = [.. machine.CommandTypes];
@@ -12,7 +12,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     /// <summary>The first entry that cannot be applied, and what to do.</summary>
     public string? WhyNot(EntryList entries, Capabilities? agreed)
     {
-        // First: an older release may not know the commands either.
+        // Check the version first: an older release may not know the commands either.
         var kinds = Kinds(entries);
         var agreements = kinds.OfType<AgreementEntry>().Select(entry => entry.Gained).ToList();
         if (agreements.Find(gained => gained.Version > machine.Version) is { } newer)
@@ -36,7 +36,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         ? LogIndex.Zero
         : Unfit(entries.Reverse())?.Entry.Index ?? LogIndex.Zero;
 
-    // Then members with the same types wrote the entries, and one of each kind is enough: reading all is slow.
+    // If so, members with the same types wrote the entries, and decoding one of each kind is enough.
     bool IsAsBefore(Capabilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 

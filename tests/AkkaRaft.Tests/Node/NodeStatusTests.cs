@@ -4,11 +4,11 @@ using RoleChanged = AkkaRaft.Events.RoleChanged;
 
 namespace AkkaRaft.Tests.Node;
 
-public sealed class NodeAccountsTests : NodeTestKit
+public sealed class NodeStatusTests : NodeTestKit
 {
     readonly TestProbe _events;
 
-    public NodeAccountsTests(ITestOutputHelper output) : base(output)
+    public NodeStatusTests(ITestOutputHelper output) : base(output)
     {
         _events = CreateTestProbe("events");
         Sys.EventStream.Subscribe(_events, typeof(RaftEvent));
@@ -42,7 +42,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_write_that_the_journal_does_not_confirm_is_told_with_its_age()
+    public void An_unconfirmed_write_is_reported_with_its_age()
     {
         var node = StartLeader(Settings(1));
         ExpectAppend();
@@ -56,7 +56,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_node_that_recovers_tells_that_it_takes_no_part()
+    public void A_recovering_node_reports_that_it_takes_no_part()
     {
         var node = StartNode(Settings(3));
         OpenChildren();
@@ -70,7 +70,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_stranger_is_told_nothing()
+    public void A_request_for_another_cluster_reveals_nothing()
     {
         var node = StartNode(Settings(3));
         Client.Send(node, new ExplainRequest(new ClusterId("other"), GroupName));
@@ -81,7 +81,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void Events_tell_each_change_in_order_and_say_whose_it_is()
+    public void Events_report_each_change_in_order_and_name_their_node()
     {
         var node = StartLeader(Settings(3));
 
@@ -89,10 +89,12 @@ public sealed class NodeAccountsTests : NodeTestKit
             e => (e.From, e.To, e.Term).ShouldBe((RaftRole.Recovering, RaftRole.Follower, new Term(4))),
             e => (e.Cluster, e.Group, e.Node).ShouldBe((Cluster, GroupName, Node(1))),
             e => e.At.ShouldBeGreaterThan(DateTimeOffset.UnixEpoch));
-        Next<NodeReady>().ShouldSatisfyAllConditions(e => e.Address.ShouldBe(Address(1)), e => e.Term.ShouldBe(new Term(4)));
+        Next<NodeReady>()
+            .ShouldSatisfyAllConditions(e => e.Address.ShouldBe(Address(1)), e => e.Term.ShouldBe(new Term(4)));
         Next<RoleChanged>().To.ShouldBe(RaftRole.PreCandidate);
         Next<RoleChanged>().To.ShouldBe(RaftRole.Candidate);
-        Next<RoleChanged>().ShouldSatisfyAllConditions(e => e.To.ShouldBe(RaftRole.Leader), e => e.Reason.ShouldContain("a majority voted for it"));
+        Next<RoleChanged>().ShouldSatisfyAllConditions(e => e.To.ShouldBe(RaftRole.Leader), e =>
+            e.Reason.ShouldContain("a majority voted for it"));
         var led = Next<LeaderChanged>();
         (led.Leader, led.Term, led.Address).ShouldBe((Node(1), new Term(5), Address(1)));
         Next<ConfigurationChanged>().Configuration.Members.ShouldAllBe(member => member.Storage != null);
@@ -107,7 +109,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void Peers_are_told_lost_and_found_once_for_each_silence()
+    public void A_peer_is_reported_lost_and_found_once_per_outage()
     {
         var node = StartLeader(Settings(3));
         Of<PeerReachable>().Select(e => e.Peer).ShouldBe([Node(2), Node(3)], ignoreOrder: true);
@@ -130,7 +132,7 @@ public sealed class NodeAccountsTests : NodeTestKit
 
     /// <summary>Akka.Remote tries to connect for each message.</summary>
     [Fact]
-    public void A_leader_sends_ever_more_rarely_to_a_peer_that_is_silent_and_everything_when_it_speaks_again()
+    public void A_leader_backs_off_from_a_silent_peer_and_resumes_when_it_answers()
     {
         var node = StartLeader(Settings(3));
         var noop = LogJournal.ExpectMsg<Write>().Effect.ShouldBeOfType<AppendToLog>();
@@ -151,7 +153,8 @@ public sealed class NodeAccountsTests : NodeTestKit
             for (var i = 0; i < seconds * 10; i++)
             {
                 Advance(100);
-                node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, LogIndex.Zero, LogIndex.Zero)));
+                node.Tell(FromPeer(2,
+                    AppendEntriesReply.Accepted(Node(2), new Term(5), 0, LogIndex.Zero, LogIndex.Zero)));
             }
 
             while (peer.HasMessages)
@@ -164,7 +167,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_peer_that_was_never_heard_is_told_once()
+    public void A_peer_that_was_never_heard_is_reported_once()
     {
         StartNode(Settings(3));
         OpenChildren();
@@ -177,7 +180,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_journal_that_fails_is_told_with_its_cause_and_what_becomes_of_the_node()
+    public void A_journal_failure_is_published_with_its_cause_and_consequence()
     {
         var settings = Settings(1);
         StartLeader(settings);
@@ -195,7 +198,7 @@ public sealed class NodeAccountsTests : NodeTestKit
     }
 
     [Fact]
-    public void A_node_that_is_told_to_stop_tells_that_it_stops()
+    public void A_node_publishes_that_it_stops()
     {
         var node = StartLeader(Settings(1));
         Of<RaftEvent>();

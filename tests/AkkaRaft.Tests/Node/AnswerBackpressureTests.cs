@@ -3,7 +3,7 @@ using Akka.Remote;
 namespace AkkaRaft.Tests.Node;
 
 /// <summary>Akka.Remote would keep all their answers in memory.</summary>
-public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(output)
+public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTestKit(output)
 {
     const int ValueBytes = 60_000;
     const int MostBytes = 2_000_000;
@@ -13,13 +13,14 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
     static readonly RaftSettings Bounded = Settings(1).WithMaxInflightAnswerBytes(MostBytes);
 
     [Theory, InlineData(ReadConsistency.Linearizable), InlineData(ReadConsistency.Local)]
-    public void Client_that_takes_nothing_is_sent_no_more_than_its_share_and_the_rest_when_it_is_there_again(ReadConsistency consistency)
+    public void A_stalled_client_gets_only_its_share_and_the_rest_when_it_resumes(ReadConsistency consistency)
     {
         var node = StartLeader(Bounded);
         CommitNoOp();
         var (stopped, far) = FarClient(1);
 
-        Ask(node, far, 200, new QueryTerms(consistency) { MaxStaleness = consistency == ReadConsistency.Local ? TimeSpan.FromSeconds(1) : null });
+        Ask(node, far, 200, new QueryTerms(consistency)
+            { MaxStaleness = consistency == ReadConsistency.Local ? TimeSpan.FromSeconds(1) : null });
         Serve();
 
         stopped.Answers.Count.ShouldBeInRange(1, (MostBytes / ValueBytes / 2) + 2);
@@ -28,7 +29,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
     }
 
     [Fact]
-    public void Hundred_clients_that_take_nothing_hold_up_nobody_else()
+    public void A_hundred_stalled_clients_block_no_other()
     {
         var node = StartLeader(Bounded.WithMaxInflightAnswerBytes(20_000_000));
         CommitNoOp();
@@ -41,11 +42,12 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
         while (other.TakeAll(node)) Serve();
 
         other.Answers.Count.ShouldBe(200);
-        _clients.Sum(client => client.Bytes).ShouldBeLessThan(20_000_000 + (100 * (ValueBytes + ClientConnections.ProbeEvery)) + (200 * (ValueBytes + 1000)));
+        _clients.Sum(client => client.Bytes).ShouldBeLessThan(20_000_000
+            + (100 * (ValueBytes + ClientConnections.ProbeEvery)) + (200 * (ValueBytes + 1000)));
     }
 
     [Fact]
-    public void Queries_of_a_client_that_takes_nothing_for_long_are_given_up_and_make_room_for_those_of_others()
+    public void Queries_of_a_long_stalled_client_are_abandoned_in_favor_of_others()
     {
         var node = StartLeader(Bounded.WithMaxPendingReads(100));
         CommitNoOp();
@@ -67,7 +69,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
     }
 
     [Fact]
-    public void Results_for_which_a_client_has_no_room_are_told_as_unavailable()
+    public void Results_beyond_a_clients_share_are_reported_as_unavailable()
     {
         var node = StartLeader(Bounded);
         CommitNoOp();
@@ -109,7 +111,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
 
     /// <summary>Akka.Remote drops messages while a connection is broken.</summary>
     [Fact]
-    public void Client_whose_question_was_lost_is_asked_again()
+    public void A_lost_probe_is_retried()
     {
         var node = StartLeader(Bounded);
         CommitNoOp();
@@ -125,7 +127,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
     }
 
     [Fact]
-    public void Connection_that_ends_gives_free_what_it_held()
+    public void A_closed_connection_releases_its_share()
     {
         var node = StartLeader(Bounded);
         CommitNoOp();
@@ -134,7 +136,8 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
         Serve();
         var before = gone.Answers.Count;
 
-        Sys.EventStream.Publish(new DisassociatedEvent(new Address("akka.tcp", "nodes", "127.0.0.1", 4001), far.Path.Address, false));
+        Sys.EventStream.Publish(
+            new DisassociatedEvent(new Address("akka.tcp", "nodes", "127.0.0.1", 4001), far.Path.Address, false));
         Ask(node, far, 200);
         Serve();
 
@@ -144,13 +147,15 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
     readonly List<Taker> _clients = [];
 
     static void Ask(IActorRef node, IActorRef client, int queries, QueryTerms? terms = null) =>
-        node.Tell(new QueryBatch(Cluster, GroupName, [.. Enumerable.Range(0, queries).Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Terms = terms ?? QueryTerms.AtLeader }, client);
+        node.Tell(new QueryBatch(Cluster, GroupName, [.. Enumerable.Range(0, queries)
+            .Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Terms = terms ?? QueryTerms.AtLeader }, client);
 
     (Taker Taker, IActorRef Ref) FarClient(int number)
     {
         var taker = new Taker(CreateTestProbe($"far-{number}"));
         _clients.Add(taker);
-        return (taker, new FarRef(taker.Probe, new RootActorPath(new Address("akka.tcp", "clients", "10.0.1.1", 5000 + number)) / "user" / "client", ((ExtendedActorSystem)Sys).Provider));
+        return (taker, new FarRef(taker.Probe, new RootActorPath(new Address("akka.tcp", "clients", "10.0.1.1", 5000
+            + number)) / "user" / "client", ((ExtendedActorSystem)Sys).Provider));
     }
 
     // Each answer is large.
@@ -162,14 +167,17 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
             if (LogJournal.HasMessages)
             {
                 var write = ExpectAppend();
-                LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
+                LogJournal.Send(Child("log-journal"),
+                    new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)));
             }
             else if (Machine.HasMessages)
             {
                 object answer = Machine.ReceiveOne() switch
                 {
-                    RunQueries run => new QueriesAnswered([.. run.Queries.Select(query => new QueryAnswered(query.ReadId, LogIndex.Zero, value, null))]),
-                    ApplyEntries apply => new EntriesApplied(apply.Entries[^1].Entry.Index, [.. apply.Entries.Where(each => each.WantsResult).Select(each => new EntryResult(each.Entry.Id, value, null))]),
+                    RunQueries run => new QueriesAnswered(
+                        [.. run.Queries.Select(query => new QueryAnswered(query.ReadId, LogIndex.Zero, value, null))]),
+                    ApplyEntries apply => new EntriesApplied(apply.Entries[^1].Entry.Index, [.. apply.Entries.Where(
+                        each => each.WantsResult).Select(each => new EntryResult(each.Entry.Id, value, null))]),
                     var other => throw new InvalidOperationException($"The machine got {other}."),
                 };
                 Machine.Send(Child("machine"), answer);
@@ -208,12 +216,13 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
 
         public long Bytes => Look(_answers).Count >= 0 ? _bytes : 0;
 
-        /// <summary>Akka answers the questions in the messages.</summary>
+        /// <summary>Akka answers the probes among the messages.</summary>
         public bool TakeAll(IActorRef node)
         {
             Look(_answers);
             if (_questions.Count == 0) return false;
-            while (_questions.TryDequeue(out var question)) node.Tell(new ActorIdentity(question.MessageId, probe.Ref), probe.Ref);
+            while (_questions.TryDequeue(out var question)) node.Tell(new ActorIdentity(question.MessageId, probe.Ref),
+                probe.Ref);
             return true;
         }
 
@@ -257,6 +266,7 @@ public sealed class UntakenAnswersTests(ITestOutputHelper output) : NodeTestKit(
 
         public override IActorRefProvider Provider => provider;
 
-        protected override void TellInternal(object message, IActorRef sender) => probe.Ref.Tell(new Wrapped(message), sender);
+        protected override void TellInternal(object message, IActorRef sender) =>
+            probe.Ref.Tell(new Wrapped(message), sender);
     }
 }
