@@ -99,7 +99,8 @@ internal sealed class MachineDriver(NodeContext context)
     // Akka's own message for a constructor that throws does not include the cause.
     public Exception WhyEnded(Exception? cause) => cause is null or ActorInitializationException
         ? new RaftNodeException(RaftNodeFailure.MachineEnded, $"Node \"{context.Id}\" stops: its state machine "
-            + (cause is null ? "ended by itself" : $"cannot be made: {cause.GetBaseException().Message.TrimEnd('.')}")
+            + (cause is null ? "ended by itself"
+                : $"cannot be created: {cause.GetBaseException().Message.TrimEnd('.')}")
             + ". Its journals are kept.", cause)
         : cause;
 

@@ -83,7 +83,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     // After an exception, LeaveProtocol has not run.
     protected override void PostStop()
     {
-        _active?.All.Close("it broke or was stopped from outside");
+        _active?.All.Close("it failed, or was stopped from outside");
         RaftMeter.Remove(_context.Metrics);
         base.PostStop();
     }
@@ -311,7 +311,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     /// <summary>The storage is intact, but the machine's state is not: the node restores it and replays.</summary>
     State<RaftRole, NodeData> Replay(ActiveNode node, string why)
     {
-        _log.Warning("node {0}: starts over from its snapshot and its log: {1}", _settings.NodeId, why);
+        _log.Warning("node {0}: restarts from its snapshot and its log: {1}", _settings.NodeId, why);
         if (node.State.Log.TryGetId(node.State.CommitIndex, out var committed)) _retained.KnownCommitted = committed;
         return BeginRecovering(why);
     }
@@ -337,7 +337,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             _active?.Peers.SendStopReason(cause.Message, Self);
         }
 
-        LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot go on", RaftRole.Stopping);
+        LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot continue", RaftRole.Stopping);
         CancelTimer(ReopenTimer);
         return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);
     }

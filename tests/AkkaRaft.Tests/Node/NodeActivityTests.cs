@@ -100,7 +100,8 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
             (happening.Number, (happening.At - s_start).TotalSeconds, happening.Text)).ShouldBe(
         [
             (1, 0, "Node 1 has read its journals, up to index 9 and term 4."),
-            (2, 299, "Node 1 asks for votes: no leader was heard in term 4. This has happened 300 times since 00:00:00 UTC."),
+            (2, 299, "Node 1 asks for votes: no leader was heard in term 4. "
+                + "This has happened 300 times since 00:00:00 UTC."),
         ]);
     }
 

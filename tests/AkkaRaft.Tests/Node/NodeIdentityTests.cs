@@ -154,7 +154,8 @@ public sealed class NodeIdentityTests : NodeTestKit
             + "at 127.0.0.1:4002");
         cause.ShouldContain($"the storage here is {Own} (the test's probes)");
         cause.ShouldContain(
-            "Nothing was changed. Remove the node from the members and add it again with an empty folder, or give it a name of its own.");
+            "Nothing was changed. Remove the node from the members and add it again with an empty folder, "
+            + "or give it a name of its own.");
         LogJournal.ExpectMsg<FinishJournal>();
     }
 

@@ -36,9 +36,9 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
         if (fault.Kind != FaultType.Transient) Count(fault);
         log.Warning("node {0}: {1}. {2} Have the disk checked.", _node, fault, recovery switch
         {
-            Recovery.NewSnapshot => "The node goes on, and takes a new snapshot from memory.",
+            Recovery.NewSnapshot => "The node keeps running, and takes a new snapshot from memory.",
             Recovery.Report => "Nothing is lost: the node writes it again.",
-            _ => "The node goes on with what it has in memory, but may be unable to start again. Take a backup.",
+            _ => "The node keeps running from memory, but may be unable to start again. Take a backup.",
         });
     }
 

@@ -38,10 +38,10 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     {
         if (_waiting is not [var first, ..]) return;
         NotifyLeader();
-        if (context.Now.Monotonic - first.Since < LongestWait) return;
+        if (context.Now.Monotonic - first.Since < FeedProtocol.LongestWait) return;
         OnChanged();
         var isCurrent = HasLiveLeader && !node.State.IsStateSuspect && node.State.Applied >= node.State.LeaderCommit;
-        _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= LongestWait
+        _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= FeedProtocol.LongestWait
             && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
     }
 
@@ -53,7 +53,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     {
         var (state, now) = (node.State, context.Now.Monotonic);
         if (state.Leader is not { } leader || leader == context.Id || state.LastMoment.Format < Formats.Actions
-            || (_notified.Term == state.Term && now - _notified.At < LongestWait)) return;
+            || (_notified.Term == state.Term && now - _notified.At < FeedProtocol.LongestWait)) return;
         _notified = (state.Term, now);
         context.Tell(peers.AddressOf(leader),
             new ReadersWaiting(context.Settings.ClusterId, context.Settings.GroupId));

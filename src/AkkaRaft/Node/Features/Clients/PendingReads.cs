@@ -110,10 +110,11 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         {
             var seconds = ClientConnections.SilenceTimeout.TotalSeconds;
             context.Log.Warning(
-                "node {0}: the client at {1} has taken no answer for {2} s; {3} of its queries get no answer",
+                "node {0}: the client at {1} has acknowledged no answer for {2} s; {3} of its queries are dropped",
                 context.Id, connection.Address, seconds, queries.Count);
             Abandon(queries,
-                $"Node {context.Id} has not answered, because this client took none of its answers for {seconds} s.");
+                $"Node {context.Id} has not answered, because this client has acknowledged none of its answers for "
+                + $"{seconds} s.");
         }
 
         if (!_reprobes.TryPass(now)) return;

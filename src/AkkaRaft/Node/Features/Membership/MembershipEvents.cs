@@ -20,7 +20,7 @@ internal sealed class MembershipEvents(NodeContext context)
             _reported = state.Configuration;
             var configuration = RaftConfiguration.Of(state.Configurations.EffectiveIndex, state.Configuration,
                 state.CommitIndex);
-            context.Log.Info("node {0}: goes by the configuration of index {1}: {2}", context.Id, configuration.Index,
+            context.Log.Info("node {0}: uses the configuration of index {1}: {2}", context.Id, configuration.Index,
                 configuration);
             context.Publish(new Events.ConfigurationChanged(configuration));
         }

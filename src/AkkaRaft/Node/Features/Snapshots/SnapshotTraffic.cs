@@ -115,8 +115,8 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
     public bool TryRenewMachine(Exception? cause)
     {
         if (node.State.Incoming is not { FeedsMachine: true } incoming) return false;
-        context.Log.Info("node {0}: its state machine could not take in the snapshot at {1} while it comes ({2}); it "
-            + "tries again when the snapshot is stored",
+        context.Log.Info("node {0}: its state machine could not restore the snapshot at {1} during its transfer ({2}); "
+            + "it retries when the snapshot is stored",
             context.Id, incoming.Snapshot.Last, cause?.Message ?? "it ended");
         context.Machine.Replace();
         node.Step(new MachineRenewed(incoming.Transfer));
