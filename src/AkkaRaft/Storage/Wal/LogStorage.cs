@@ -110,7 +110,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public void Restored() => held?.Restored();
 
-    /// <summary>Records that the migration is complete. If that fails, the next start does, from the SQLite file.</summary>
+    /// <summary>Records that the migration is complete. If that fails, the next start does it.</summary>
     public void Moved() => FileErrors.Try(() => (marker with { State = LogMarkerState.There }).Store(files));
 
     /// <summary>Begins to verify the node's files in the data folder, except for its snapshots.</summary>

@@ -10,7 +10,7 @@ internal readonly record struct SegmentWitness(int Segment, int Bytes)
 
     string Name => string.Create(CultureInfo.InvariantCulture, $"{Segment:d8}-{Bytes}{Extension}");
 
-    /// <summary>Oldest first. A power cut may leave several, or none.</summary>
+    /// <summary>Oldest first. A power failure may leave several, or none.</summary>
     public static IReadOnlyList<SegmentWitness> In(IDiskFolder folder) =>
         [.. folder.List().Select(Parse).OfType<SegmentWitness>().OrderBy(witness => witness.Segment)];
 
