@@ -26,11 +26,11 @@ public sealed partial class ArchitectureTests
     /// <summary>Upward references that a released signature forces.</summary>
     static readonly string[] Forced = [];
 
-    /// <summary>Internal classes whose full names are in users' HOCON, and therefore cannot follow a folder.</summary>
-    static readonly string[] NamedInHocon =
+    /// <summary>Internal types whose full names are in users' HOCON or in a released attribute.</summary>
+    static readonly string[] NamedByUsers =
     [
         "AkkaRaft.Journals.JournalEvent", "AkkaRaft.Journals.SegmentJournal", "AkkaRaft.Protocol.IRaftWireMessage",
-        "AkkaRaft.Sockets.SocketTransport",
+        "AkkaRaft.Sockets.SocketTransport", "AkkaRaft.Actions.ChangePositionConverter",
     ];
 
     static readonly Architecture Library = new ArchLoader().LoadAssembly(typeof(Raft).Assembly).Build();
@@ -67,7 +67,7 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void A_namespace_is_that_of_its_folder_unless_users_name_it() => Files
-        .Where(file => !file.HasPublicType && !file.Types.Intersect(NamedInHocon).Any())
+        .Where(file => !file.HasPublicType && !file.Types.Intersect(NamedByUsers).Any())
         .Where(file => file.Namespace != "AkkaRaft" && !file.IsInNamespaceOfFolder)
         .Select(file => file.Path).ShouldBeEmpty();
 

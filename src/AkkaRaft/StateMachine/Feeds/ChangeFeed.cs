@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using AkkaRaft.Actions;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace AkkaRaft.StateMachine;
+namespace AkkaRaft.Actions;
 
 /// <summary>Writes a position as text. By default, JSON would silently read it back as the beginning.</summary>
 internal sealed class ChangePositionConverter : JsonConverter<ChangePosition>
