@@ -10,7 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaRaft.Cluster;
 
-/// <summary>Applies the decisions of <see cref="GossipView"/> and <see cref="AutopilotPolicy"/>.</summary>
+/// <summary>Follows Akka.Cluster for one group: passes address hints to its node, and runs the autopilot.</summary>
 internal sealed class ClusterWatcher : UntypedActor, IWithTimers
 {
     readonly RaftClusterGroup _attached;
@@ -48,7 +48,7 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(LeaderChanged));
         _group.WhenStopped.PipeTo(Self);
-        if (_settings.Autopilot) Timers.StartPeriodicTimer(Look.Instance, Look.Instance, _settings.Interval);
+        if (_settings.Autopilot) Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _settings.Interval);
     }
 
     protected override void PostStop()
@@ -81,13 +81,13 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
                 // A leaving node may win an election if others do not know of it, or cannot lead.
                 if (_status.IsLeaving && led.Leader == Node) TransferBeforeStop();
                 break;
-            case Look when !_isBusy:
+            case Tick when !_isBusy:
                 _isBusy = true;
                 _group.GetStatus(_settings.ActionTimeout)
-                    .PipeTo(Self, success: status => new Looked(status), failure: _ => new Looked(null));
+                    .PipeTo(Self, success: status => new Polled(status), failure: _ => new Polled(null));
                 break;
-            case Looked looked:
-                OnLooked(looked.Status);
+            case Polled polled:
+                OnStatus(polled.Status);
                 break;
             case Acted acted:
                 OnActed(acted);
@@ -102,21 +102,21 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
     {
         var before = _view;
         _view = GossipView.Of(_members.Peers, _settings);
-        TellAddresses(before);
+        SendAddressHints(before);
         if (!before.Problems.SequenceEqual(_view.Problems))
         {
             foreach (var problem in _view.Problems.Except(before.Problems))
                 _log.Warning("group {0}: {1}.", _group.Settings.GroupId, problem);
             if (_view.Problems.IsEmpty)
-                _log.Info("group {0}: the roles of all cluster members are in order again", _group.Settings.GroupId);
+                _log.Info("group {0}: the roles of all cluster members are valid again", _group.Settings.GroupId);
             Publish(new ClusterProblemsChanged(_view.Problems));
         }
 
-        Show(_status with { Members = [.. _view.Nodes.Values], Problems = _view.Problems });
+        SetStatus(_status with { Members = [.. _view.Nodes.Values], Problems = _view.Problems });
     }
 
-    /// <summary>The node greets a member that moved or is reachable again.</summary>
-    void TellAddresses(GossipView before)
+    /// <summary>A hint makes the node send a handshake to a member that has moved or is reachable again.</summary>
+    void SendAddressHints(GossipView before)
     {
         if (!_settings.AddressHints) return;
         foreach (var (id, member) in _view.Nodes)
@@ -134,7 +134,7 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
     void OnLeaving()
     {
         if (_status.IsLeaving) return;
-        Show(_status with { IsLeaving = true });
+        SetStatus(_status with { IsLeaving = true });
         TransferBeforeStop();
     }
 
@@ -145,7 +145,7 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
         _ = _group.TransferBeforeStop();
     }
 
-    void OnLooked(RaftStatus? status)
+    void OnStatus(RaftStatus? status)
     {
         _isBusy = false;
         if (status is null) return;   // recovering or stopping, so no leader
@@ -162,12 +162,12 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
         _memory = memory;
         if (decision.Reason != _status.LastDecision?.Reason)
             _log.Debug("group {0}: autopilot: {1}", _group.Settings.GroupId, decision.Reason);
-        Show(_status with { LastDecision = decision, DecidedAt = _time.GetUtcNow() });
+        SetStatus(_status with { LastDecision = decision, DecidedAt = _time.GetUtcNow() });
         if (decision.Action is not { } action) return;
 
         _isBusy = true;
         _log.Info("group {0}: autopilot {1}: {2}", _group.Settings.GroupId, action.What, decision.Reason);
-        Show(_status with
+        SetStatus(_status with
             { LastAction = new RaftAutopilotResult(action, decision.Reason, IsOver: false, Failure: null) });
         Publish(new AutopilotActs(action, decision.Reason));
         _group.Client.ChangeMembers(action.Change, _settings.ActionTimeout)
@@ -178,16 +178,15 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
     void OnActed(Acted acted)
     {
         _isBusy = false;
-        Show(_status with
+        SetStatus(_status with
             { LastAction = new RaftAutopilotResult(acted.Action, acted.Reason, IsOver: true, acted.Failure) });
         if (acted.Failure is { } failure)
         {
-            // Another change was quicker; this one is not wrong.
+            // Losing a race with another change is no reason to back off.
             if (failure is not MembershipChangeException { Failure: MembershipChangeFailure.ConfigurationChanged })
                 _memory = _memory.Failed(acted.Action.What, Now);
-            _log.Warning("group {0}: autopilot {1}: that failed, and autopilot tries again: {2}",
-                _group.Settings.GroupId,
-                acted.Action.What, failure.Message);
+            _log.Warning("group {0}: autopilot {1}: failed, and will be retried: {2}",
+                _group.Settings.GroupId, acted.Action.What, failure.Message);
             Publish(new AutopilotFailed(acted.Action, failure));
             return;
         }
@@ -195,23 +194,23 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
         _log.Info("group {0}: autopilot {1}: done, the members are {2}", _group.Settings.GroupId, acted.Action.What,
             acted.Configuration);
         Publish(new AutopilotActed(acted.Action, acted.Configuration!));
-        Self.Tell(Look.Instance);
+        Self.Tell(Tick.Instance);
     }
 
-    void Show(RaftClusterStatus status) => _attached.Show(_status = status);
+    void SetStatus(RaftClusterStatus status) => _attached.SetStatus(_status = status);
 
-    void Publish(RaftEvent happened) => Context.System.EventStream.Publish(happened with
+    void Publish(RaftEvent raftEvent) => Context.System.EventStream.Publish(raftEvent with
     {
         Cluster = _group.Settings.ClusterId, Group = _group.Settings.GroupId, Node = Node, At = _time.GetUtcNow(),
     });
 
-    sealed record Look : INoSerializationVerificationNeeded
+    sealed record Tick : INoSerializationVerificationNeeded
     {
-        public static readonly Look Instance = new();
+        public static readonly Tick Instance = new();
     }
 
-    /// <summary><c>Status</c> is null without an answer.</summary>
-    sealed record Looked(RaftStatus? Status) : INoSerializationVerificationNeeded;
+    /// <summary><c>Status</c> is null if the node did not answer.</summary>
+    sealed record Polled(RaftStatus? Status) : INoSerializationVerificationNeeded;
 
     sealed record Acted(RaftAutopilotAction Action, string Reason, RaftConfiguration? Configuration, Exception? Failure)
         : INoSerializationVerificationNeeded;

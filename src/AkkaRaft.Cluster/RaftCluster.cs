@@ -9,7 +9,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaRaft.Cluster;
 
 /// <summary>
-/// Lets Akka.Cluster help a Raft group: <c>RaftCluster.Get(system).Attach(group,
+/// Integrates a Raft group with Akka.Cluster: <c>RaftCluster.Get(system).Attach(group,
 /// RaftClusterSettings.Create(system))</c>. Cluster members become the group's address book, a leaving leader transfers
 /// leadership first, and an autopilot, off by default, changes the members. Gossip alone never changes a Raft
 /// configuration.
@@ -32,7 +32,7 @@ public sealed class RaftCluster : IExtension
 
     /// <summary>Connects a group to the cluster until its node stops. Each node of the group needs it.</summary>
     /// <param name="group">A group of this system.</param>
-    /// <param name="settings">What cluster members mean for it.</param>
+    /// <param name="settings">How cluster members map to its nodes.</param>
     /// <returns>The group's state in the cluster.</returns>
     /// <exception cref="RaftSettingsException">Lists all errors in the settings and this member's roles.</exception>
     /// <exception cref="ArgumentException">The group belongs to another actor system.</exception>
@@ -116,7 +116,7 @@ public sealed class RaftCluster : IExtension
         + "cluster."];
 }
 
-/// <summary>Makes the <see cref="RaftCluster"/> extension.</summary>
+/// <summary>Creates the <see cref="RaftCluster"/> extension.</summary>
 public sealed class RaftClusterProvider : ExtensionIdProvider<RaftCluster>
 {
     /// <inheritdoc />

@@ -17,8 +17,8 @@ public sealed class RaftClusterGroup
     /// <summary>The settings that it was attached with.</summary>
     public RaftClusterSettings Settings { get; }
 
-    /// <summary>The present address book, its problems and the autopilot's last decision.</summary>
+    /// <summary>The current address book, its problems and the autopilot's last decision.</summary>
     public RaftClusterStatus Status => _status;
 
-    internal void Show(RaftClusterStatus status) => _status = status;
+    internal void SetStatus(RaftClusterStatus status) => _status = status;
 }

@@ -6,8 +6,8 @@ using static AkkaRaft.Settings.SettingText;
 namespace AkkaRaft.Cluster;
 
 /// <summary>
-/// What Akka.Cluster's members mean for a group: <c>akka.raft.cluster</c> in HOCON. Immutable. hocon/cluster.conf
-/// explains each key.
+/// How the members of Akka.Cluster map to a group's nodes: <c>akka.raft.cluster</c> in HOCON. Immutable.
+/// hocon/cluster.conf explains each key.
 /// </summary>
 public sealed record RaftClusterSettings
 {
@@ -64,7 +64,7 @@ public sealed record RaftClusterSettings
     /// <summary>Whether the autopilot changes the group's members. Default false.</summary>
     public bool Autopilot { get; private init; }
 
-    /// <summary>How often the autopilot looks; at least 100 ms. Default 1 s.</summary>
+    /// <summary>How often the autopilot evaluates the group; at least 100 ms. Default 1 s.</summary>
     public TimeSpan Interval { get; private init; }
 
     /// <summary>How long a learner must be healthy before its promotion. Default 10 s.</summary>
@@ -82,13 +82,13 @@ public sealed record RaftClusterSettings
     /// <summary>Without a replacement, a dead voter stays if fewer voters would be left. Default 3.</summary>
     public int MinVoters { get; private init; }
 
-    /// <summary>The most voters that the autopilot makes; odd. Default 5.</summary>
+    /// <summary>The most voters that the autopilot promotes to; odd. Default 5.</summary>
     public int MaxVoters { get; private init; }
 
     /// <summary>How long one change may take. Default 10 s.</summary>
     public TimeSpan ActionTimeout { get; private init; }
 
-    /// <summary>How long a failed change is not tried again. Default 10 s.</summary>
+    /// <summary>How long to wait before a failed change is retried. Default 10 s.</summary>
     public TimeSpan RetryAfter { get; private init; }
 
     /// <summary>Reads <c>akka.raft.cluster</c>.</summary>
@@ -190,11 +190,11 @@ public sealed record RaftClusterSettings
         if (string.IsNullOrEmpty(NodeRolePrefix))
             Wrong("node-role-prefix", Of(NodeRolePrefix),
                 "it must be the prefix of the role that names a member's node id, such as \"raft-node-\".");
-        else if (StartsLikeANode(Role))
+        else if (HasNodePrefix(Role))
             Wrong("role", Of(Role), $"it begins with node-role-prefix = {Of(NodeRolePrefix)}, and would be taken for "
                 + "a node id.");
         if (LearnerRole is null) Wrong("learner-role", "null", "it must be a role, or empty for none.");
-        else if (!string.IsNullOrEmpty(NodeRolePrefix) && StartsLikeANode(LearnerRole))
+        else if (!string.IsNullOrEmpty(NodeRolePrefix) && HasNodePrefix(LearnerRole))
             Wrong("learner-role", Of(LearnerRole),
                 $"it begins with node-role-prefix = {Of(NodeRolePrefix)}, and would be taken for a node id.");
         Between("autopilot.interval", Interval, ShortestInterval);
@@ -229,7 +229,7 @@ public sealed record RaftClusterSettings
         [.. Errors(), .. Autopilot && RemoveDead && RemoveDeadAfter <= group.ElectionTimeoutMax
         ? new[] { $"{Section}.autopilot.remove-dead-after = {Of(RemoveDeadAfter)}: it must be longer than "
         + $"{group.PathOf(SettingKeys.ElectionTimeoutMax)} = {Of(group.ElectionTimeoutMax)}, for which even a healthy "
-        + "Raft node may go unheard." }
+        + "Raft node may be silent." }
         : []];
 
     internal static RaftSettingsException Refusal(IReadOnlyList<string> errors) =>
@@ -247,7 +247,7 @@ public sealed record RaftClusterSettings
         return reader.Keys;
     }
 
-    bool StartsLikeANode(string? role) => role?.StartsWith(NodeRolePrefix, StringComparison.Ordinal) == true;
+    bool HasNodePrefix(string? role) => role?.StartsWith(NodeRolePrefix, StringComparison.Ordinal) == true;
 
     // A value from code replaces a wrong one from HOCON.
     static RaftClusterSettings With(string key, RaftClusterSettings changed) =>

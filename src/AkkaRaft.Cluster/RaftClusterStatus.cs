@@ -25,10 +25,10 @@ public sealed record RaftClusterStatus
     /// <summary>Whether this node's cluster member is leaving.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>Null if the autopilot is off or has not looked yet.</summary>
+    /// <summary>Null if the autopilot is off or has not run yet.</summary>
     public RaftAutopilotDecision? LastDecision { get; init; }
 
-    /// <summary>By the node's wall clock.</summary>
+    /// <summary>The time of <see cref="LastDecision"/>, by the node's wall clock.</summary>
     public DateTimeOffset? DecidedAt { get; init; }
 
     /// <summary>The last change that this node's autopilot requested.</summary>
@@ -73,7 +73,7 @@ public enum RaftAutopilotActionKind
 
 /// <summary>One membership change.</summary>
 /// <param name="Kind">Its kind.</param>
-/// <param name="What">The change in words.</param>
+/// <param name="What">A description of the change.</param>
 /// <param name="Change">The new members. It has no effect unless the configuration is still the one that the autopilot
 /// saw.</param>
 public sealed record RaftAutopilotAction(RaftAutopilotActionKind Kind, string What, RaftMembershipChange Change);

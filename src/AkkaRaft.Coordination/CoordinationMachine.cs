@@ -19,7 +19,7 @@ public sealed class CoordinationMachine : TableStateMachine
     internal const string KeyFeed = "keys";
 
     /// <summary>
-    /// A constant, since the wait after a restore must cover leases of which the state knows nothing.
+    /// A constant, since the wait after a restore must cover leases that the restored state has lost.
     /// </summary>
     internal static readonly TimeSpan LongestLockLease = TimeSpan.FromMinutes(1);
 
@@ -27,7 +27,7 @@ public sealed class CoordinationMachine : TableStateMachine
     readonly LockQueues _locks;
     readonly KeySpace _keys;
 
-    /// <summary>Makes an empty machine.</summary>
+    /// <summary>Creates an empty machine.</summary>
     public CoordinationMachine()
     {
         _leases = Table<long, StoredLease>("leases");

@@ -31,10 +31,10 @@ public sealed record CoordinationOptions
     /// <summary>Runs the background work, which must not depend on a caller's actor or UI thread.</summary>
     internal TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
 
-    /// <summary>The bytes that wait for the consumer of a watch, before the reading for it pauses.</summary>
+    /// <summary>How many bytes may be queued for the consumer of a watch before its reading pauses.</summary>
     internal long MaxWatchBacklog { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>A copy that the caller cannot change any more.</summary>
+    /// <summary>A validated copy, which the caller cannot change.</summary>
     internal CoordinationOptions Checked()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(LeaseDuration, TimeSpan.FromSeconds(1));

@@ -2,16 +2,16 @@ namespace AkkaRaft.Dashboard;
 
 /// <summary>A button of the page.</summary>
 /// <param name="name">Unique among the commands.</param>
-/// <param name="label">What the button says.</param>
-/// <param name="run">Does it, and says what was done. The message of an exception is shown. The token is cancelled
-/// after a minute; a browser that disconnects does not cancel it.</param>
+/// <param name="label">The button's text.</param>
+/// <param name="run">Runs the command, and returns a description of the result. The message of an exception is shown.
+/// The token is cancelled after a minute; a browser that disconnects does not cancel it.</param>
 public sealed class RaftDashboardCommand(string name, string label,
     Func<RaftDashboardTarget, CancellationToken, Task<string>> run)
 {
     /// <summary>Unique among the commands.</summary>
     public string Name => name;
 
-    /// <summary>What the button says.</summary>
+    /// <summary>The button's text.</summary>
     public string Label => label;
 
     /// <summary>Whether each node has the button, or the group has one.</summary>

@@ -8,15 +8,16 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Dashboard;
 
-/// <summary>The page for incidents, in an ASP.NET Core application.</summary>
+/// <summary>Adds the dashboard to an ASP.NET Core application.</summary>
 public static class RaftDashboardExtensions
 {
-    /// <summary>Serves a page that shows how the groups of this process are, also without a leader.</summary>
+    /// <summary>Serves a page that shows the state of this process's groups, even without a leader.</summary>
     /// <remarks>Unless the options name policies, only browsers on this machine get it, at
-    /// <c>http://localhost</c>. Name one behind a proxy: some look like such a browser, and bring everybody.</remarks>
+    /// <c>http://localhost</c>. Name one behind a proxy: some proxies are indistinguishable from such a browser, and
+    /// would let everyone in.</remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>
-    /// <param name="configure">Says who may see it, and what it shows.</param>
+    /// <param name="configure">Sets who may see it, and what it shows.</param>
     /// <returns>For further conditions, which all requests of the page have to meet.</returns>
     /// <exception cref="InvalidOperationException">A policy is not known to the application.</exception>
     public static IEndpointConventionBuilder MapRaftDashboard(this IEndpointRouteBuilder endpoints,
@@ -30,14 +31,14 @@ public static class RaftDashboardExtensions
         var services = endpoints.ServiceProvider;
         var groups = new GroupClients(() => options.Clients.Count > 0 ? options.Clients : RaftClient.OfThisProcess);
         var access = new Access(options, services);
-        var lookout = new Lookout(groups, TimeProvider.System, [.. options.Tables]);
+        var poller = new Poller(groups, TimeProvider.System, [.. options.Tables]);
         if (options.KeepsHistory && services.GetService<IHostApplicationLifetime>() is { } host)
-            host.ApplicationStarted.Register(() => _ = lookout.KeepHistory(host.ApplicationStopping));
-        var state = new StateAnswers(lookout, access, options, services);
+            host.ApplicationStarted.Register(() => _ = poller.KeepHistory(host.ApplicationStopping));
+        var state = new StateAnswers(poller, access, options, services);
         var acts = new Acts(groups, access, options, services, TimeProvider.System);
 
         var page = endpoints.MapGroup(pattern);
-        // In place of the application's fallback policy. Access checks it again, also where AllowAnonymous holds.
+        // Replaces the application's fallback policy. Access checks it again, even under AllowAnonymous.
         if (options.ReadPolicy is { } policy) page.RequireAuthorization(policy);
         page.MapGet("", Guarded(PageFiles.Page));
         foreach (var name in PageFiles.Names) page.MapGet(name, Guarded(context => PageFiles.File(context, name)));

@@ -12,19 +12,19 @@ public sealed class RaftDashboardOptions
     public string? ActPolicy { get; set; }
 
     /// <summary>Whether browsers on this machine may act where there is no <see cref="ActPolicy"/>.</summary>
-    /// <remarks>For a program that somebody runs for himself. In a service every account of the machine could act, and
-    /// so could everybody whose requests reach it through a proxy that does not tell of itself.</remarks>
+    /// <remarks>For a program that one user runs locally. In a service, every account on the machine could act, and so
+    /// could anyone whose requests arrive through a proxy that does not identify itself.</remarks>
     public bool LocalBrowsersMayAct { get; set; }
 
-    /// <summary>Whether the nodes are asked every ten seconds while nobody looks, so that the charts have the last five
-    /// minutes when the page opens. Default: true.</summary>
+    /// <summary>Whether the nodes are polled every ten seconds while there is no viewer, so that the charts have the
+    /// last five minutes when the page opens. Default: true.</summary>
     /// <remarks>It takes two small requests to each node of each group.</remarks>
     public bool KeepsHistory { get; set; } = true;
 
     /// <summary>The groups to show. Empty for all groups of which this process has a node or a client.</summary>
     public IList<RaftClient> Clients { get; } = [];
 
-    /// <summary>What else can be done on the page.</summary>
+    /// <summary>Additional buttons of the page.</summary>
     public IList<RaftDashboardCommand> Commands { get; } = [];
 
     /// <summary>What the page shows of the groups' state, such as who holds which lock.</summary>

@@ -6,6 +6,6 @@ namespace AkkaRaft.Dashboard;
 public sealed record RaftDashboardTarget(ClusterId Cluster, GroupId Group)
 {
     /// <summary>The node beside which the button is; null for a command without
-    /// <see cref="RaftDashboardCommand.NeedsNode"/>. The group may have lost it since.</summary>
+    /// <see cref="RaftDashboardCommand.NeedsNode"/>. It may have left the group since.</summary>
     public NodeId? Node { get; init; }
 }

@@ -59,7 +59,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
     }
 
     [Fact]
-    public async Task A_lost_lease_is_told_and_can_be_acquired_again()
+    public async Task A_lost_lease_is_reported_and_can_be_acquired_again()
     {
         var lease = Lease("lost", timeout: 21);
         var told = new TaskCompletionSource<Exception>();
@@ -75,7 +75,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
     }
 
     [Fact]
-    public async Task A_singleton_manager_that_hears_of_a_loss_before_the_grant_stops_its_singleton_all_the_same()
+    public async Task A_singleton_manager_stops_its_singleton_even_if_the_loss_overtakes_the_grant()
     {
         var cluster = Akka.Cluster.Cluster.Get(_system);
         await cluster.JoinAsync(cluster.SelfAddress);
@@ -113,7 +113,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
             .WithRaftCoordination().WithRaftLease();
     }
 
-    /// <summary>Tells 0 if its lease is already released.</summary>
+    /// <summary>Replies 0 if its lease is already released.</summary>
     sealed class Announcing : ReceiveActor
     {
         public Announcing(ChannelWriter<long> tokens)

@@ -40,7 +40,7 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
     }
 
     [Fact]
-    public async Task A_watch_gives_whole_revisions_and_the_largest_value()
+    public async Task A_watch_delivers_complete_revisions_and_the_largest_value()
     {
         var large = new byte[1536 * 1024];
         System.Security.Cryptography.RandomNumberGenerator.Fill(large);

@@ -3,7 +3,7 @@ using AkkaRaft.Coordination.Machine;
 
 namespace AkkaRaft.Coordination.Tests;
 
-/// <summary>A <see cref="RaftLease"/> whose first answer is held back until the lease is lost and that was told.
+/// <summary>A <see cref="RaftLease"/> whose first answer is held back until the lease is lost and the loss is reported.
 /// </summary>
 public sealed class OvertakenLease(LeaseSettings settings, ActorSystem system) : Lease(settings)
 {

@@ -2,7 +2,7 @@ using Akka.Cluster;
 
 namespace AkkaRaft.Cluster.Claims;
 
-/// <summary>Counts each incarnation separately, also at the same address.</summary>
+/// <summary>The cluster's members and their reachability. Incarnations at the same address are distinct.</summary>
 internal sealed class ClusterMembers
 {
     readonly Dictionary<UniqueAddress, Member> _members = [];

@@ -72,7 +72,7 @@ internal sealed record GossipView(
             }
             catch (FormatException wrong)
             {
-                problem = $"its role {naming[0]} names no node: {wrong.Message.TrimEnd('.')}";
+                problem = $"its role {naming[0]} is not a valid node id: {wrong.Message.TrimEnd('.')}";
             }
         }
 

@@ -9,7 +9,7 @@ public sealed record ClusterProblemsChanged(IReadOnlyList<string> Problems) : Ra
     /// <summary>One line for a log.</summary>
     public override string ToString() =>
         $"node {Node} of group {Group}: "
-        + (Problems.Count == 0 ? "the roles of the cluster's members are right again" : string.Join("; ", Problems));
+        + (Problems.Count == 0 ? "the roles of the cluster's members are valid again" : string.Join("; ", Problems));
 }
 
 /// <summary>This node's autopilot requests a membership change.</summary>
@@ -22,7 +22,7 @@ public sealed record AutopilotActs(RaftAutopilotAction Action, string Reason) : 
 /// <param name="Configuration">The group's members now.</param>
 public sealed record AutopilotActed(RaftAutopilotAction Action, RaftConfiguration Configuration) : RaftEvent;
 
-/// <summary>A change by the autopilot failed, or its outcome is unknown. It looks again.</summary>
+/// <summary>A change by the autopilot failed, or its outcome is unknown. The autopilot decides again later.</summary>
 /// <param name="Action">The change.</param>
 /// <param name="Cause">Why.</param>
 public sealed record AutopilotFailed(RaftAutopilotAction Action, Exception Cause) : RaftEvent;

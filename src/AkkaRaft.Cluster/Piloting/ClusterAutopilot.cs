@@ -4,7 +4,7 @@ using AkkaRaft.Node;
 
 namespace AkkaRaft.Cluster.Piloting;
 
-/// <summary>Asks the <see cref="AutopilotPolicy"/>, with the members of Akka.Cluster as its claims.</summary>
+/// <summary>Adapts the members of Akka.Cluster and the cluster settings to <see cref="AutopilotPolicy"/>.</summary>
 internal static class ClusterAutopilot
 {
     public static ImmutableSortedDictionary<NodeId, NodeClaim> ClaimsOf(GossipView cluster) =>

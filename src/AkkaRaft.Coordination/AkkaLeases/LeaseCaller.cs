@@ -2,7 +2,8 @@ using Akka.Actor;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>The actor that calls a lease. This package does not reference Akka's, so it knows them by name.</summary>
+/// <summary>The actor that calls a lease. This package does not reference Akka.Cluster, so it recognizes Akka's actors
+/// by type name.</summary>
 internal sealed class LeaseCaller(ICell cell)
 {
     readonly string? _type = cell.Props.Type.FullName;
@@ -14,8 +15,9 @@ internal sealed class LeaseCaller(ICell cell)
     public ActorPath Path => cell.Self.Path;
 
     /// <summary>
-    /// The singleton manager gets an acquire's answer through the thread pool and a loss directly, and ignores a loss
-    /// that comes first. It releases the lease when it has acted on one, and ignores those that are still queued.
+    /// The singleton manager receives the result of an acquire through the thread pool but a loss directly, and ignores
+    /// a loss that overtakes the result. Repeating a loss is safe: once it has acted on one, it releases the lease and
+    /// ignores the rest.
     /// </summary>
     public bool MayMissALoss => !cell.IsTerminated && _type == "Akka.Cluster.Tools.Singleton.ClusterSingletonManager";
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>Shows whether this process could acquire a lease, before a partition does.</summary>
+/// <summary>Reports whether this process could acquire a lease, so that a fault shows before a partition.</summary>
 internal sealed class LeaseHealthCheck : IAkkaHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context,

@@ -6,7 +6,7 @@ using AkkaRaft.Coordination.Leases;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>The way to the group for all leases with the same settings. It is tried as soon as it is made.</summary>
+/// <summary>The connection that all leases with the same settings share. It runs a trial when it is created.</summary>
 internal sealed class LeaseSource
 {
     static readonly TimeSpan NoWait = TimeSpan.FromMilliseconds(1);
@@ -24,7 +24,7 @@ internal sealed class LeaseSource
         Locks = new RaftLocks(Group);
         Trial = new LeaseTrial(system, Locks, _duration + times.OperationTimeout);
         system.RegisterOnTermination(Locks.Dispose);
-        _ = Group.Detach(Try);
+        _ = Group.Detach(RunTrial);
     }
 
     public Connection Group { get; }
@@ -33,7 +33,7 @@ internal sealed class LeaseSource
 
     public LeaseTrial Trial { get; }
 
-    /// <summary>Checks what needs no other process. The group's node or client must have been started.</summary>
+    /// <summary>Checks the local setup. The group's node or client must have been started.</summary>
     public async Task CheckSetup()
     {
         LeaseTimes.Check(_system.Settings.Config, _duration);
@@ -51,7 +51,7 @@ internal sealed class LeaseSource
         }
     }
 
-    Task Try()
+    Task RunTrial()
     {
         try
         {
@@ -59,7 +59,7 @@ internal sealed class LeaseSource
         }
         catch (ConfigurationException wrong)
         {
-            // Without a host, nobody may call CheckSetup.
+            // Without a host, CheckSetup may never be called.
             Logging.GetLogger(_system, typeof(RaftLease)).Error("{0}", wrong.Message);
         }
 

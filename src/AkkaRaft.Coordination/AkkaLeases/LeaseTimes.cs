@@ -2,14 +2,14 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>Refuses times with which the first crash would down a healthy cluster.</summary>
+/// <summary>Rejects timeouts with which the first crash would down a healthy cluster.</summary>
 internal static class LeaseTimes
 {
     const string Resolver = "akka.cluster.split-brain-resolver";
 
     /// <summary>
-    /// The nearest duration that the group grants. A lease's constructor must not throw: in the resolver that ends the
-    /// ActorSystem, and the host fails without the reason.
+    /// The nearest duration that the group grants. A lease's constructor must not throw: in the resolver that
+    /// terminates the ActorSystem, and the host fails without the reason.
     /// </summary>
     public static TimeSpan InRange(TimeSpan duration) =>
         new(Math.Clamp(duration.Ticks, TimeSpan.TicksPerSecond, CoordinationMachine.LongestLockLease.Ticks));
@@ -22,8 +22,8 @@ internal static class LeaseTimes
     }
 
     /// <summary>
-    /// While the leader's resolver waits for a dead owner's lease, those of the other members count the time for which
-    /// the owner has been unreachable, and at its limit they down all.
+    /// While the leader's resolver waits for a dead owner's lease, the resolvers of the other members measure how long
+    /// the owner has been unreachable. When that reaches their limit, they down all members.
     /// </summary>
     static void CheckResolver(Config system, TimeSpan duration)
     {

@@ -6,12 +6,12 @@ using Akka.Event;
 namespace AkkaRaft.Coordination.AkkaLeases;
 
 /// <summary>
-/// Acquires and releases a lease at the start. The resolver first asks during a partition, when a wrong setup would
-/// down the cluster.
+/// Acquires and releases a lease at startup. The resolver first uses its lease during a partition, when a wrong setup
+/// would down the cluster.
 /// </summary>
 /// <param name="system">Its address names the lease.</param>
 /// <param name="locks">The locks of the real leases.</param>
-/// <param name="limit">How long a real acquire waits. A trial that takes longer is reported, and goes on.</param>
+/// <param name="limit">How long a real acquire waits. A trial that takes longer is reported, and continues.</param>
 [SuppressMessage("Design", "CA1031", Justification = "Any failure is the trial's result.")]
 internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, TimeSpan limit)
 {

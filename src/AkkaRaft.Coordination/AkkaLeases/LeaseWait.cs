@@ -8,11 +8,11 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
 {
     static readonly TimeSpan BetweenPolls = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A live owner renews a little more often.</summary>
+    /// <summary>A live owner renews slightly more often than this.</summary>
     TimeSpan BetweenClaims => settings.TimeoutSettings.HeartbeatTimeout / 5;
 
     /// <returns>Null if another owner is alive.</returns>
-    /// <exception cref="LeaseTimeoutException">Neither became known in time, or the wait was abandoned.</exception>
+    /// <exception cref="LeaseTimeoutException">Neither happened in time, or the wait was abandoned.</exception>
     public async Task<RaftLock?> Run(CancellationToken abandoned)
     {
         var limit = settings.TimeoutSettings.HeartbeatTimeout + settings.TimeoutSettings.OperationTimeout;

@@ -33,7 +33,7 @@ public sealed class RaftLease : Lease
         _source = _system.SourceFor(settings.LeaseConfig, settings.TimeoutSettings);
     }
 
-    /// <summary>The fencing token of the present grant; null while the lease is not held.</summary>
+    /// <summary>The fencing token of the current grant; null while the lease is not held.</summary>
     public long? FencingToken => _attempt?.Held is { IsHeld: true } held ? held.FencingToken : null;
 
     /// <summary>The section <see cref="ConfigPath"/> with its defaults (hocon/lease.conf).</summary>
@@ -47,7 +47,7 @@ public sealed class RaftLease : Lease
 
     /// <summary>
     /// <see cref="ClusterConfig"/>, and times under which a killed singleton has a successor within 10 s
-    /// (hocon/lease-fast-failover.conf). In return, a member that is paused or cut off for about 5 s is downed.
+    /// (hocon/lease-fast-failover.conf). In return, a member that is paused or partitioned for about 5 s is downed.
     /// </summary>
     public static Config FastFailoverConfig() => LeaseConfigs.FastFailover.WithFallback(ClusterConfig());
 
@@ -94,7 +94,7 @@ public sealed class RaftLease : Lease
 
     /// <summary>
     /// Acquires the lease. The answer is false only if another owner is seen to be alive; for one that is silent it
-    /// waits until the lease has expired. A split-brain resolver downs its own side when it hears false.
+    /// waits until the lease has expired. A split-brain resolver downs its own side when the answer is false.
     /// </summary>
     /// <param name="leaseLostCallback">Called once if the lease is lost before its release; for Akka's singleton
     /// manager, until it releases. It must not block.</param>
@@ -106,7 +106,7 @@ public sealed class RaftLease : Lease
             if (_attempt is not ({ Answer.Task.IsCompleted: false } or { Held.IsHeld: true }))
             {
                 // After a pause, this call may be the first to notice the loss.
-                _attempt?.TellLoss();
+                _attempt?.ReportLoss();
                 _ = _attempt?.Abandon();
                 _attempt = new Attempt(this, LeaseCaller.Current) { OnLost = _attempt?.OnLost };
             }
@@ -124,7 +124,7 @@ public sealed class RaftLease : Lease
     {
         Task? released;
         lock (_gate) (released, _attempt) = (_attempt?.Abandon(), null);
-        // The next owner's acquire waits for a release that is still on its way.
+        // The next owner's acquire waits for a release that is still in flight.
         if (released is not null && LeaseCaller.Current is not { BlocksOnRelease: true })
             await released.WaitAsync(Settings.TimeoutSettings.OperationTimeout, TimeProvider.System)
                 .NoContext(ConfigureAwaitOptions.SuppressThrowing);
@@ -141,7 +141,7 @@ public sealed class RaftLease : Lease
         readonly CancellationTokenSource _abandoned = new();
         readonly RaftLease _lease;
         readonly LeaseCaller? _caller;
-        bool _isTold;
+        bool _isReported;
 
         public Attempt(RaftLease lease, LeaseCaller? caller)
         {
@@ -172,7 +172,7 @@ public sealed class RaftLease : Lease
             try
             {
                 OnAnswered(await new LeaseWait(_lease._source.Locks, Settings).Run(_abandoned.Token).NoContext());
-                Held?.Lost.Register(() => _ = TellLossUntilHeard());
+                Held?.Lost.Register(() => _ = ReportLossUntilHandled());
             }
             catch (Exception error)
             {
@@ -195,24 +195,24 @@ public sealed class RaftLease : Lease
             }
         }
 
-        async Task TellLossUntilHeard()
+        async Task ReportLossUntilHandled()
         {
-            TellLoss();
+            ReportLoss();
             while (_caller is { MayMissALoss: true } && !_abandoned.IsCancellationRequested)
             {
                 await Task.Delay(BetweenReminders, TimeProvider.System).NoContext();
-                TellLoss(again: true);
+                ReportLoss(again: true);
             }
         }
 
         // Under the gate, so that the callback cannot come after a release, when it would stop the next singleton.
         [SuppressMessage("Design", "CA1031", Justification = "The callback's error must not fail the next acquire.")]
-        public void TellLoss(bool again = false)
+        public void ReportLoss(bool again = false)
         {
             lock (_lease._gate)
             {
-                if (Held is null || _abandoned.IsCancellationRequested || (_isTold && !again)) return;
-                _isTold = true;
+                if (Held is null || _abandoned.IsCancellationRequested || (_isReported && !again)) return;
+                _isReported = true;
                 try
                 {
                     OnLost?.Invoke(new LeaseException($"The lease \"{Settings.LeaseName}\" was not renewed in time. "

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Coordination;
 
-/// <summary>What a key must be like for a <see cref="KeyValueStore.Transact">transaction</see> to succeed.</summary>
+/// <summary>A condition on a key that must hold for a <see cref="KeyValueStore.Transact">transaction</see> to
+/// succeed.</summary>
 public sealed class KeyCondition
 {
     readonly byte[]? _value;

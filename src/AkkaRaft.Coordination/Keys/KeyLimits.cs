@@ -12,7 +12,7 @@ internal static class KeyLimits
     public const int MaxOperations = 128;
     public const long DefaultQuota = 256 * 1024 * 1024;
 
-    /// <summary>So that many tiny keys fill the quota too.</summary>
+    /// <summary>Charged per entry, so that many tiny keys also fill the quota.</summary>
     const int EntryOverhead = 128;
 
     static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -29,7 +29,7 @@ internal static class KeyLimits
             $"The {name} has {bytes} bytes in UTF-8, and may have {MaxKeyBytes}. Use a shorter one.", name);
     }
 
-    /// <summary>All releases must map a name alike, or their processes would take different locks.</summary>
+    /// <summary>All releases must map a name identically, or their processes would take different locks.</summary>
     public static string ValidOrHashed(string name)
     {
         ArgumentNullException.ThrowIfNull(name);

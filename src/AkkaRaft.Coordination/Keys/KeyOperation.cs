@@ -3,7 +3,7 @@ namespace AkkaRaft.Coordination;
 /// <summary>A step of a <see cref="KeyValueStore.Transact">transaction</see>. It sees the steps before it.</summary>
 public sealed class KeyOperation
 {
-    /// <summary>In place of a lease: the key keeps the one that it has.</summary>
+    /// <summary>A special lease id: the key keeps its current lease.</summary>
     internal const long SameLease = -1;
 
     internal KeyOperation(KeyOperationKind kind, string key, byte[]? value = null, long lease = 0) =>

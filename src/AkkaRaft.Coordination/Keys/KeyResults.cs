@@ -29,15 +29,15 @@ public sealed record TransactionResult(bool Succeeded, long Revision, IReadOnlyL
 
 /// <summary>A change of a watched key.</summary>
 /// <param name="Key">The key.</param>
-/// <param name="Entry">What it has become; null if it was deleted.</param>
+/// <param name="Entry">Its new entry; null if it was deleted.</param>
 public sealed record KeyChange(string Key, KeyEntry? Entry);
 
-/// <summary>All that one revision did to the watched keys.</summary>
+/// <summary>The changes of one revision to the watched keys.</summary>
 /// <param name="Revision">Resume a watch after this one.</param>
 /// <param name="Changes">At least one, and one for each key.</param>
 public sealed record KeyChanges(long Revision, IReadOnlyList<KeyChange> Changes);
 
 /// <summary>The size of the store: its keys and values, and 128 bytes for each entry.</summary>
-/// <param name="UsedBytes">The present size.</param>
+/// <param name="UsedBytes">The current size.</param>
 /// <param name="LimitBytes">The size beyond which it does not grow.</param>
 public sealed record KeyQuota(long UsedBytes, long LimitBytes);

@@ -131,8 +131,8 @@ public sealed class KeyValueStore
         Register(key, KeyLimits.BytesOf(value), duration, cancellationToken);
 
     /// <summary>
-    /// Grants a lease for keys that shall disappear with this process. A long outage also ends it, for good: for a key
-    /// that must come back, use <see cref="Register(string, string, TimeSpan, CancellationToken)"/>.
+    /// Grants a lease for keys that shall disappear with this process. A long outage also ends it permanently: for a
+    /// key that must come back, use <see cref="Register(string, string, TimeSpan, CancellationToken)"/>.
     /// </summary>
     /// <param name="duration">How long the keys outlive the last renewal: 1 second to 1 day.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -144,7 +144,7 @@ public sealed class KeyValueStore
     }
 
     /// <summary>
-    /// Gives each revision that changes a key with a prefix, in order and with no gap or repeat. It continues through
+    /// Streams each revision that changes a key with a prefix, in order and with no gap or repeat. It continues through
     /// failovers until it is canceled.
     /// </summary>
     /// <param name="prefix">Empty for all keys.</param>

@@ -3,7 +3,7 @@ using AkkaRaft.Coordination.Machine;
 
 namespace AkkaRaft.Coordination.Keys;
 
-/// <summary>Reads a page of keys, however small the group's answers are.</summary>
+/// <summary>Reads a page of keys, within any size limit that the group has for answers.</summary>
 internal sealed class PageReader(Connection group)
 {
     const int MaxAttempts = 10;
@@ -25,7 +25,8 @@ internal sealed class PageReader(Connection group)
         }
     }
 
-    /// <summary>For a value that fits only as plain bytes, not as base64. An empty page names its key.</summary>
+    /// <summary>Reads a one-entry page whose value fits only as plain bytes, not as base64. The Next of an empty page
+    /// gives its key.</summary>
     /// <returns>Null if the key has changed since that page's revision.</returns>
     async Task<KeyPage?> TryReadFirst(GetKeys none, CancellationToken cancel)
     {

@@ -7,9 +7,9 @@ namespace AkkaRaft.Coordination.Keys;
 
 /// <summary>Reads the feed of keys once for all the watches of a store, however many there are.</summary>
 /// <remarks>
-/// A watcher joins only a reader that has not passed its revision, so it misses nothing. If there is none, it gets its
-/// own, and two readers that have reached the same revision become one. A reader never waits for a consumer: a watcher
-/// that falls behind ends, and its consumer joins again when it has caught up with its queue.
+/// A watcher joins only a reader that has not passed its revision, so it misses nothing. If there is none, it starts
+/// one, and two readers that have reached the same revision merge. A reader never waits for a consumer: a watcher that
+/// falls behind ends, and its consumer joins again when it has caught up with its queue.
 /// </remarks>
 internal sealed class WatchReaders(Connection group)
 {
@@ -19,7 +19,7 @@ internal sealed class WatchReaders(Connection group)
     /// <exception cref="RevisionCompactedException">The revision is of another history, or in the future.</exception>
     public async Task<Watcher> Join(string prefix, long after, CancellationToken cancellationToken)
     {
-        var start = await group.QueryPatiently(new GetWatchStart(after), cancellationToken).NoContext();
+        var start = await group.QueryWithRetries(new GetWatchStart(after), cancellationToken).NoContext();
         var position = start.Position ?? throw new RevisionCompactedException(after);
         var watcher = new Watcher(prefix, after, group.Options.MaxWatchBacklog);
         lock (_gate)

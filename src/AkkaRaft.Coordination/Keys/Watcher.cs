@@ -1,6 +1,6 @@
 namespace AkkaRaft.Coordination.Keys;
 
-/// <summary>The revisions that wait for the consumer of one watch.</summary>
+/// <summary>The queue of revisions for the consumer of one watch.</summary>
 /// <remarks>A channel would use the thread pool, which a simulation cannot allow.</remarks>
 internal sealed class Watcher(string prefix, long after, long maxBacklog)
 {
@@ -10,7 +10,7 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
     bool _hasEnded;
     long _backlog;
 
-    /// <summary>Up to this revision, all that it wants has been queued.</summary>
+    /// <summary>All matching changes up to this revision have been queued.</summary>
     public long Reached { get; private set; } = after;
 
     /// <summary>Why it has ended; null if it may resume after <see cref="Reached"/>.</summary>
@@ -21,9 +21,9 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
     {
         if (revision.Revision <= Reached) return true;
         var (wanted, bytes) = (0, 0L);
-        for (var place = 0; place < revision.Changes.Count; place++)
+        for (var i = 0; i < revision.Changes.Count; i++)
         {
-            if (revision.Changes[place] is var change && !Wants(change)) continue;
+            if (revision.Changes[i] is var change && !Wants(change)) continue;
             wanted++;
             bytes += KeyLimits.SizeOf(change.Key, change.Entry?.Value.Length ?? 0);
         }
@@ -49,7 +49,7 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
         }
     }
 
-    /// <summary>Makes a waiting <see cref="Next"/> look at its token.</summary>
+    /// <summary>Makes a waiting <see cref="Next"/> check its cancellation token.</summary>
     public void Wake()
     {
         lock (_gate) _changed?.TrySetResult();

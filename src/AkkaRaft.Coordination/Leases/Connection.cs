@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Coordination.Leases;
 
-/// <summary>The way to the group, which may start later than its users.</summary>
+/// <summary>The connection to the coordination group, which may start later than its users.</summary>
 internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftClient>> find,
     CoordinationOptions? options)
 {
@@ -38,7 +38,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         or OutcomeUnknownException or CommandNotAgreedException or GroupNotRunningException
         or ResultUnavailableException { IsQuery: false };
 
-    /// <summary>For a task that nobody may await any more when it fails.</summary>
+    /// <summary>Observes the failure of a task that may never be awaited.</summary>
     public static TTask Observed<TTask>(TTask task) where TTask : Task
     {
         _ = task.ContinueWith(static failed => failed.Exception, CancellationToken.None,
@@ -91,7 +91,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
     }
 
     /// <summary>Retries through outages until it is canceled, or another cluster has replaced the group.</summary>
-    public async Task<T> QueryPatiently<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
+    public async Task<T> QueryWithRetries<T>(IRaftQuery<T> query, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -114,7 +114,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         await foreach (var change in client.Changes<T>(feed, after, cancellationToken).NoContext()) yield return change;
     }
 
-    /// <summary>Before a retry. A caller that waits without a limit would never see why, so it is logged.</summary>
+    /// <summary>Waits before a retry, and logs the cause: a caller without a timeout would never see it.</summary>
     public Task Pause(Exception cause, CancellationToken cancellationToken)
     {
         if (Log is not null && (_warnedAt == 0 || Time.GetElapsedTime(_warnedAt) > BetweenWarnings))

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace AkkaRaft.Coordination.Leases;
 
 /// <summary>
-/// Tells the application that it has lost something. A callback that blocks or throws delays no other.
+/// Notifies the application that it has lost a lock or a lease. A callback that blocks or throws delays no other.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives any owner.")]
 internal sealed class LossSignal

@@ -9,7 +9,8 @@ namespace AkkaRaft.Coordination.Leases;
 /// <remarks>
 /// The group ends the lease a full duration after it appended the last grant or renewal, which was after this process
 /// sent it. Counting from the send, and allowing for drift, the owner's deadline comes first. Once the deadline has
-/// passed the lease is lost for good, even if a late renewal succeeds: the application may already have been told.
+/// passed the lease is lost permanently, even if a late renewal succeeds: the application may already have been
+/// notified.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and is canceled with the lease.")]
 internal sealed class RenewedLease
@@ -143,7 +144,7 @@ internal sealed class RenewedLease
         while (await TrySend(RenewOnce).NoContext());
     }
 
-    /// <summary>Renewals fall on multiples of their period, so that those of one process share a round.</summary>
+    /// <summary>Renewals fall on multiples of their period, so that those of one process share a batch.</summary>
     TimeSpan UntilRenewal()
     {
         var period = _validity.Ticks / RenewalsPerValidity;

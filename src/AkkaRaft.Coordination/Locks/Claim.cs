@@ -20,10 +20,11 @@ internal sealed class Claim(LockSession session, long request)
 
     public Task<ClaimResult>? Sent { get; set; }
 
-    /// <summary>Whether only the claimant can take the next step.</summary>
+    /// <summary>Whether the group has answered, so that the claim now waits only for its caller.</summary>
     public bool IsAnswered => Granted.Task.IsCompleted
         || Sent is not ({ IsCompleted: false } or { IsCompletedSuccessfully: true, Result.State: ClaimState.Queued });
 
+    /// <summary>Whether the caller has received the lock, and must release it.</summary>
     public bool IsTaken { get; set; }
 
     public int UntakenRenewals { get; set; }

@@ -8,8 +8,8 @@ namespace AkkaRaft.Coordination.Locks;
 internal sealed class LockSession
 {
     /// <summary>
-    /// After so many renewals without a claim the lease ends, and the group can become quiescent. After as many, an
-    /// answer that its claimant has not taken is withdrawn: the awaits of a stopped actor never continue.
+    /// After this many renewals without a claim, the lease ends and the group can become quiescent. A claim whose
+    /// answer the caller has not taken for as long is withdrawn, because the awaits of a stopped actor never resume.
     /// </summary>
     const int IdleRenewals = 3;
 
@@ -55,7 +55,8 @@ internal sealed class LockSession
         lock (_gate) return claim.IsTaken = claim.IsValid && claim.UntakenRenewals < IdleRenewals;
     }
 
-    /// <summary>Gives up a claim here first, and then in the group. It never fails: else the lease expires.</summary>
+    /// <summary>Ends a claim locally, and then in the group. It never fails: if the group cannot be reached, the lease
+    /// expires.</summary>
     public Task Withdraw(Claim claim)
     {
         claim.End();
@@ -70,7 +71,7 @@ internal sealed class LockSession
             : Task.CompletedTask;
     }
 
-    /// <summary>For a lost lease. It is not ended early while a holder may still be stopping its work.</summary>
+    /// <summary>Ends a lost lease in the group, except while a holder may still be stopping its work.</summary>
     public Task EndUnlessHeld()
     {
         lock (_gate)
@@ -138,7 +139,7 @@ internal sealed class LockSession
         {
             try
             {
-                var grants = await _group.QueryPatiently(new GetGrants(Lease.Id), Lease.Ended).NoContext();
+                var grants = await _group.QueryWithRetries(new GetGrants(Lease.Id), Lease.Ended).NoContext();
                 foreach (var (request, token) in grants.Held) OnGranted(request, token);
                 await foreach (var change in
                     _group.Changes<LockChanged>(CoordinationMachine.LockFeed, grants.Position, Lease.Ended).NoContext())

@@ -42,6 +42,6 @@ public sealed class RaftLock : IAsyncDisposable, IDisposable
 
 /// <summary>Who holds a lock.</summary>
 /// <param name="Name">The name of the lock.</param>
-/// <param name="Owner">What the holder has said of itself, such as its address.</param>
+/// <param name="Owner">The holder's description of itself, such as its address.</param>
 /// <param name="FencingToken">The token of its grant.</param>
 public sealed record LockHolder(string Name, string Owner, long FencingToken);

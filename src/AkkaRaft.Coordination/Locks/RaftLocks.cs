@@ -56,8 +56,8 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
         HolderIn(await _group.Query(new GetHolders(KeyLimits.Checked(name), 1), cancellationToken).NoContext(), name);
 
     /// <summary>
-    /// Gives the holder of a lock, such as an elected leader, and then each change; null while it is free. It continues
-    /// through failovers until it is canceled. A reader that is far behind skips to the present holder.
+    /// Streams the holder of a lock, such as an elected leader, and then each change; null while it is free. It
+    /// continues through failovers until it is canceled. A reader that is far behind skips to the current holder.
     /// </summary>
     public async IAsyncEnumerable<LockHolder?> Observe(string name,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -65,9 +65,9 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
         KeyLimits.Checked(name);
         while (true)
         {
-            var present = await _group.QueryPatiently(new GetHolders(name, 1), cancellationToken).NoContext();
-            yield return HolderIn(present, name);
-            var feed = _group.Changes<LockChanged>(CoordinationMachine.LockFeed, present.Position, cancellationToken)
+            var current = await _group.QueryWithRetries(new GetHolders(name, 1), cancellationToken).NoContext();
+            yield return HolderIn(current, name);
+            var feed = _group.Changes<LockChanged>(CoordinationMachine.LockFeed, current.Position, cancellationToken)
                 .GetAsyncEnumerator(cancellationToken);
             await using var closing = feed.NoContext();
             while (await TryMoveNext(feed).NoContext())
@@ -134,7 +134,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
         // Beyond the range of a timer, such as TimeSpan.MaxValue.
         if (timeout.TotalMilliseconds > int.MaxValue) timeout = Timeout.InfiniteTimeSpan;
         using var deadline = new CancellationTokenSource(timeout, _group.Time);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -146,7 +146,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
                     .WaitAsync(cancellationToken).NoContext();
                 if (result.State == ClaimState.Busy) return (null, result.HolderSeen);
                 var granted = claim.Granted;
-                using var impatience = patience.Token.Register(() => granted.TrySetCanceled(patience.Token));
+                using var onTimeout = waiting.Token.Register(() => granted.TrySetCanceled(waiting.Token));
                 // After a lost lease it starts again, at the end of the queue.
                 if (await granted.Task.NoContext() is not (not 0 and var token) || !claim.Session.TryTake(claim))
                     continue;
@@ -154,7 +154,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
                 claim = null;
                 return (held, 0);
             }
-            catch (OperationCanceledException) when (patience.IsCancellationRequested)
+            catch (OperationCanceledException) when (waiting.IsCancellationRequested)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 return (null, 0);

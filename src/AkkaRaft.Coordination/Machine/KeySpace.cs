@@ -117,15 +117,15 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
         if (growth > 0 && used.Value + growth > quota.Value) return false;
         if (growth != 0) used.Value += growth;
 
-        for (var place = 0; place < writes.Length; place++)
+        for (var i = 0; i < writes.Length; i++)
         {
-            var (key, old, stored) = writes[place];
+            var (key, old, stored) = writes[i];
             if (old is { Lease: not 0 and var former }) leased.Remove((former, key));
             if (stored is { Lease: not 0 and var lease }) leased[(lease, key)] = true;
             if (stored is { Bytes: var row }) keys[key] = row;
             else keys.Remove(key);
             KeyChanged.Publish(changes, key, (stored?.Bytes ?? default).Span, revision,
-                isLast: place == writes.Length - 1);
+                isLast: i == writes.Length - 1);
         }
 
         return true;

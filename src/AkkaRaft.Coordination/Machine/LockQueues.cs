@@ -24,21 +24,21 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
     public void Withdraw(WithdrawClaim withdraw)
     {
         var id = (withdraw.Lease, withdraw.Request);
-        var place = claims.GetValueOrDefault(id);
+        var position = claims.GetValueOrDefault(id);
         // A copy of the claim that arrives later would hold the lock for as long as the lease is renewed.
         if (withdraw.MayBeInFlight) claims[id] = new ClaimPlace(null, 0);
         else claims.Remove(id);
-        if (place is not null && Dequeue(place)) HandOver(place.Name!);
+        if (position is not null && Dequeue(position)) HandOver(position.Name!);
     }
 
     public void WithdrawAll(long lease)
     {
-        // All leave first, so that none of them is granted a lock that another one frees.
+        // All claims are dequeued first, so that none of them is granted a lock that another one frees.
         List<string> freed = [];
-        foreach (var (id, place) in claims.Prefix(lease))
+        foreach (var (id, position) in claims.Prefix(lease))
         {
             claims.Remove(id);
-            if (Dequeue(place)) freed.Add(place.Name!);
+            if (Dequeue(position)) freed.Add(position.Name!);
         }
 
         freed.ForEach(HandOver);
@@ -46,9 +46,9 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
 
     public void GrantAll()
     {
-        foreach (var (place, first) in Firsts(""))
+        foreach (var (position, first) in Firsts(""))
         {
-            if (first.Token == 0) TryGrant(place.Name);
+            if (first.Token == 0) TryGrant(position.Name);
         }
     }
 
@@ -60,10 +60,10 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
 
     public (long Request, long Token)[] GrantedAfterWait(long lease) =>
     [
-        .. from place in claims.Prefix(lease).Values
-           where place.Name is not null
-           let claim = queues[(place.Name!, place.Ticket)]
-           where claim.Token > place.Ticket
+        .. from position in claims.Prefix(lease).Values
+           where position.Name is not null
+           let claim = queues[(position.Name!, position.Ticket)]
+           where claim.Token > position.Ticket
            select (claim.Request, claim.Token),
     ];
 
@@ -81,8 +81,8 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
     }
 
     /// <returns>Whether the claim held its lock.</returns>
-    bool Dequeue(ClaimPlace place) =>
-        place.Name is not null && queues.Remove((place.Name, place.Ticket), out var claim) && claim.Token != 0;
+    bool Dequeue(ClaimPlace position) =>
+        position.Name is not null && queues.Remove((position.Name, position.Ticket), out var claim) && claim.Token != 0;
 
     void HandOver(string name)
     {

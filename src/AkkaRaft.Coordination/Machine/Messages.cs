@@ -8,7 +8,7 @@ internal sealed record GrantLease(TimeSpan Duration) : IRaftCommand<long>;
 /// <summary>Returns false if the lease has ended, or is from before a restore.</summary>
 internal sealed record RenewLease(long Id) : IRaftCommand<bool>;
 
-/// <summary>From its owner, or from its timer. It frees the lease's locks and deletes its keys.</summary>
+/// <summary>Sent by the lease's owner or by its timer. It frees the lease's locks and deletes its keys.</summary>
 internal sealed record EndLease(long Id);
 
 /// <summary>Idempotent: a lease numbers its requests.</summary>

@@ -3,8 +3,9 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>
-/// A put without a lease, which is the most frequent command, as plain bytes: the key's length in 2, the key in UTF-8,
-/// and the value. The result has numbers of 8 bytes: the revision, or if it does not fit, the size and the quota.
+/// A put without a lease, which is the most frequent command, as plain bytes: the key's length in 2 bytes, the key in
+/// UTF-8, and the value. The result has numbers of 8 bytes: the revision, or if the put exceeds the quota, the used
+/// size and the quota.
 /// </summary>
 internal readonly struct PutKey(byte[] bytes)
 {
@@ -25,8 +26,8 @@ internal readonly struct PutKey(byte[] bytes)
     public static byte[] Result(params ReadOnlySpan<long> numbers)
     {
         var result = new byte[numbers.Length * sizeof(long)];
-        for (var place = 0; place < numbers.Length; place++)
-            BinaryPrimitives.WriteInt64LittleEndian(result.AsSpan(place * sizeof(long)), numbers[place]);
+        for (var i = 0; i < numbers.Length; i++)
+            BinaryPrimitives.WriteInt64LittleEndian(result.AsSpan(i * sizeof(long)), numbers[i]);
         return result;
     }
 

@@ -2,9 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Coordination.Machine;
 
-/// <summary>
-/// A key's row: four little-endian 64-bit numbers, then the value.
-/// </summary>
+/// <summary>A key's row: four little-endian 64-bit numbers, then the value.</summary>
 internal readonly struct StoredKey(ReadOnlyMemory<byte> bytes)
 {
     const int HeaderBytes = 4 * sizeof(long);
@@ -23,20 +21,20 @@ internal readonly struct StoredKey(ReadOnlyMemory<byte> bytes)
 
     public static StoredKey? In(byte[]? bytes) => bytes is null ? null : new StoredKey(bytes);
 
-    /// <summary>What a put makes of a key, in <paramref name="buffer"/> if it fits.</summary>
+    /// <summary>The row after a put, in <paramref name="buffer"/> if it fits.</summary>
     public static StoredKey After(StoredKey? old, ReadOnlySpan<byte> value, long revision, long lease,
         byte[]? buffer = null)
     {
         var length = HeaderBytes + value.Length;
         var bytes = buffer?.Length >= length ? buffer : new byte[length];
         ReadOnlySpan<long> numbers = [old?.Created ?? revision, revision, (old?.Version ?? 0) + 1, lease];
-        for (var place = 0; place < numbers.Length; place++)
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(place * sizeof(long)), numbers[place]);
+        for (var i = 0; i < numbers.Length; i++)
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(i * sizeof(long)), numbers[i]);
         value.CopyTo(bytes.AsSpan(HeaderBytes));
         return new StoredKey(bytes.AsMemory(0, length));
     }
 
     public KeyEntry At(string key) => new(key, Value, Revision, Created, Version, Lease);
 
-    long Number(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[(place * sizeof(long))..]);
+    long Number(int i) => BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[(i * sizeof(long))..]);
 }

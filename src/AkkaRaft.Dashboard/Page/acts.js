@@ -1,4 +1,4 @@
-// What the page can do: hand over leadership, and the commands of the program that shows it.
+// The page's actions: leadership transfer, and the application's commands.
 
 import { ask } from './ask.js';
 import { byId, each, say } from './dom.js';
@@ -47,7 +47,7 @@ export function showCommands(data, group) {
 
 function transfer(group, to, title, yes) {
   const who = to === null ? 'The most up-to-date follower' : `Node ${plain(to)}`;
-  // With what is shown now: a click that comes late must not take leadership from another leader.
+  // Sends the leader that is shown now: a late click must not take leadership from another leader.
   const { leader } = group;
   const term = group.nodes.find(node => node.node === leader)?.term ?? null;
   ask({
@@ -73,14 +73,14 @@ function run(command, group, node) {
 
 let forgetting;
 
-// What was done is news for a while; then it stands among the events.
+// The result of an action is shown for a while; after that it appears only among the events.
 function tell(text) {
   say(byId('told'), text);
   clearTimeout(forgetting);
   forgetting = setTimeout(() => say(byId('told'), ''), 30_000);
 }
 
-/** Gives the server's sentence, or throws an error with it. */
+/** Returns the server's message, or throws an error with it. */
 async function post(what, body) {
   const token = await answerOf(fetch(`${base}/token`));
   return plain((await answerOf(fetch(`${base}/${what}`, {

@@ -1,11 +1,11 @@
-// The page's only dialog: it asks before a deed, and shows a text that the browser does not let us copy.
+// The page's only dialog: it confirms an action, and shows a text that the browser does not let us copy.
 
 import { byId, say } from './dom.js';
 
 let asked = null;
 
 /**
- * Asks {title, text, yes}, and does act() when the answer is yes. An error keeps the dialog open, and is said in it; if
+ * Asks {title, text, yes}, and does act() when the answer is yes. An error keeps the dialog open, and is shown in it; if
  * it was closed meanwhile, tell(text) gets it.
  */
 export function ask(question) {
@@ -42,7 +42,7 @@ async function confirm() {
   const dialog = byId('ask');
   const question = asked;
   byId('ask-yes').disabled = true;
-  // What is under way cannot be called back.
+  // An action in progress cannot be canceled.
   say(byId('ask-no'), 'Close');
   say(byId('ask-answer'), 'In progress …');
   try {
@@ -64,7 +64,7 @@ export function wireDialog() {
   byId('ask-no').addEventListener('click', () => byId('ask').close());
   byId('ask').addEventListener('close', () => {
     asked = null;
-    // The browser goes back to where focus was, if that is still there.
+    // The browser restores the previous focus, if that element still exists.
     if (document.activeElement === document.body) byId('nodes-title').focus();
   });
 }

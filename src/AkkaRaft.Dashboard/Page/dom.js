@@ -1,4 +1,4 @@
-// Makes and changes elements. Texts get in by textContent alone, so that none of a user or a node becomes markup.
+// Creates and updates elements. Text is set only by textContent, so that it can never become markup.
 
 const svgSpace = 'http://www.w3.org/2000/svg';
 
@@ -25,12 +25,12 @@ export function set(element, name, value) {
   else if (element.getAttribute(name) !== String(value)) element.setAttribute(name, value === true ? '' : value);
 }
 
-/** Changes a text only if it differs: a reader's selection outlives the next second. */
+/** Changes a text only if it differs: the user's selection survives the next update. */
 export function say(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
-/** A symbol of page.html. A word always stands beside it, so screen readers pass it by. */
+/** A symbol of page.html. It always has a label beside it, so screen readers skip it. */
 export function mark(name) {
   const use = svg('use', { href: `#is-${name}` });
   const root = svg('svg', { class: `mark ${name}`, 'aria-hidden': 'true', width: 16, height: 16 }, use);

@@ -34,7 +34,7 @@ export function showEvents(data, group) {
   each(byId('events'), keyed(visible).reverse(), event => event.key, () => makeEvent(data));
 }
 
-/** Nodes may tell the same twice in a millisecond. */
+/** Nodes may report the same event twice in a millisecond. */
 function keyed(events) {
   const seen = new Map();
   return events.map(event => {
@@ -47,7 +47,7 @@ function keyed(events) {
 const kindsOf = group =>
   [...Object.keys(kinds), ...new Set(group.events.map(event => event.kind).filter(kind => !(kind in kinds)))];
 
-/** Keeps the options of a select, and gives the chosen one, or '' for all. */
+/** Updates the options of a select, and returns the chosen one, or '' for all. */
 function choices(select, all, values, wordOf) {
   const wanted = ['', ...values];
   if (wanted.join('\n') !== [...select.options].map(option => option.value).join('\n')) {

@@ -61,7 +61,7 @@ function makeFact() {
   };
 }
 
-/** What leaders did in the last five seconds: one second alone says little. Null if nothing is known of it. */
+/** The traffic of the last five seconds, because one second is too noisy. Null if it is unknown. */
 export function clientsNow(data, group) {
   const last = group.traffic.filter(point => Date.parse(data.at) - Date.parse(point.at) < 5000);
   if (last.length === 0) return null;

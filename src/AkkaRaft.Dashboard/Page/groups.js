@@ -1,4 +1,4 @@
-// The list of groups, when there are several: those that need care first.
+// The list of groups, when there are several: those that need attention first.
 
 import { byId, each, el, mark, say, set } from './dom.js';
 import { leaderOf, plain, state } from './words.js';
@@ -7,7 +7,7 @@ const order = { bad: 0, warn: 1, good: 2 };
 
 export const hashOf = id => `#${encodeURIComponent(id)}`;
 
-/** The group that the address names, else the one shown before, else the first that needs care. */
+/** The group that the address names, else the one shown before, else the first that needs attention. */
 export function choose(groups, hash, before) {
   return groups.find(group => hashOf(group.id) === hash)
     ?? groups.find(group => group.id === before)

@@ -1,9 +1,9 @@
-// The table of a group's nodes. The odd one stands out by a mark and by words.
+// The table of a group's nodes. An unhealthy node is highlighted by an icon and by text.
 
 import { byId, each, el, mark, say, set } from './dom.js';
 import { cut, diskTimes, hasVersions, number, oddities, plain, role, time, worst } from './words.js';
 
-// What a cell may say before the rest hides behind "more".
+// How much a cell shows before the rest is collapsed under "more".
 const shortText = 120;
 
 const columns = [
@@ -35,7 +35,7 @@ export function showNodes(group, buttonsOf) {
 
 let fitted = '';
 
-/** Looks only when something may have changed: trying both forms can move what somebody reads. */
+/** Measures only when something may have changed: trying both layouts can shift what the user is reading. */
 export function fit() {
   const table = byId('nodes').parentElement;
   const room = table.parentElement.clientWidth;
@@ -114,7 +114,7 @@ function makeOddity() {
   };
 }
 
-/** A button that stays the same element while its label and its deed change, so that focus stays, too. */
+/** A button that stays the same element while its label and its action change, so that focus stays, too. */
 export function makeButton() {
   let now;
   const root = el('button', { type: 'button' });

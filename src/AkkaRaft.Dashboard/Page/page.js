@@ -1,4 +1,4 @@
-// The page: takes each new state, and shows the chosen group in the order in which one asks during an incident.
+// The page: receives each new state, and shows the chosen group, with what matters most in an incident first.
 
 import { buttonsOf, showCommands } from './acts.js';
 import { showText, wireDialog } from './ask.js';
@@ -47,7 +47,7 @@ function show() {
   showTraffic(data, chosen);
 }
 
-// What is seen and heard without looking at the page: title and icon of its tab, and words for screen readers.
+// The status outside the page: the title and icon of its tab, and announcements for screen readers.
 function showOutside(group, others) {
   const { level, word } = group === null ? { level: 'good', word: 'No group' } : state(group);
   set(byId('icon'), 'href', `${base}/${level === 'good' && others === 0 ? 'icon' : 'icon-trouble'}.svg`);
@@ -65,7 +65,7 @@ function who(group) {
   ];
 }
 
-/** Speaks only of changes: the same words again are no change to a screen reader. */
+/** Announces only changes: a screen reader ignores the same text again. */
 const announce = words => say(byId('said'), words);
 
 function tick(lost) {

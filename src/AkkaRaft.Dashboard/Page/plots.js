@@ -1,4 +1,4 @@
-// What leaders did with commands in the last five minutes, drawn one below the other.
+// Stacked plots of the leaders' command traffic in the last five minutes.
 
 import { byId, each, el, say, set, svg } from './dom.js';
 import { clock, figure, time } from './words.js';
@@ -42,7 +42,7 @@ export function showTraffic(data, group) {
   const end = Date.parse(data.at);
   const points = group.traffic.map(point => ({ ...point, time: Date.parse(point.at) }))
     .filter(point => point.time > end - span && point.time <= end);
-  // Votes and followers are no news for clients.
+  // Votes and changes of followers do not affect clients.
   const elections = group.events.filter(event => event.leader && event.leader === event.node)
     .map(event => Date.parse(event.at)).filter(at => at > end - span);
   shown = { end, points, elections };
@@ -115,13 +115,13 @@ function axes(plot, { width, scale, x, y }) {
   ];
 }
 
-/** Upright lines, so that one sees what an election did to clients. The first plot says what they are. */
+/** Vertical lines, which show how an election affected clients. The first plot labels them. */
 function elections(plot, { width, x }) {
   const places = shown.elections.map(x);
   const lines = places.map(place => upright(place, { class: 'election' }));
   if (plot !== plots[0]) return lines;
   const room = 60;
-  // Of those close together the first has the word; at the right edge it stands on the other side.
+  // Of lines that are close together, only the first is labelled; at the right edge the label is on the left.
   const named = places.filter((place, i) => i === 0 || place - places[i - 1] > 2 * room);
   return [...lines, ...named.map(place => place > width - room
     ? svg('text', { class: 'election end', x: place - 4, y: 9 }, 'election')
@@ -147,7 +147,7 @@ function piecesOf(line) {
   let before = null;
   for (const [place, point] of shown.points.entries()) {
     if (!isKnown(line.of(point))) continue;
-    // A point covers the time since its neighbor, which is ten seconds while nobody looks.
+    // A point covers the time since its neighbor, which is ten seconds without a viewer.
     const reach = shown.points[place - 1] === before ? 15_000 : 2500;
     if (before === null || point.time - before.time > reach) pieces.push([]);
     pieces.at(-1).push(point);
@@ -199,7 +199,7 @@ export function wirePlots() {
   });
 }
 
-/** The numbers of the moment when it is opened: a table that moved could not be read. */
+/** The numbers at the time it is opened: a table that kept changing would be unreadable. */
 function tableOf(points) {
   const lines = plots.flatMap(plot => plot.lines.map(line => ({ ...line, plot: plot.name })));
   return el('table', { class: 'numbers' },

@@ -1,4 +1,4 @@
-// Gets the state each second, and tells why when it does not come.
+// Receives the state each second, and reports why when it does not arrive.
 
 const patience = 3000;
 const lostAfter = 5000;
@@ -26,14 +26,14 @@ export function follow(base, hear, tick) {
     hear(data);
   }
 
-  // A plain request says why the stream does not come, and stands in for it where a proxy holds streams back.
+  // A plain request reveals why the stream fails, and replaces it behind a proxy that buffers streams.
   async function ask() {
     asking = true;
     try {
       const answer = await fetch(`${base}/data`, { redirect: 'manual', signal: AbortSignal.timeout(patience) });
       if (answer.ok) {
         take(await answer.text());
-        // The browser gives up a stream for good after an answer that is none.
+        // The browser does not reconnect after a response that is not an event stream.
         if (source.readyState === EventSource.CLOSED) open();
       } else {
         why = refusal(answer);
@@ -53,7 +53,7 @@ export function follow(base, hear, tick) {
   }, 1000);
 }
 
-/** The stream tells events only when there are new ones, and of the traffic only what is new. */
+/** The stream sends events only when there are new ones, and only the new traffic points. */
 function whole(next, before) {
   if (!next.isNews) return next;
   const start = Date.parse(next.at) - kept;

@@ -3,7 +3,7 @@
 import { byId, each, el, say, set } from './dom.js';
 import { clock, plain } from './words.js';
 
-/** Shows a list whose items have no key but their place. */
+/** Shows a list whose items have no key but their position. */
 const inOrder = (parent, items, make) => each(parent, [...items.entries()], ([place]) => place, () => {
   const view = make();
   return { root: view.root, show: ([, item]) => view.show(item) };

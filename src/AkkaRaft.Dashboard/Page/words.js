@@ -1,4 +1,4 @@
-// Says numbers, times and the state of nodes in words. Pure: no element, no clock of its own.
+// Formats numbers, times and the state of nodes as text. Pure: no element, no clock of its own.
 
 const whole = new Intl.NumberFormat('en');
 const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 2 });
@@ -7,7 +7,7 @@ const dayName = new Intl.DateTimeFormat('en-GB', { weekday: 'short', day: 'numer
 
 export const number = value => value === null || value === undefined ? '' : whole.format(value);
 
-/** Two digits that count: 1.2, 12, 120. */
+/** Two significant digits: 1.2, 12, 120. */
 export const figure = value => value < 10 ? short.format(value) : whole.format(Math.round(value));
 
 export function time(ms) {
@@ -61,7 +61,7 @@ export function role(node) {
 const levels = ['good', 'note', 'warn', 'bad'];
 export const worst = found => found.reduce((a, b) => levels.indexOf(b) > levels.indexOf(a) ? b : a, 'good');
 
-/** What is odd about a node, the worst first: [{level, text}]. */
+/** A node's problems, the worst first: [{level, text}]. */
 export function oddities(node, group) {
   if (!node.answers) {
     const last = node.lastTrouble ? [{ level: 'bad', text: `Last response: ${plain(node.lastTrouble)}` }] : [];
@@ -73,7 +73,7 @@ export function oddities(node, group) {
   return found.sort((a, b) => levels.indexOf(b.level) - levels.indexOf(a.level));
 }
 
-// What a node says each second, another node hears well within this time.
+// A healthy node is heard from well within this time.
 const isQuiet = 5000;
 
 function silence(heardAgo) {
@@ -90,7 +90,7 @@ function* halts(node) {
   if (role(node)[0] === 'candidate') yield { level: 'warn', text: 'No contact with a leader; requesting votes' };
 }
 
-// A majority of faster disks hides a slow one from clients. One that hangs is trouble: its node may be next to lead.
+// A majority of faster disks hides a slow one from clients. One that hangs matters: its node may lead next.
 const hangs = 1000;
 const isSlow = 50;
 
@@ -107,7 +107,7 @@ function* diskTrouble(node, group) {
 }
 
 function* lateness(node, group) {
-  // Two seconds of writes are under way at any time, or so.
+  // About two seconds of writes may be in flight at any time.
   const usual = Math.max(100, 2 * (group.traffic.at(-1)?.writesPerSecond ?? 0));
   if (node.lag > usual) yield { level: 'warn', text: `${number(node.lag)} entries behind the leader` };
   if (group.leader !== null && node.heardAgoMs > isQuiet) {
@@ -127,7 +127,7 @@ function* differences(node, group) {
   }
 }
 
-/** The value of more than half of them, or null: without a majority none is the odd one. */
+/** The value of more than half of them, or null: without a majority none is an outlier. */
 function mostCommon(values) {
   const count = value => values.filter(other => other === value).length;
   return values.find(value => count(value) * 2 > values.length) ?? null;
@@ -147,7 +147,7 @@ export function leaderOf(group) {
 
 const verdicts = { good: 'Healthy', warn: 'Needs attention', bad: 'Unavailable for writes' };
 
-/** How a group is: {level, word}. */
+/** A group's health: {level, word}. */
 export function state(group) {
   if (!isKnown(group)) return { level: 'bad', word: 'Status unknown' };
   if (group.canWrite === false) return { level: 'bad', word: verdicts.bad };

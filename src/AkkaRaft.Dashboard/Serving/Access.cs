@@ -22,11 +22,11 @@ internal sealed class Access
         }
     }
 
-    /// <summary>Answers the request if it may not.</summary>
+    /// <summary>Whether the viewer may read. If not, the response has been written.</summary>
     public async Task<bool> MayRead(HttpContext context, bool isForScripts)
     {
         var why = OtherSites.WhyNot(context.Request)
-            ?? (isForScripts ? OtherSites.WhyNotTell(context.Request) : null)
+            ?? (isForScripts ? OtherSites.WhyNotForScript(context.Request) : null)
             ?? (_options.ReadPolicy is null ? LocalBrowser.WhyNot(context, nameof(_options.ReadPolicy)) : null);
         if (why is not null)
         {
@@ -35,9 +35,9 @@ internal sealed class Access
         }
 
         if (_options.ReadPolicy is null) return true;
-        var (policy, result) = await Judge(context, _options.ReadPolicy).NoContext();
+        var (policy, result) = await Evaluate(context, _options.ReadPolicy).NoContext();
         if (result.Succeeded) return true;
-        // Sends to the login, or whatever else the application does.
+        // Lets the application respond, for example with a redirect to its login page.
         await _services.GetRequiredService<IAuthorizationMiddlewareResultHandler>()
             .HandleAsync(_ => Task.CompletedTask, context, policy, result).NoContext();
         return false;
@@ -55,12 +55,13 @@ internal sealed class Access
                 + $"{LocalBrowser.HowToAllow(option)}.";
         }
 
-        return (await Judge(context, _options.ActPolicy).NoContext()).Result.Succeeded
+        return (await Evaluate(context, _options.ActPolicy).NoContext()).Result.Succeeded
             ? null
             : $"This action requires the authorization policy \"{_options.ActPolicy}\". Nothing was done.";
     }
 
-    async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Judge(HttpContext context, string name)
+    async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Evaluate(HttpContext context,
+        string name)
     {
         var policy = await _services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(name).NoContext()
             ?? throw Unknown(name);

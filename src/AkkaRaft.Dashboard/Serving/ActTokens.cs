@@ -7,8 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaRaft.Dashboard.Serving;
 
 /// <summary>
-/// Shows that a request to act comes from the page: only the page can read the token, which is for one user and a short
-/// time. The framework's IAntiforgery does the same with a cookie, and needs services that an application may not have.
+/// Anti-forgery tokens. Only the page can read a token, which is valid for one user and a short time. The framework's
+/// IAntiforgery does the same with a cookie, and needs services that an application may not have.
 /// </summary>
 internal sealed class ActTokens(IServiceProvider services)
 {
@@ -36,7 +36,7 @@ internal sealed class ActTokens(IServiceProvider services)
         }
     }
 
-    /// <summary>Empty for nobody.</summary>
+    /// <summary>Empty for an anonymous user.</summary>
     public static string UserOf(ClaimsPrincipal user) => string.Join('\n',
         user.Identities.Where(identity => identity.IsAuthenticated).Select(identity =>
         {

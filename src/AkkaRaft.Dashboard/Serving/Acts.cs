@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>What can be done on the page. Each act is logged with its user.</summary>
+/// <summary>The endpoints of the page's buttons. Each action is logged with its user.</summary>
 internal sealed partial class Acts(GroupClients groups, Access access, RaftDashboardOptions options,
     IServiceProvider services, TimeProvider time)
 {
@@ -40,7 +40,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         var whom = to is null ? "any node" : $"node {to}";
         await Do(context, $"transfer leadership of {order.Group} to {whom}", async ended =>
         {
-            // A late click must not take leadership from another leader than the page has shown.
+            // A late click must not take leadership from a leader other than the one that the page showed.
             var now = await client.FindLeader(cancellationToken: ended).NoContext();
             if (now.Node != to && (now.Node.Value != order.Leader || (order.Term ?? now.Term.Value) != now.Term.Value))
                 throw new InvalidOperationException($"The leader has changed: it is node {now.Node}, in term "
@@ -113,7 +113,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         }
         catch (Exception cause) when (cause is JsonException or BadHttpRequestException)
         {
-            // Said below.
+            // Rejected below.
         }
 
         await Refuse(context, "The request body is not the expected JSON.").NoContext();
@@ -127,7 +127,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
             ? string.Concat(name.Select(letter => char.IsControl(letter) ? ' ' : letter))
             : "(nobody)";
         Asked(_log, user, context.Connection.RemoteIpAddress?.ToString(), what);
-        // A browser that goes away does not end what has begun, and the log tells how it ended.
+        // A browser that disconnects does not cancel the action, whose outcome is logged.
         using var limit = new CancellationTokenSource(LongestAct, time);
         int? refusal = null;
         string text;
@@ -165,7 +165,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     [LoggerMessage(LogLevel.Warning, "Failed for {User}, or outcome unknown: {Act}. {Error}")]
     static partial void Failed(ILogger log, string user, string act, string error);
 
-    // Leader and term are those that the page has shown; without a term if the leader did not answer it.
+    // Leader and Term are those that the page showed. Term is null if the page could not reach the leader.
     sealed record TransferOrder(string Group, string Leader, long? Term = null, string? To = null);
 
     sealed record CommandOrder(string Command, string Group, string? Node = null);

@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>How the page's requests are answered.</summary>
+/// <summary>Writes the dashboard's HTTP responses.</summary>
 internal static class Answers
 {
-    // Only the page's own files, and no script or style within it: a text that became markup by mistake does nothing.
+    // Allows only the page's own files, and no inline script or style, so injected markup is inert.
     const string ContentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
         + "img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 

@@ -4,23 +4,23 @@ using Microsoft.AspNetCore.Http;
 namespace AkkaRaft.Dashboard.Serving;
 
 /// <summary>
-/// Whether a request comes from a browser on this machine. The connection alone does not tell: a proxy on this machine
+/// Whether a request comes from a browser on this machine. The remote address is not enough: a proxy on this machine
 /// forwards everybody's requests, and any site may give its own name the address 127.0.0.1 (DNS rebinding). A proxy
 /// that speaks HTTP/1.1, sends the host name localhost and adds no header looks like a browser.
 /// </summary>
 internal static class LocalBrowser
 {
-    // No address: nginx sends the one in its proxy_pass, and nothing else that would tell of it.
+    // Not 127.0.0.1: by default nginx sends the address in its proxy_pass as the host, and no header of its own.
     const string Name = "localhost";
 
     // ASP.NET Core itself replaces X-Forwarded-For by X-Original-For once it has read it.
-    static readonly string[] OfProxies = ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
+    static readonly string[] ProxyHeaders = ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
 
-    /// <summary>Null if it does.</summary>
+    /// <summary>Null if the request is from a local browser.</summary>
     public static string? WhyNot(HttpContext context, string option)
     {
         var forwarded = context.Request.Headers.Keys.FirstOrDefault(name =>
-            OfProxies.Any(mark => name.StartsWith(mark, StringComparison.OrdinalIgnoreCase)));
+            ProxyHeaders.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)));
         var why = context.Connection.RemoteIpAddress is not { } from || !IPAddress.IsLoopback(from)
                 ? "this request comes from another machine"
             : !Name.Equals(context.Request.Host.Host, StringComparison.OrdinalIgnoreCase)

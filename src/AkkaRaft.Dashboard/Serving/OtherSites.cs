@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace AkkaRaft.Dashboard.Serving;
 
 /// <summary>
-/// Keeps out scripts of other sites in a browser that may see the page. Without CORS they could not read the answers,
-/// but the application may allow it to all origins.
+/// Rejects cross-site requests from a browser that may see the page. Without CORS, other sites could not read the
+/// responses, but the application may enable CORS for all origins.
 /// </summary>
 internal static class OtherSites
 {
@@ -20,8 +20,8 @@ internal static class OtherSites
             : Refusal;
     }
 
-    /// <summary>For what only scripts ask. Over plain HTTP browsers do not say where a script comes from, except to
-    /// another site.</summary>
-    public static string? WhyNotTell(HttpRequest request) =>
+    /// <summary>For endpoints that only scripts call. Over plain HTTP, browsers omit Sec-Fetch-Site, but a GET has an
+    /// Origin only if it is cross-site.</summary>
+    public static string? WhyNotForScript(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) && request.Headers.Origin.Count > 0 ? Refusal : null;
 }

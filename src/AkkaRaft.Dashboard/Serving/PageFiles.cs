@@ -17,11 +17,11 @@ internal static class PageFiles
     /// <summary>All but the page itself.</summary>
     public static IEnumerable<string> Names => All.Keys.Where(name => name != Html);
 
-    /// <summary>The page, with the way to what is below it.</summary>
+    /// <summary>The page, with the base path of its other files.</summary>
     public static Task Page(HttpContext context)
     {
-        var text = Encoding.UTF8.GetString(All[Html]).Replace("{{base}}", WebUtility.HtmlEncode(Below(context.Request)),
-            StringComparison.Ordinal);
+        var text = Encoding.UTF8.GetString(All[Html])
+            .Replace("{{base}}", WebUtility.HtmlEncode(BasePath(context.Request)), StringComparison.Ordinal);
         return Write(context, MediaTypeNames.Text.Html, Encoding.UTF8.GetBytes(text));
     }
 
@@ -35,7 +35,7 @@ internal static class PageFiles
     }, All[name]);
 
     // Relative, because a proxy may put the page below another path.
-    static string Below(HttpRequest request)
+    static string BasePath(HttpRequest request)
     {
         var path = request.Path.Value ?? "";
         return path.EndsWith('/') || path.Length == 0

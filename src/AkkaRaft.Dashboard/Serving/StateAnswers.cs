@@ -9,21 +9,21 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>The state as JSON: once, or each second until the viewer goes or the host stops.</summary>
-internal sealed class StateAnswers(Lookout lookout, Access access, RaftDashboardOptions options,
+/// <summary>The state as JSON: once, or each second until the viewer disconnects or the host stops.</summary>
+internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOptions options,
     IServiceProvider services)
 {
-    // Then the page connects again, and whoever may not see it any more gets nothing.
+    // The page then reconnects, so a viewer's authorization is checked again.
     static readonly TimeSpan LongestStream = TimeSpan.FromMinutes(10);
 
-    // Not every web server says when it closes its connections, which is after the drain of a rolling restart.
+    // The fallback for web servers that do not signal when they close connections, which is after the drain.
     readonly CancellationToken _stopping =
         services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
 
     public async Task Now(HttpContext context)
     {
         var mayAct = await access.WhyNotAct(context).NoContext() is null;
-        var view = await lookout.Look(null, context.RequestAborted).NoContext();
+        var view = await poller.GetView(null, context.RequestAborted).NoContext();
         await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, mayAct)).NoContext();
     }
 
@@ -36,16 +36,16 @@ internal sealed class StateAnswers(Lookout lookout, Access access, RaftDashboard
         // Neither compression here nor nginx may hold events back.
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         context.Response.Headers["X-Accel-Buffering"] = "no";
-        var time = lookout.Time;
+        var time = poller.Time;
         var began = time.GetTimestamp();
         try
         {
-            // How soon, in milliseconds.
+            // The browser's reconnection delay, in milliseconds.
             await context.Response.Body.WriteAsync("retry: 500\n\n"u8.ToArray(), end.Token).NoContext();
             for (View? view = null; time.GetElapsedTime(began) < LongestStream;)
             {
-                var next = await lookout.Look(view, end.Token).NoContext();
-                byte[] message = [.. "data: "u8, .. Json(next, mayAct, isNews: next.Follows(view)), .. "\n\n"u8];
+                var next = await poller.GetView(view, end.Token).NoContext();
+                byte[] message = [.. "data: "u8, .. Json(next, mayAct, isDelta: next.Follows(view)), .. "\n\n"u8];
                 view = next;
                 await context.Response.Body.WriteAsync(message, end.Token).NoContext();
                 await context.Response.Body.FlushAsync(end.Token).NoContext();
@@ -57,15 +57,15 @@ internal sealed class StateAnswers(Lookout lookout, Access access, RaftDashboard
         }
     }
 
-    byte[] Json(View view, bool mayAct, bool isNews = false)
+    byte[] Json(View view, bool mayAct, bool isDelta = false)
     {
-        var groups = isNews ? view.News : view.Whole;
+        var groups = isDelta ? view.Delta : view.Full;
         using var stream = new MemoryStream(groups.Length + 256);
         using (var json = new Utf8JsonWriter(stream))
         {
             json.WriteStartObject();
             json.WriteString("at", view.At.UtcDateTime);
-            json.WriteBoolean("isNews", isNews);
+            json.WriteBoolean("isNews", isDelta);
             json.WriteBoolean("mayAct", mayAct);
             json.WritePropertyName("commands");
             JsonSerializer.Serialize(json, mayAct ? options.Commands : [], JsonSerializerOptions.Web);

@@ -16,7 +16,7 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
     /// <summary>The version of the state machine that the group uses.</summary>
     public int? MachineVersion { get; init; }
 
-    /// <summary>What an upgrade waits for, as the leader says it.</summary>
+    /// <summary>What an upgrade waits for, as the leader reports it.</summary>
     public IReadOnlyList<string> HeldUp { get; init; } = [];
 
     public RaftActionStatus? Actions { get; init; }
@@ -68,7 +68,7 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     /// <summary>Entries that the leader has committed and it has not stored.</summary>
     public long? Lag { get; init; }
 
-    /// <summary>Since the leader heard it; without a leader, any node.</summary>
+    /// <summary>Since the leader last heard from it; without a leader, since any node did.</summary>
     public double? HeardAgoMs { get; init; }
 
     public string? Release { get; init; }
@@ -84,12 +84,12 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
 
     public SnapshotData? Snapshot { get; init; }
 
-    /// <summary>Entries and reads that wait in it.</summary>
+    /// <summary>Its pending entries and reads.</summary>
     public long? Pending { get; init; }
 
     public string? WhyStopped { get; init; }
 
-    /// <summary>Of a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
+    /// <summary>For a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
     public string? LastTrouble { get; init; }
 
     /// <summary>Null unless it has found corrupt data, or repairs some.</summary>
@@ -110,6 +110,7 @@ internal sealed record EventData(DateTime At, string Node, string Kind, string T
     public long? Term { get; init; }
 }
 
-/// <summary>Of the leader's commands. Those that found no leader are in none of these numbers.</summary>
+/// <summary>Rates and latencies of the leader's commands. Those that found no leader are in none of these
+/// numbers.</summary>
 internal sealed record TrafficData(DateTime At, double WritesPerSecond, double? P50Ms, double? P99Ms,
     double RefusedPerSecond, double UnknownPerSecond);

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// The groups of the page, each with a client of the page's own: it works when the application's has too much to do.
+/// The groups of the page. Each has its own client, which still works when the application's is at its limits.
 /// Thread-safe.
 /// </summary>
 internal sealed class GroupClients(Func<IEnumerable<RaftClient>> groups)
@@ -9,7 +9,7 @@ internal sealed class GroupClients(Func<IEnumerable<RaftClient>> groups)
     readonly Lock _changing = new();
     readonly Dictionary<string, (RaftClient Given, RaftClient Own)> _all = [];
 
-    /// <summary>By the names that the page has for them.</summary>
+    /// <summary>The current clients, by the groups' names on the page.</summary>
     public IReadOnlyDictionary<string, RaftClient> Now()
     {
         lock (_changing)

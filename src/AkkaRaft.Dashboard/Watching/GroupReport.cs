@@ -2,49 +2,50 @@ using AkkaRaft.Model;
 
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>Makes the page's view of a group from what its nodes say. Pure.</summary>
+/// <summary>Builds the page's view of a group from its nodes' reports. Pure.</summary>
 internal static class GroupReport
 {
-    public static GroupData Of(ClusterId cluster, GroupId group, RaftDiagnosis told)
+    public static GroupData Of(ClusterId cluster, GroupId group, RaftDiagnosis report)
     {
         var data = new GroupData(GroupClients.NameOf(cluster, group), cluster.Value, group.Value);
-        if (told.Explanations.Count == 0) return OfNobody(data, told);
+        if (report.Explanations.Count == 0) return OfUnreachable(data, report);
 
-        var leader = new GroupEvidence(told.Explanations, told.Silent).Leader;
-        var unreached = Unreached(told);
-        List<RaftFinding> findings = [.. told.NoLeader.Findings, .. told.CommitStuck.Findings
-            .Where(finding => finding.Cause != RaftCause.NoLeader), .. told.OddNodes.Findings];
+        var leader = new GroupEvidence(report.Explanations, report.Silent).Leader;
+        var unreached = Unreached(report);
+        List<RaftFinding> findings = [.. report.NoLeader.Findings, .. report.CommitStuck.Findings
+            .Where(finding => finding.Cause != RaftCause.NoLeader), .. report.OddNodes.Findings];
+        var hasTwoClusters = findings is [{ Cause: RaftCause.TwoClusters }, ..];
         return data with
         {
             IsWell = findings.Count == 0,
-            CanWrite = unreached is null && findings is not [{ Cause: RaftCause.TwoClusters }, ..] ? told.IsWell : null,
+            CanWrite = unreached is null && !hasTwoClusters ? report.IsWell : null,
             Leader = (leader?.Status.Node ?? unreached)?.Value,
-            Term = told.Explanations.Max(answer => answer.Status.Term.Value),
-            MachineVersion = told.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
-            Actions = told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
+            Term = report.Explanations.Max(answer => answer.Status.Term.Value),
+            MachineVersion = report.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
+            Actions = report.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
-            Verdict = leader is null ? told.NoLeader.Verdict : VerdictOf(leader.Status, told),
+            Verdict = leader is null ? report.NoLeader.Verdict : VerdictOf(leader.Status, report),
             Findings = [.. findings.Select(Of)],
-            Nodes = [.. told.Explanations.Select(answer => (answer.Status.Node, Data: Of(answer, leader?.Status, told)))
-                .Concat(told.Silent.Select(silent => (silent.Node, Data: Of(silent, leader?.Status, told))))
+            Nodes = [.. report.Explanations.Select(node => (node.Status.Node, Data: Of(node, leader?.Status, report)))
+                .Concat(report.Silent.Select(silent => (silent.Node, Data: Of(silent, leader?.Status, report))))
                 .OrderBy(node => node.Node).Select(node => node.Data)],
         };
     }
 
-    /// <summary>The page's headline is the first sentence, so the worst news comes first.</summary>
-    static string VerdictOf(RaftStatus leader, RaftDiagnosis told)
+    /// <summary>The page's headline is the first sentence, so the worst finding comes first.</summary>
+    static string VerdictOf(RaftStatus leader, RaftDiagnosis report)
     {
-        var isStuck = told.CommitStuck.Findings.Count > 0;
-        if (told.NoLeader.Findings.Count > 0)
-            return isStuck ? $"{told.NoLeader.Verdict} {told.CommitStuck.Verdict}" : told.NoLeader.Verdict;
+        var isStuck = report.CommitStuck.Findings.Count > 0;
+        if (report.NoLeader.Findings.Count > 0)
+            return isStuck ? $"{report.NoLeader.Verdict} {report.CommitStuck.Verdict}" : report.NoLeader.Verdict;
 
-        var stopped = told.Explanations.Where(one => one.WhyStopped is not null).Select(one => one.Status.Node);
-        var down = Clause([.. told.Silent.Select(silent => silent.Node)], "is unreachable", "are unreachable")
+        var stopped = report.Explanations.Where(one => one.WhyStopped is not null).Select(one => one.Status.Node);
+        var down = Clause([.. report.Silent.Select(silent => silent.Node)], "is unreachable", "are unreachable")
             + Clause([.. stopped], "has stopped", "have stopped");
         var nodes = down.Length == 0
-            ? told.NoLeader.Verdict
+            ? report.NoLeader.Verdict
             : $"{char.ToUpperInvariant(down[0])}{down[1..]}node {leader.Node} leads term {leader.Term}.";
-        return isStuck ? $"{told.CommitStuck.Verdict} {nodes}" : nodes;
+        return isStuck ? $"{report.CommitStuck.Verdict} {nodes}" : nodes;
 
         // A contact point may have been removed from the group.
         string Clause(List<NodeId> ids, string ofOne, string ofMany) =>
@@ -54,42 +55,42 @@ internal static class GroupReport
     }
 
     /// <summary>Clients may reach nodes that this page does not.</summary>
-    static GroupData OfNobody(GroupData data, RaftDiagnosis told) => data with
+    static GroupData OfUnreachable(GroupData data, RaftDiagnosis report) => data with
     {
         Verdict = "The dashboard cannot reach any node. The group's state is unknown.",
         Findings =
         [
             new FindingData("No node responds: all are down, or unreachable from the dashboard's server.",
                 "Check that the nodes are running and that clients can reach them.",
-                [.. told.Silent.Select(node =>
+                [.. report.Silent.Select(node =>
                     new EvidenceData(node.Node.Value, $"does not answer at {node.Address}"))]),
         ],
-        Nodes = [.. told.Silent.Select(node => Of(node, null, told))],
+        Nodes = [.. report.Silent.Select(node => Of(node, null, report))],
     };
 
-    static NodeId? Unreached(RaftDiagnosis told) => told.NoLeader.Findings
+    static NodeId? Unreached(RaftDiagnosis report) => report.NoLeader.Findings
         .FirstOrDefault(finding => finding.Cause == RaftCause.LeaderNotReachedFromHere)?.Evidence[0].Node;
 
     static FindingData Of(RaftFinding finding) => new(finding.What, finding.ToDo,
         [.. finding.Evidence.Select(evidence => new EvidenceData(evidence.Node.Value, evidence.Fact))]);
 
-    static NodeData Of(RaftSilentNode silent, RaftStatus? leader, RaftDiagnosis told) =>
+    static NodeData Of(RaftSilentNode silent, RaftStatus? leader, RaftDiagnosis report) =>
         new(silent.Node.Value, silent.Address, Answers: false)
         {
-            IsVoter = IsVoter(silent.Node, told),
+            IsVoter = IsVoter(silent.Node, report),
             Lag = LagOf(silent.Node, leader),
-            HeardAgoMs = HeardAgo(silent.Node, leader, told),
-            LastTrouble = Diagnosis.WhyStopped(silent.Node, told.Explanations),
+            HeardAgoMs = HeardAgo(silent.Node, leader, report),
+            LastTrouble = Diagnosis.WhyStopped(silent.Node, report.Explanations),
         };
 
-    static NodeData Of(RaftExplanation answer, RaftStatus? leader, RaftDiagnosis told)
+    static NodeData Of(RaftExplanation answer, RaftStatus? leader, RaftDiagnosis report)
     {
         var status = answer.Status;
         var data = new NodeData(status.Node.Value, status.Address ?? "", Answers: true)
         {
             Role = answer.WhyStopped is null ? status.Role.ToString().ToLowerInvariant() : "stopped",
-            IsVoter = IsVoter(status.Node, told),
-            HeardAgoMs = HeardAgo(status.Node, leader, told),
+            IsVoter = IsVoter(status.Node, report),
+            HeardAgoMs = HeardAgo(status.Node, leader, report),
             Release = status.Release?.Number,
             MachineVersion = status.Release is { MachineVersion: > 0 and var version } ? version : null,
             Format = status.Release?.NewestFormat,
@@ -114,8 +115,8 @@ internal static class GroupReport
         };
     }
 
-    static bool? IsVoter(NodeId node, RaftDiagnosis told) =>
-        Diagnosis.MembersOf(told.Explanations) is { } members
+    static bool? IsVoter(NodeId node, RaftDiagnosis report) =>
+        Diagnosis.MembersOf(report.Explanations) is { } members
             ? members.Find(node)?.Role is RaftMemberRole.Voter or RaftMemberRole.Leaving
             : null;
 
@@ -125,9 +126,9 @@ internal static class GroupReport
             ? Math.Max(0, leader.CommitIndex - peer.Match)
             : null;
 
-    // Only a leader hears the others all the time.
-    static double? HeardAgo(NodeId node, RaftStatus? leader, RaftDiagnosis told) =>
-        (leader is null ? told.Explanations.Select(answer => answer.Status) : [leader])
+    // Only a leader hears from the others regularly.
+    static double? HeardAgo(NodeId node, RaftStatus? leader, RaftDiagnosis report) =>
+        (leader is null ? report.Explanations.Select(answer => answer.Status) : [leader])
             .Select(status => status.Peers.FirstOrDefault(peer => peer.Node == node)?.HeardAgo)
             .Min()?.TotalMilliseconds;
 }

@@ -2,12 +2,12 @@ using AkkaRaft.Model;
 
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>Looks at one group, again and again, and remembers what it has heard.</summary>
+/// <summary>Polls the nodes of one group, and keeps its history.</summary>
 internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerable<RaftDashboardTable> tables)
 {
-    // The page goes on without the nodes that need longer.
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan Least = TimeSpan.FromMilliseconds(50);
+    // A node that takes longer is shown as silent.
+    static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(50);
 
     readonly Timeline _timeline = new();
     readonly TrafficHistory _traffic = new();
@@ -21,14 +21,14 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
             .Select(table => new TableWatch(table, client, time)),
     ];
 
-    public async Task<GroupData> Look()
+    public async Task<GroupData> Poll()
     {
-        var reading = Task.WhenAll(_tables.Select(table => table.Look(Patience)));
+        var reading = Task.WhenAll(_tables.Select(table => table.Poll(PollTimeout)));
         var answers = await Task.WhenAll(_roster.ToAsk.Select(Ask)).NoContext();
-        var told = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
-        var silent = _roster.Hear(told);
+        var reports = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
+        var silent = _roster.Update(reports);
         var activities = answers.Select(answer => answer.Activity).OfType<RaftActivity>().ToList();
-        var group = GroupReport.Of(client.Settings.ClusterId, client.Settings.GroupId, Diagnosis.Of(told, silent));
+        var group = GroupReport.Of(client.Settings.ClusterId, client.Settings.GroupId, Diagnosis.Of(reports, silent));
         return group with
         {
             Nodes = _lastAnswers.Add(group.Nodes),
@@ -41,19 +41,18 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
     async Task<(RaftExplanation? Explanation, RaftActivity? Activity)> Ask(RaftMember node)
     {
         var began = time.GetTimestamp();
-        RaftExplanation? told = null;
+        RaftExplanation? report = null;
         try
         {
-            told = await client.Explain(node, Patience, CancellationToken.None).NoContext();
-            // A node of release 0.1 names no release, and would log the question as unreadable.
-            if (told.Status.Release is null) return (told, null);
-            var left = Patience - time.GetElapsedTime(began);
-            return (told,
-                await client.GetActivity(node, left > Least ? left : Least, CancellationToken.None).NoContext());
+            report = await client.Status.Explain(node.Id, node.Address, PollTimeout, default).NoContext();
+            // A node of release 0.1 reports no release, and would log the request as unreadable.
+            if (report.Status.Release is null) return (report, null);
+            var left = TimeSpan.FromTicks(Math.Max((PollTimeout - time.GetElapsedTime(began)).Ticks, MinTimeout.Ticks));
+            return (report, await client.Status.GetActivity(node.Id, node.Address, left, default).NoContext());
         }
         catch (Exception cause) when (cause is IRaftFailure)
         {
-            return (told, null);
+            return (report, null);
         }
     }
 }

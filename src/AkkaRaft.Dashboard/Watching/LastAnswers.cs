@@ -1,6 +1,7 @@
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>What silent nodes said last: a process usually ends soon after its node has stopped.</summary>
+/// <summary>Remembers the last error of each silent node, because a process usually ends soon after its node has
+/// stopped.</summary>
 internal sealed class LastAnswers
 {
     Dictionary<string, NodeData> _last = [];

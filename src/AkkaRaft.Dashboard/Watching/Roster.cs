@@ -3,7 +3,8 @@ using AkkaRaft.Model;
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// Whom to ask: the nodes of a client's settings, which may be too few or gone, and those that the group has named.
+/// The nodes to poll: the client's contact points, which may be incomplete or outdated, and the members that the group
+/// has reported.
 /// </summary>
 internal sealed class Roster(IReadOnlyList<RaftMember> contacts)
 {
@@ -11,18 +12,18 @@ internal sealed class Roster(IReadOnlyList<RaftMember> contacts)
 
     public IReadOnlyList<RaftMember> ToAsk => [.. _known.UnionBy(contacts, node => node.Id)];
 
-    /// <summary>Learns from the answers whom to ask next.</summary>
-    /// <returns>Those that were asked and should have answered.</returns>
-    public IReadOnlyList<RaftSilentNode> Hear(IReadOnlyCollection<RaftExplanation> told)
+    /// <summary>Updates the list from the nodes' answers.</summary>
+    /// <returns>The members that were polled and did not answer.</returns>
+    public IReadOnlyList<RaftSilentNode> Update(IReadOnlyCollection<RaftExplanation> answers)
     {
-        var answered = told.Select(answer => answer.Status.Node).ToHashSet();
+        var answered = answers.Select(answer => answer.Status.Node).ToHashSet();
         var asked = ToAsk;
         var silent = asked.Where(node => !answered.Contains(node.Id));
-        // Who knows no members, or does not answer, makes nobody forgotten.
-        if (Diagnosis.MembersOf(told) is { } members)
+        // Nodes are dropped only when some answer contains a configuration.
+        if (Diagnosis.MembersOf(answers) is { } members)
         {
-            // Who answers was asked at the right address.
-            var named = told.SelectMany(answer => answer.Status.Peers)
+            // A node that has answered keeps the address at which it was polled.
+            var named = answers.SelectMany(answer => answer.Status.Peers)
                 .Select(peer => new RaftMember(peer.Node, peer.Address));
             _known = [.. asked.Where(node => answered.Contains(node.Id)).Concat(named).Concat(asked)
                 .DistinctBy(node => node.Id)

@@ -13,10 +13,10 @@ internal sealed class TableWatch(RaftDashboardTable table, RaftClient client, Ti
 
     /// <returns>Null unless the group is known to have the table.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "The application's code must not break the rest of the page.")]
-    public async Task<TableData?> Look(TimeSpan patience)
+    public async Task<TableData?> Poll(TimeSpan timeout)
     {
         if (_isOfAnotherMachine) return null;
-        using var limit = new CancellationTokenSource(patience, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         var token = limit.Token;
         try
         {
@@ -48,10 +48,10 @@ internal sealed class TableWatch(RaftDashboardTable table, RaftClient client, Ti
     }
 
     IReadOnlyList<string> Cells(IReadOnlyList<string> row) => row.Count == table.Columns.Count
-        ? [.. row.Select(Cut)]
+        ? [.. row.Select(Truncate)]
         : throw new InvalidOperationException(
             $"A row has {row.Count} cells for {table.Columns.Count} columns. Give one text for each column.");
 
-    static string Cut(string? cell) => cell is not { Length: > MaxCellLength } ? cell ?? ""
+    static string Truncate(string? cell) => cell is not { Length: > MaxCellLength } ? cell ?? ""
         : $"{cell[..(char.IsHighSurrogate(cell[MaxCellLength - 1]) ? MaxCellLength - 1 : MaxCellLength)]}…";
 }

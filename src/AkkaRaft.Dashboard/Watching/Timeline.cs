@@ -1,22 +1,22 @@
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>The events of all nodes. It still has those of a node that is gone or was restarted.</summary>
+/// <summary>The events of all nodes. It keeps those of a node that is gone or was restarted.</summary>
 internal sealed class Timeline
 {
     const int MaxEvents = 200;
 
     Dictionary<(NodeId Node, DateTimeOffset StartedAt, long Number), RaftHappening> _all = [];
 
-    public IReadOnlyList<EventData> Add(IEnumerable<RaftActivity> told)
+    public IReadOnlyList<EventData> Add(IEnumerable<RaftActivity> activities)
     {
-        foreach (var node in told)
+        foreach (var node in activities)
         {
-            foreach (var happening in node.Happenings) _all[(node.Node, node.StartedAt, happening.Number)] = happening;
+            foreach (var one in node.Happenings) _all[(node.Node, node.StartedAt, one.Number)] = one;
         }
 
         var ordered = _all.OrderBy(one => one.Value.At).ThenBy(one => one.Key.Node).ThenBy(one => one.Key.Number)
             .ToList();
-        // Each member tells of the same change of members, and again after a restart.
+        // Each member reports the same membership change, and again after a restart.
         var once = ordered.DistinctBy(one => one.Value.MembersSince is null
             ? (one.Key.Node, one.Key.StartedAt, one.Key.Number, "")
             : (default, default, 0, one.Value.Text)).TakeLast(MaxEvents).ToList();

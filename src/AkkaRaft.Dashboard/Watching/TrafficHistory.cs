@@ -1,24 +1,24 @@
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>What clients got, second by second: the differences of what the nodes have counted.</summary>
+/// <summary>Write rates and latencies over time, from the differences between the nodes' counters.</summary>
 internal sealed class TrafficHistory
 {
     static readonly TimeSpan Kept = TimeSpan.FromMinutes(5);
 
-    // A node in trouble answers late, and what it tells then counts most. Nobody has looked for longer.
+    // An unhealthy node answers late, and its numbers matter most. A longer gap means that polling was paused.
     static readonly TimeSpan LongestStep = TimeSpan.FromSeconds(15);
 
     readonly Dictionary<NodeId, RaftActivity> _last = [];
     readonly Queue<TrafficData> _points = [];
 
-    public IReadOnlyList<TrafficData> Add(DateTimeOffset now, IReadOnlyCollection<RaftActivity> told)
+    public IReadOnlyList<TrafficData> Add(DateTimeOffset now, IReadOnlyCollection<RaftActivity> activities)
     {
-        var steps = told.Where(node => _last.TryGetValue(node.Node, out var before)
+        var steps = activities.Where(node => _last.TryGetValue(node.Node, out var before)
             && before.StartedAt == node.StartedAt && node.Uptime > before.Uptime
             && node.Uptime - before.Uptime <= LongestStep)
             .Select(node => (Before: _last[node.Node], Now: node)).ToList();
         if (steps.Count > 0) _points.Enqueue(Point(now, steps));
-        foreach (var node in told) _last[node.Node] = node;
+        foreach (var node in activities) _last[node.Node] = node;
         while (_points.TryPeek(out var oldest) && now - oldest.At > Kept) _points.Dequeue();
         return [.. _points];
     }
@@ -43,7 +43,7 @@ internal sealed class TrafficHistory
             .Where(time => time.Count > 0);
     }
 
-    /// <summary>The end of the step in which it lies, in milliseconds.</summary>
+    /// <summary>The upper bound of the bucket that contains the quantile, in milliseconds.</summary>
     static double? Quantile(List<RaftTimeCount> times, double part)
     {
         var left = Math.Ceiling(times.Sum(time => time.Count) * part);

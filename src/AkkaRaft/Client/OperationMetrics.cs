@@ -3,18 +3,16 @@ using AkkaRaft.Metrics;
 
 namespace AkkaRaft.Client;
 
-/// <summary>
-/// Measures and traces a client's commands and queries, where its actor ends them, while somebody listens.
-/// </summary>
+/// <summary>Records the metrics and spans of a client's commands and queries, if a listener is enabled.</summary>
 internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperations clock)
 {
     /// <summary>For <see cref="Ended"/>.</summary>
     public static readonly Exception Canceled = new OperationCanceledException();
 
-    // Without a time-out, the deadline does not tell when an operation began.
+    // The start times of operations without a timeout. For others, the deadline implies it.
     readonly Dictionary<Operation, TimeSpan> _endless = [];
 
-    /// <summary>On the caller's thread, which knows what the command or query is a part of.</summary>
+    /// <summary>Starts the span. Call it on the caller's thread, which has the parent span.</summary>
     public static Activity? Trace(RaftClientSettings settings, bool isCommand, object body)
     {
         if (RaftSpans.Begin(isCommand ? "akkaraft.command" : "akkaraft.query", ActivityKind.Client) is not { } span)
@@ -39,7 +37,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
         if (RaftMeter.Operations.Enabled && began is { } then) Record(settings, operation, error, clock.Now - then);
     }
 
-    /// <summary>The client itself is closed, or has as many operations as it takes.</summary>
+    /// <summary>Records an operation that was refused because the client is closed or at its limits.</summary>
     public static void Refused(RaftClientSettings settings, Operation operation, Exception error)
     {
         EndTrace(operation, error);

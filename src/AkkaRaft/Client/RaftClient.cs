@@ -1,79 +1,76 @@
+using System.Runtime.CompilerServices;
+using Akka;
 using Akka.Actor;
+using Akka.Streams.Dsl;
 using AkkaRaft.Client;
-using AkkaRaft.Dispatch;
 using AkkaRaft.Serialization;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 
 /// <summary>
 /// Sends commands and queries to a group, from any ActorSystem that can reach the nodes. It finds the leader and
-/// follows it. Safe for many threads; their operations share messages.
+/// follows it. It is thread-safe, and batches concurrent operations.
 /// </summary>
 /// <remarks>
 /// <para>Operations that run at the same time have no order. To order them, await each before the next.</para>
 /// <para>
-/// Commands are applied once, in a session (thesis 6.3): an unanswered command is retried until its time-out. If its
+/// Commands are applied once, in a session (thesis 6.3): an unanswered command is retried until its timeout. If its
 /// outcome is still not known then, or its session has expired, it ends with <see cref="OutcomeUnknownException"/>.
 /// Proposing it again creates a new command. An unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>,
 /// or until the client is disposed of.
 /// </para>
 /// <para>
 /// Without sessions (<see cref="RaftClientSettings.Sessions"/>) a command that may be in a log is never retried. It
-/// ends with <see cref="OutcomeUnknownException"/> at its time-out, or when its node is gone or replaced as the leader.
+/// ends with <see cref="OutcomeUnknownException"/> at its timeout, or when its node is gone or replaced as the leader.
 /// </para>
 /// <para>
 /// Every error is an <see cref="IRaftFailure"/>, whose <see cref="IRaftFailure.Outcome"/> says whether the operation
-/// was applied. Only wrong arguments and <see cref="OperationCanceledException"/> are none: a cancelled command may
-/// still be applied.
+/// was applied. The exceptions are argument errors and <see cref="OperationCanceledException"/>: a cancelled command
+/// may still be applied.
 /// </para>
 /// </remarks>
-public sealed partial class RaftClient : IAsyncDisposable
+public sealed class RaftClient : IAsyncDisposable
 {
-    /// <summary>The longest time-out: 1 day. <see cref="Timeout.InfiniteTimeSpan"/> is allowed too.</summary>
+    /// <summary>The longest timeout: 1 day. <see cref="Timeout.InfiniteTimeSpan"/> is allowed too.</summary>
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(1);
 
-    readonly ActorSystem _system;
-    readonly IPayloadCodec _codec;
-    readonly OpenOperations _intake;
-    readonly TimeProvider _time;
-    readonly IActorRef _actor;
+    /// <summary>The default timeout of a backup: 1 hour.</summary>
+    public static readonly TimeSpan DefaultBackupTimeout = TimeSpan.FromHours(1);
 
-    // Admitted already: most calls have the types of the call before.
-    Type? _lastSent;
-    Type? _lastRead;
+    // Weak, because a client need not be disposed of.
+    static readonly ConditionalWeakTable<RaftClient, object?> Created = [];
 
-    RaftClient(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
-        Func<NodeAddress, ICanTell> resolve, bool isShared)
+    readonly DataClient _data;
+    readonly MembershipClient _membership;
+    readonly BackupClient _backups;
+    readonly ActionsClient _actions;
+
+    internal RaftClient(IPayloadCodec codec, RequestChannel channel)
     {
-        _system = system;
-        _codec = codec;
-        _time = RaftSetup.Of(system).TimeProvider;
-        _intake = new OpenOperations(settings, _time);
-        Settings = settings;
-        var discovery = ContactDiscovery.Of(system, settings.Discovery, "akka.raft.client.discovery");
-        try
-        {
-            var props = RaftDispatcher.Run(RaftClientActor.Props(settings, _intake, resolve, discovery));
-            var name = ClientNames.Of(system).Next();
-            _actor = isShared
-                ? ((ExtendedActorSystem)system).SystemActorOf(props, $"shared-{name}")
-                : system.ActorOf(props, name);
-        }
-        catch (InvalidOperationException ends)
-        {
-            throw ClientErrors.SystemEnds(system.Name, ends);
-        }
+        Channel = channel;
+        Status = new StatusClient(channel);
+        _data = new DataClient(channel, codec);
+        _membership = new MembershipClient(channel, Status);
+        _backups = new BackupClient(channel, Status, _membership);
+        _actions = new ActionsClient(channel, codec);
     }
 
-    /// <summary>The settings that the client was made with.</summary>
-    public RaftClientSettings Settings { get; }
+    /// <summary>The settings that the client was created with.</summary>
+    public RaftClientSettings Settings => Channel.Settings;
 
-    /// <summary>Makes a client. It connects when it is first used.</summary>
+    /// <summary>The open clients of this process. Each local node has one.</summary>
+    internal static IEnumerable<RaftClient> OfThisProcess =>
+        Created.Select(client => client.Key).Where(client => client.Channel.IsOpen);
+
+    internal RequestChannel Channel { get; }
+
+    internal StatusClient Status { get; }
+
+    /// <summary>Creates a client. It connects when it is first used.</summary>
     /// <param name="system">An ActorSystem with Akka.Remote, so that nodes can answer.</param>
     /// <param name="settings">The cluster, its contact points, and limits.</param>
     /// <exception cref="RaftSettingsException">Lists what is wrong, also with the system's settings.</exception>
-    /// <exception cref="ClientClosedException">The system ends.</exception>
+    /// <exception cref="ClientClosedException">The system is terminating.</exception>
     public static RaftClient Create(ActorSystem system, RaftClientSettings settings) =>
         Create(system, settings, isShared: false);
 
@@ -85,41 +82,11 @@ public sealed partial class RaftClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
-        ConfigWarnings.Tell(system, settings.Warnings);
-        ClientRemotingChecks.Check(system, settings);
-        Raft.Get(system);   // makes the serializers known, also where no node runs
-        var client = Create(system, settings, PayloadCodec.Get(system), Nodes(system, settings), isShared);
-        Open.Add(client, null);
+        ClientStartChecks.Check(system, settings);
+        RegisteredSerializers.Ensure(system);
+        var client = new RaftClient(PayloadCodec.Get(system), new RequestChannel(system, settings, isShared));
+        Created.Add(client, null);
         return client;
-    }
-
-    /// <summary>
-    /// Resolves a node's path for each message, so that an actor that replaces another one is found. A path given as
-    /// text would be resolved once, for Akka keeps the result. An ActorSelection costs two more copies of each message.
-    /// </summary>
-    /// <remarks>The result keeps the last parsed path, so only one client's actor may call it.</remarks>
-    internal static Func<NodeAddress, ICanTell> Nodes(ActorSystem system, RaftClientSettings settings)
-    {
-        var provider = ((ExtendedActorSystem)system).Provider;
-        var nodes = settings.SystemName.Length > 0 ? settings.SystemName : system.Name;
-        var protocol = NodePath.ProtocolOf(system);
-        (NodeAddress? Address, ActorPath? Path) last = default;
-        return address =>
-        {
-            if (address != last.Address)
-                last = (address, ActorPath.Parse(address.PathOf(protocol, nodes, settings.GroupId)));
-            return provider.ResolveActorRef(last.Path);
-        };
-    }
-
-    internal Task Pause(CancellationToken cancellationToken) =>
-        Task.Delay(Settings.LeaderPollInterval, _time, cancellationToken);
-
-    internal static RaftClient Create(ActorSystem system, RaftClientSettings settings, IPayloadCodec codec,
-        Func<NodeAddress, ICanTell> resolve, bool isShared = false)
-    {
-        settings.Validate();
-        return new RaftClient(system, settings, codec, resolve, isShared);
     }
 
     /// <summary>Proposes a command, and completes when it is committed and applied (thesis 6.3).</summary>
@@ -132,32 +99,19 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <see cref="CommandRejectedException"/> or <see cref="CommandNotAgreedException"/> (definitely not applied),
     /// <see cref="OutcomeUnknownException"/>, or <see cref="ResultUnavailableException"/> (applied).
     /// </returns>
-    public async Task<T> Propose<T>(object command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Run(command, timeout, cancellationToken).NoContext(), cancellationToken).NoContext())
-            .Value;
+    public Task<T> Propose<T>(object command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _data.Propose<T>(command, timeout, cancellationToken);
 
     /// <summary>Proposes a command, and ignores its result.</summary>
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/param"/>
     /// <returns>Fails as <c>Propose&lt;T&gt;</c>, but never with <see cref="ResultUnavailableException"/>.</returns>
-    public async Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            var answer = await Run(command, timeout, cancellationToken).NoContext();
-            if (answer.Large is not null) LargeAnswers.Release(answer, Begin);
-        }
-        catch (ResultUnavailableException)
-        {
-            // It was applied.
-        }
-    }
+    public Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _data.Propose(command, timeout, cancellationToken);
 
     /// <summary>As <c>Propose&lt;T&gt;</c>, with the command's index and the node that answered.</summary>
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
-    public async Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        await Read<T>(await Run(command, timeout, cancellationToken).NoContext(), cancellationToken).NoContext();
+    public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _data.ProposeDetailed<T>(command, timeout, cancellationToken);
 
     /// <summary>Asks the state machine a query, which changes nothing.</summary>
     /// <typeparam name="T">The type of the answer.</typeparam>
@@ -170,11 +124,9 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <see cref="OutcomeUnknownException"/> (no answer in time), <see cref="OverloadedException"/>,
     /// <see cref="QueryFailedException"/>, or <see cref="ResultUnavailableException"/>.
     /// </returns>
-    public async Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Ask(query, OptionsOf(consistency), timeout, cancellationToken).NoContext(),
-            cancellationToken).NoContext()).Value;
+    public Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _data.Query<T>(query, OptionsOf(consistency), timeout, cancellationToken);
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"
@@ -182,10 +134,10 @@ public sealed partial class RaftClient : IAsyncDisposable
     public Task<RaftResult<T>> QueryDetailed<T>(object query,
         ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        QueryDetailed<T>(query, OptionsOf(consistency), timeout, cancellationToken);
+        _data.QueryDetailed<T>(query, OptionsOf(consistency), timeout, cancellationToken);
 
     /// <summary>
-    /// Asks the state machine a query. The options say how new the answer must be, and which node gives it.
+    /// Asks the state machine a query. The options say how fresh the answer must be, and which node gives it.
     /// </summary>
     /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" path="/param|/typeparam"/>
     /// <returns>
@@ -193,16 +145,14 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// <see cref="NodeUnreachableException"/> if the named node does not answer.
     /// </returns>
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
-    public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        (await Read<T>(await Ask(query, options, timeout, cancellationToken).NoContext(),
-            cancellationToken).NoContext()).Value;
+    public Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _data.Query<T>(query, options, timeout, cancellationToken);
 
     /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
     /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
-    public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
+    public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        await Read<T>(await Ask(query, options, timeout, cancellationToken).NoContext(), cancellationToken).NoContext();
+        _data.QueryDetailed<T>(query, options, timeout, cancellationToken);
 
     /// <summary>Proposes a command that names its result type, and completes when it is applied.</summary>
     /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
@@ -234,16 +184,16 @@ public sealed partial class RaftClient : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         QueryDetailed<T>((object)query, options, timeout, cancellationToken);
 
-    /// <summary>Finds the leader. Completes when a node says, after this call, that it leads.</summary>
+    /// <summary>Finds the leader. Completes when a node confirms, after this call, that it leads.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The leader. The task fails with <see cref="NotLeaderException"/> if none answers in time.</returns>
     public Task<LeaderInfo> FindLeader(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Begin((limit, deadline) => new FindLeaderOperation(limit, deadline), timeout, cancellationToken);
+        Channel.FindLeader(timeout, cancellationToken);
 
     /// <summary>
-    /// Asks the leader to hand over (thesis 3.10). Writes wait for some tens of milliseconds and go to the new leader.
-    /// If the target does not lead within <c>akka.raft.election-timeout-max</c>, the old leader stays.
+    /// Asks the leader to transfer its leadership (thesis 3.10). Writes wait for some tens of milliseconds and go to
+    /// the new leader. If the target does not lead within <c>akka.raft.election-timeout-max</c>, the old leader stays.
     /// </summary>
     /// <param name="to">
     /// The next leader; null for the most up-to-date voter of the highest <c>akka.raft.election-priority</c>.
@@ -257,7 +207,7 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// </returns>
     public Task<LeaderInfo> TransferLeadership(NodeId? to = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Begin((limit, deadline) => new TransferOperation(to, limit, deadline), timeout, cancellationToken);
+        _membership.TransferLeadership(to, timeout, cancellationToken);
 
     /// <summary>Has all members compare their states at one index (docs/divergence.md). Writes continue.</summary>
     /// <param name="timeout">Default 10 minutes: each member reads its whole state.</param>
@@ -266,15 +216,8 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// What was found. The task fails with <see cref="NotLeaderException"/>, or with
     /// <see cref="OutcomeUnknownException"/> if the check takes too long.
     /// </returns>
-    public async Task<RaftStateCheck> Verify(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        // Without a leader it fails as early as other operations do. A leader of release 0.2 would never answer.
-        var leader = await GetLeaderStatus(UntilOf(timeout), cancellationToken).NoContext();
-        if (FormatOf(leader) is var format and < Formats.Tables)
-            return RaftStateCheck.InOldFormat(leader.Configuration!.Members.Select(member => member.Id), format);
-        return await Begin((limit, deadline) => new VerifyOperation(limit, deadline),
-            timeout ?? TimeSpan.FromMinutes(10), cancellationToken).NoContext();
-    }
+    public Task<RaftStateCheck> Verify(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Status.Verify(timeout, cancellationToken);
 
     /// <summary>
     /// Replaces a member's state by that of another one, after they have diverged. The member keeps its log, term and
@@ -290,184 +233,257 @@ public sealed partial class RaftClient : IAsyncDisposable
     /// with <see cref="OutcomeUnknownException"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The two are not different members.</exception>
-    public async Task<RaftBackup> Resync(NodeId node, NodeId from, string saveTo, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        if (node == from) throw new ArgumentException($"Node {node} cannot be its own source. Nothing was changed.");
-        var until = UntilOf(timeout ?? DefaultBackupTimeout);
-        var leader = await GetLeaderStatus(UntilOfStep(until), cancellationToken).NoContext();
-        var address = NodeAddress.Parse(Known(leader.Configuration!, node).Address);
-        Known(leader.Configuration!, from);
-        if (FormatOf(leader) < Formats.Tables)
-            throw new ResyncFailedException($"A resync needs format {Formats.Tables}, and the group has format "
-                + $"{FormatOf(leader)}. Nothing was changed. Upgrade all members first.");
-        var saved = await Backup(saveTo, new RaftBackupOptions { From = node }, null, timeout, cancellationToken)
-            .NoContext();
-        // An unhealthy leader hands over by itself, if any node can take over.
-        if (leader.Node == node && leader.Machine.Condition == RaftMachineCondition.Healthy
-            && leader.Configuration!.Members.Any(member => member.Id != node && member.Role == RaftMemberRole.Voter))
-            await TransferLeadership(null, Left(UntilOfStep(until)), cancellationToken).NoContext();
-        var ended = await Begin((limit, deadline) =>
-            new ResyncOperation(node, address, from, _time.GetUtcNow().UtcTicks,
-            limit, deadline), Left(until), cancellationToken).NoContext();
-        return ended.Outcome == ResyncOutcome.Done ? saved : throw new ResyncFailedException(
-            $"Node {node} has not replaced its state: {ended.Why}. Nothing was changed. Try again when that is over.");
-    }
+    public Task<RaftBackup> Resync(NodeId node, NodeId from, string saveTo, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _backups.Resync(node, from, saveTo, timeout, cancellationToken);
+
+    /// <summary>Asks one node for its status, whether it leads or not.</summary>
+    /// <param name="node">A contact point, or the leader that this client has found.</param>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>
+    /// The status. The task fails with <see cref="NodeUnreachableException"/>, at once if the node's address is not
+    /// known.
+    /// </returns>
+    public Task<RaftStatus> GetStatus(NodeId node, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Status.GetStatus(node, null, timeout, cancellationToken);
+
+    /// <summary>
+    /// Asks one node why there is no leader, or why nothing is committed. <see cref="Diagnose"/> asks all.
+    /// </summary>
+    /// <inheritdoc cref="GetStatus" path="/param"/>
+    /// <returns>The node's evidence. The task fails as that of <see cref="GetStatus"/>.</returns>
+    public Task<RaftExplanation> Explain(NodeId node, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Status.Explain(node, null, timeout, cancellationToken);
+
+    /// <summary>Asks one node for its last events, and how many commands it has committed and refused.</summary>
+    /// <inheritdoc cref="GetStatus" path="/param"/>
+    /// <returns>
+    /// The answer, also without a leader. The task fails as that of <see cref="GetStatus"/>, and after the timeout for
+    /// a node of release 0.1, which does not support this request.
+    /// </returns>
+    public Task<RaftActivity> GetActivity(NodeId node, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Status.GetActivity(node, null, timeout, cancellationToken);
+
+    /// <summary>
+    /// Asks all contact points, and then the voters that they name, why there is no leader, or why nothing is
+    /// committed.
+    /// </summary>
+    /// <param name="timeout">For each node; default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The findings with their evidence. Never fails because nodes do not answer.</returns>
+    public Task<RaftDiagnosis> Diagnose(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Status.Diagnose(timeout, cancellationToken);
+
+    /// <summary>Asks the leader for the members of the group.</summary>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>
+    /// The current configuration, committed or not. The task fails with <see cref="NotLeaderException"/> if no leader
+    /// is found in time, and with <see cref="NodeUnreachableException"/> if it does not answer.
+    /// </returns>
+    public Task<RaftConfiguration> GetConfiguration(TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _membership.GetConfiguration(timeout, cancellationToken);
+
+    /// <summary>
+    /// Changes any number of members at once (Raft 6), through a joint configuration if more than one voter changes.
+    /// </summary>
+    /// <param name="change">The members, and the configuration that is to be changed.</param>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, not the change.</param>
+    /// <returns>
+    /// The new configuration, which is committed. The task fails with <see cref="MembershipChangeException"/> or
+    /// <see cref="NotLeaderException"/> (nothing was changed), <see cref="OutcomeUnknownException"/> (see
+    /// <see cref="GetConfiguration"/>), or <see cref="ResultUnavailableException"/> (the members were changed, but
+    /// could not be read).
+    /// </returns>
+    /// <exception cref="ArgumentException">No group can have these members.</exception>
+    public Task<RaftConfiguration> ChangeMembers(RaftMembershipChange change, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _membership.ChangeMembers(change, timeout, cancellationToken);
+
+    /// <summary>
+    /// Adds a node that was started empty (<see cref="RaftSettings.Join"/>). It is a learner first, and the leader
+    /// makes it a voter when it has caught up. Completes when it is a learner; see <see cref="WaitUntilVoter"/>. May be
+    /// called again.
+    /// </summary>
+    /// <param name="member">Its name and canonical address.</param>
+    /// <param name="learner">Whether it stays a learner.</param>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, not the change.</param>
+    /// <returns>The configuration with the node. Fails as <see cref="ChangeMembers"/> does.</returns>
+    /// <exception cref="ArgumentException">A member has this name and another address (see <see cref="MoveMember"/>),
+    /// or this address and another name.</exception>
+    public Task<RaftConfiguration> AddMember(RaftMember member, bool learner = false, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _membership.AddMember(member, learner, timeout, cancellationToken);
+
+    /// <summary>
+    /// Makes a learner a voter now; a voter stays one. The leader refuses if too many voters would lack the log.
+    /// </summary>
+    /// <param name="node">The member.</param>
+    /// <param name="force">Whether to do it even if most voters are unreachable, or no leader has heard from the
+    /// node.</param>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, not the change.</param>
+    /// <returns>The new configuration. Fails as <see cref="ChangeMembers"/> does.</returns>
+    /// <exception cref="ArgumentException">There is no such member.</exception>
+    public Task<RaftConfiguration> PromoteMember(NodeId node, bool force = false, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _membership.PromoteMember(node, force, timeout, cancellationToken);
+
+    /// <summary>Makes a voter a learner, which does not vote. For a learner, cancels a pending promotion.</summary>
+    /// <inheritdoc cref="PromoteMember" path="/param|/returns"/>
+    /// <exception cref="ArgumentException">There is no such member, or it is the only voter.</exception>
+    public Task<RaftConfiguration> DemoteMember(NodeId node, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _membership.DemoteMember(node, timeout, cancellationToken);
+
+    /// <summary>
+    /// Removes a node, which can be stopped then. A removed leader transfers its leadership when its removal is
+    /// committed. Another node may reuse the name. Succeeds if the node is not a member.
+    /// </summary>
+    /// <inheritdoc cref="PromoteMember" path="/param|/returns"/>
+    /// <exception cref="ArgumentException">It is the only voter.</exception>
+    public Task<RaftConfiguration> RemoveMember(NodeId node, bool force = false, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _membership.RemoveMember(node, force, timeout, cancellationToken);
+
+    /// <summary>Gives a member another address. The node may run there already, with its storage.</summary>
+    /// <inheritdoc cref="AddMember" path="/param|/returns"/>
+    /// <exception cref="ArgumentException">There is no such member, or another one has that address.</exception>
+    public Task<RaftConfiguration> MoveMember(RaftMember member, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _membership.MoveMember(member, timeout, cancellationToken);
+
+    /// <summary>
+    /// Replaces one node by another: adds the new one, waits until it votes, and then removes the old one. After a
+    /// failure, call it again: it resumes where it stopped.
+    /// </summary>
+    /// <param name="old">The node to remove. It may have been removed already.</param>
+    /// <param name="by">The new node, with another name, started empty.</param>
+    /// <param name="progress">Receives the new node's progress at each poll.</param>
+    /// <param name="timeout">For the entire replacement: a large state takes minutes. Default
+    /// <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, not the change.</param>
+    /// <returns>The configuration without the old node. Fails as <see cref="ChangeMembers"/> does.</returns>
+    /// <exception cref="ArgumentException">Both have the same name: remove that node first, and then add it
+    /// again.</exception>
+    public Task<RaftConfiguration> ReplaceMember(NodeId old, RaftMember by,
+        IProgress<RaftMemberProgress>? progress = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _membership.ReplaceMember(old, by, progress, timeout, cancellationToken);
+
+    /// <summary>Waits until a node that is to be promoted votes.</summary>
+    /// <param name="node">The learner.</param>
+    /// <param name="progress">Receives the node's progress at each
+    /// <see cref="RaftClientSettings.LeaderPollInterval"/>.</param>
+    /// <param name="timeout">A large state takes minutes. Default
+    /// <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait, not the change.</param>
+    /// <returns>
+    /// The configuration with the voter. The task fails with <see cref="MembershipChangeException"/> if the node is not
+    /// a member or stays a learner, and with <see cref="OutcomeUnknownException"/> if it does not vote in time; the
+    /// leader still promotes it.
+    /// </returns>
+    public Task<RaftConfiguration> WaitUntilVoter(NodeId node, IProgress<RaftMemberProgress>? progress = null,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _membership.WaitUntilVoter(node, progress, timeout, cancellationToken);
+
+    /// <summary>
+    /// Writes a backup of the running group to a file: its state at one moment of the log, with every write that was
+    /// acknowledged before this call. The file appears when it is complete and durable.
+    /// </summary>
+    /// <param name="path">Until the file is complete, its name ends with <c>.partial</c>.</param>
+    /// <param name="options">From which node, and whether a file may be overwritten.</param>
+    /// <param name="progress">Receives the number of bytes transferred.</param>
+    /// <param name="timeout">For the entire backup, including the wait for a leader and for unreachable nodes. After
+    /// <see cref="RaftClientSettings.RequestTimeout"/> without a reply, another node is asked. Default:
+    /// <see cref="DefaultBackupTimeout"/>, but a group that does not answer fails the backup early.</param>
+    /// <param name="cancellationToken">Ends the backup; no partial file remains.</param>
+    /// <returns>
+    /// What was written. The task fails with <see cref="RaftBackupException"/>, or, if no leader answers, with
+    /// <see cref="NotLeaderException"/> or <see cref="NodeUnreachableException"/>.
+    /// </returns>
+    /// <exception cref="ArgumentException">The node in the options is not a member.</exception>
+    public Task<RaftBackup> Backup(string path, RaftBackupOptions? options = null,
+        IProgress<RaftBackupProgress>? progress = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _backups.Backup(path, options, progress, timeout, cancellationToken);
+
+    /// <summary>
+    /// Writes a backup of the running group to a stream, which stays open. Discard what a failed backup has written.
+    /// Failing over to another node requires a seekable stream.
+    /// </summary>
+    /// <inheritdoc path="/*[not(self::summary)]"
+    ///   cref="Backup(string, RaftBackupOptions?, IProgress{RaftBackupProgress}?, TimeSpan?, CancellationToken)"/>
+    public Task<RaftBackup> Backup(Stream stream, RaftBackupOptions? options = null,
+        IProgress<RaftBackupProgress>? progress = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _backups.Backup(stream, options, progress, timeout, cancellationToken);
+
+    /// <summary>
+    /// Reads a change feed in order, with no gap or repeat, and then waits for further changes. It continues through
+    /// failovers and outages until it is canceled. A slow consumer slows only itself.
+    /// </summary>
+    /// <typeparam name="T">The type with which the feed is declared.</typeparam>
+    /// <param name="feed">Its name.</param>
+    /// <param name="after">The position of the last change that the reader has processed, or a query's
+    /// <c>FeedPosition</c>.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <returns>The enumeration fails with <see cref="ChangesUnavailableException"/> if the feed cannot continue from
+    /// the position, and with <see cref="QueryFailedException"/> for a wrong name or type.</returns>
+    public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
+        CancellationToken cancellationToken = default) => _actions.Changes<T>(feed, after, cancellationToken);
+
+    /// <summary>The same as <see cref="Changes"/>, as an Akka.Streams source with backpressure.</summary>
+    /// <inheritdoc cref="Changes" path="/typeparam|/param[@name='feed' or @name='after']" />
+    public Source<Change<T>, NotUsed> ChangeSource<T>(string feed, ChangePosition after = default) =>
+        _actions.ChangeSource<T>(feed, after);
+
+    /// <summary>Lists the timers by name, from the leader, a page at a time.</summary>
+    /// <param name="timeout">For each page.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    public IAsyncEnumerable<RaftTimer> ListTimers(TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _actions.ListTimers(timeout, cancellationToken);
+
+    /// <summary>Lists the undelivered outbox messages, oldest first, from the leader, a page at a time.</summary>
+    /// <inheritdoc cref="ListTimers" path="/param" />
+    public IAsyncEnumerable<RaftOutboxMessage> ListOutbox(TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _actions.ListOutbox(timeout, cancellationToken);
+
+    /// <summary>Resumes held timers. Those that are overdue fire at once.</summary>
+    /// <param name="selection">Which ones.</param>
+    /// <param name="timeout">Default: the request timeout.</param>
+    /// <param name="cancellationToken">Ends the wait; the change may still be made.</param>
+    /// <returns>How many were selected. After a failover it may be 0 although the change was made.</returns>
+    public Task<long> ResumeTimers(RaftSelection selection, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _actions.Order(new(false, false, selection), timeout, cancellationToken);
+
+    /// <summary>Deletes timers, so that they never fire.</summary>
+    /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
+    public Task<long> DropTimers(RaftSelection selection, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _actions.Order(new(false, true, selection), timeout, cancellationToken);
+
+    /// <summary>Delivers failed or held outbox messages again, with their idempotency keys.</summary>
+    /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
+    public Task<long> RetryOutbox(RaftSelection selection, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _actions.Order(new(true, false, selection), timeout, cancellationToken);
+
+    /// <summary>Deletes outbox messages. The state machine gets no result for them.</summary>
+    /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
+    public Task<long> DropOutbox(RaftSelection selection, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _actions.Order(new(true, true, selection), timeout, cancellationToken);
 
     /// <summary>Closes the client. Completes when all operations have ended: as not applied, or as unknown.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        _system.Stop(_actor);
-        await _intake.WhenClosed.NoContext();
-    }
+    public async ValueTask DisposeAsync() => await Channel.Close().NoContext();
 
-    static int FormatOf(RaftStatus leader) => leader.Upgrade?.Format ?? Formats.First;
+    /// <summary>A second client of the same group, which still works when this one is at its limits.</summary>
+    internal RaftClient Another() =>
+        new(PayloadCodec.Get(Channel.System), new RequestChannel(Channel.System, Settings, isShared: false));
 
     static ReadOptions OptionsOf(ReadConsistency consistency) => consistency == ReadConsistency.Linearizable
         ? ReadOptions.Default
         : new ReadOptions { Consistency = consistency };
-
-    Task<StateAnswer> Ask(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(query);
-        ArgumentNullException.ThrowIfNull(options);
-        var isUsual = ReferenceEquals(options, ReadOptions.Default);
-        if (!isUsual) options.Check();
-        cancellationToken.ThrowIfCancellationRequested();
-        var payload = Encode(isCommand: false, query);
-        var (limit, deadline) = LimitOf(timeout);
-        return Begin(new CommandOrQuery(false, payload, limit, deadline)
-        {
-            Terms = isUsual ? QueryTerms.AtLeader : options.ToTerms(limit),
-            From = options.FromOrDefault,
-            Span = OperationMetrics.Trace(Settings, isCommand: false, query),
-        }, cancellationToken);
-    }
-
-    Task<StateAnswer> Run(object command, TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        cancellationToken.ThrowIfCancellationRequested();
-        var payload = Encode(isCommand: true, command);
-        var (limit, deadline) = LimitOf(timeout);
-        return Begin(new CommandOrQuery(true, payload, limit, deadline)
-            { Span = OperationMetrics.Trace(Settings, isCommand: true, command) }, cancellationToken);
-    }
-
-    // On the caller's thread: it costs most, and the caller may change the object after this call.
-    EncodedRequest Encode(bool isCommand, object body)
-    {
-        EncodedRequest payload;
-        try
-        {
-            Admit(body.GetType(), ref _lastSent);
-            var (format, most) = (_intake.Format, Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
-            // An older group takes no fragments, but it may take the same request in a shorter form.
-            payload = EncodedRequest.Of(_codec, body, format, format < Formats.Tables ? Settings.MaxCommandSize : most);
-            if (format < Formats.Tables && payload.Size > Settings.MaxCommandSize && most > Settings.MaxCommandSize)
-                payload = EncodedRequest.Of(_codec, body, Formats.Tables, most);
-        }
-        catch (Exception cause)
-        {
-            throw ClientErrors.NotSerializable(isCommand, body.GetType(), cause);
-        }
-
-        if (payload.Size <= Settings.MaxCommandSize) return payload;
-        if (payload.Newest.Bytes.Length > Settings.MaxPayloadSize)
-            throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings);
-        return new EncodedRequest(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
-    }
-
-    void Admit(Type type, ref Type? last)
-    {
-        if (type == last) return;
-        _codec.Admit([type]);
-        last = type;
-    }
-
-    // A caller may ask for any base type of the result, also for one that cannot be registered.
-    void AdmitResult(Type type)
-    {
-        try
-        {
-            if (type != typeof(object)) Admit(type, ref _lastRead);
-        }
-        catch (ArgumentException) when (type.IsAbstract)
-        {
-            _lastRead = type;
-        }
-    }
-
-    (TimeSpan Limit, TimeSpan Deadline) LimitOf(TimeSpan? timeout)
-    {
-        var limit = timeout ?? Settings.RequestTimeout;
-        if (limit != Timeout.InfiniteTimeSpan && (limit <= TimeSpan.Zero || limit > MaxTimeout))
-            throw new ArgumentOutOfRangeException(nameof(timeout), limit,
-                string.Create(CultureInfo.InvariantCulture,
-                    $"A timeout must be above 0 and at most {MaxTimeout.TotalDays:0} day, or infinite. "
-                    + $"Nothing was sent."));
-        return (limit, limit == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : _intake.Now + limit);
-    }
-
-    async Task<TAnswer> Begin<TAnswer>(Func<TimeSpan, TimeSpan, RequestOperation<TAnswer>> make, TimeSpan? timeout,
-        CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        var (limit, deadline) = LimitOf(timeout);
-        return (TAnswer)await Begin(make(limit, deadline), cancellationToken).NoContext();
-    }
-
-    // Awaits stay on the caller's scheduler: in a simulation nothing may slip to the thread pool.
-    Task<TAnswer> Begin<TAnswer>(Operation<TAnswer> operation, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (_intake.Admit(operation)) AnswerRound.TellOfArrival(_actor);
-        }
-        catch (Exception refused) when (refused is OverloadedException or ClientClosedException)
-        {
-            OperationMetrics.Refused(Settings, operation, refused);
-            throw;
-        }
-
-        return cancellationToken.CanBeCanceled ? UntilCanceled(operation, cancellationToken) : operation.Answer;
-    }
-
-    async Task<TAnswer> UntilCanceled<TAnswer>(Operation<TAnswer> operation, CancellationToken cancellationToken)
-    {
-        // After it was admitted: the actor takes what has arrived before it cancels anything.
-        using var registration = cancellationToken.UnsafeRegister(
-            (_, token) => _actor.Tell(new CancelOperation(operation, token), ActorRefs.NoSender), null);
-        return await operation.Answer.NoContext();
-    }
-
-    ValueTask<RaftResult<T>> Read<T>(StateAnswer answer, CancellationToken cancellationToken) =>
-        answer.Large is null ? new(Read<T>(answer)) : ReadLarge<T>(answer, cancellationToken);
-
-    async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellationToken) =>
-        Read<T>(answer with { Value = await LargeAnswers.Fetch(answer, Begin, cancellationToken).NoContext() });
-
-    RaftResult<T> Read<T>(StateAnswer answer)
-    {
-        object? value = null;
-        if (answer.Value is { } payload)
-        {
-            try
-            {
-                AdmitResult(typeof(T));
-                value = _codec.Decode(payload);
-            }
-            catch (Exception cause)
-            {
-                throw ClientErrors.Unreadable(answer, typeof(T), cause);
-            }
-        }
-
-        return value switch
-        {
-            T result => new RaftResult<T>(result, answer.Index, answer.Answerer),
-            null when default(T) is null => new RaftResult<T>(default!, answer.Index, answer.Answerer),
-            _ => throw ClientErrors.WrongType(answer, typeof(T), value?.GetType()),
-        };
-    }
 }

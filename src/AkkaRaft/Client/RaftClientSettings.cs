@@ -1,14 +1,11 @@
 using Akka.Actor;
 using Akka.Configuration;
-using AkkaRaft.Client;
 using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 
-/// <summary>
-/// How a <see cref="RaftClient"/> finds its cluster, and its limits. <c>reference.conf</c> says more.
-/// </summary>
+/// <summary>How a <see cref="RaftClient"/> finds its cluster, and its limits. See also <c>reference.conf</c>.</summary>
 public sealed record RaftClientSettings
 {
     const string Section = "akka.raft";
@@ -34,7 +31,7 @@ public sealed record RaftClientSettings
 
     /// <summary>
     /// The nodes to ask for the leader. Required without <see cref="Discovery"/>; in HOCON, empty for
-    /// <c>akka.raft.members</c>. Name several: a client that knows one node is lost while that node is down.
+    /// <c>akka.raft.members</c>. Name several: a client that knows one node cannot connect while that node is down.
     /// </summary>
     public ImmutableArray<RaftMember> ContactPoints { get; private init; } = [];
 
@@ -44,12 +41,10 @@ public sealed record RaftClientSettings
     /// <summary>The name of the nodes' ActorSystem. Empty, the default, for that of the client's own.</summary>
     public string SystemName { get; private init; } = "";
 
-    /// <summary>The time-out of an operation whose caller gives none. Default 5 s.</summary>
+    /// <summary>The timeout of an operation whose caller gives none. Default 5 s.</summary>
     public TimeSpan RequestTimeout { get; private init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Whether unanswered commands are retried, and still applied once (thesis 6.3). Default true.
-    /// </summary>
+    /// <summary>Whether unanswered commands are retried, and still applied once (thesis 6.3). Default true.</summary>
     public bool Sessions { get; private init; } = true;
 
     /// <summary>When a command in a session is retried if a live leader does not answer. Default 1 s.</summary>
@@ -58,7 +53,8 @@ public sealed record RaftClientSettings
     /// <summary>While no leader is known, one contact point is asked in each interval. Default 100 ms.</summary>
     public TimeSpan LeaderPollInterval { get; private init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a leader may owe an answer before other nodes are asked who leads. Default 300 ms.</summary>
+    /// <summary>How long a leader may leave requests unanswered before other nodes are asked who leads. Default 300
+    /// ms.</summary>
     public TimeSpan SilenceBeforeProbe { get; private init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Operations in flight; more end with <see cref="OverloadedException"/>. Default 20,000.</summary>
@@ -80,20 +76,20 @@ public sealed record RaftClientSettings
 
     /// <summary>
     /// Serialized bytes of a command or query that travels in fragments, up to 16 MiB. The nodes have a limit too. In
-    /// HOCON, 0 for <c>akka.raft.max-payload-size</c>. Default 0: none does.
+    /// HOCON, 0 for <c>akka.raft.max-payload-size</c>. Default 0: nothing is fragmented.
     /// </summary>
     public int MaxPayloadSize { get; private init; }
 
     // Values in the HOCON that cannot be read.
     ImmutableArray<string> Unreadable { get; init; } = [];
 
-    /// <summary>Settings that work and are probably not meant.</summary>
+    /// <summary>Settings that are valid but probably unintended.</summary>
     internal ImmutableArray<string> Warnings { get; private init; } = [];
 
-    // What the user calls a key that he sets elsewhere than in HOCON.
+    // For errors: the name under which the application set a key outside HOCON.
     ImmutableDictionary<string, string> Paths { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    // What Akka's parser misread elsewhere: it may be why something is missing.
+    // Text that Akka's parser misread elsewhere in the configuration, which may explain a missing value.
     ImmutableArray<string> Misread { get; init; } = [];
 
     /// <summary>Reads <c>akka.raft</c> of the system's configuration.</summary>
@@ -113,7 +109,7 @@ public sealed record RaftClientSettings
         return Create(config, null);
     }
 
-    /// <summary>As the other, with values that the application gives elsewhere than in HOCON.</summary>
+    /// <summary>Reads a system's configuration, overridden by values that the application sets in code.</summary>
     internal static RaftClientSettings OfSystem(Config system, GivenSettings? given) =>
         Create(RaftSettings.SectionOf(system), given) with
             { Misread = ConfigWarnings.Misread(system).ToImmutableArray() };
@@ -211,7 +207,7 @@ public sealed record RaftClientSettings
     /// <inheritdoc cref="MaxPayloadSize"/>
     public RaftClientSettings WithMaxPayloadSize(int value) => this with { MaxPayloadSize = value };
 
-    /// <summary>For a line of a log.</summary>
+    /// <summary>A one-line summary for logs.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"client of group {GroupId} in cluster {ClusterId}: contact points {string.Join(", ", ContactPoints)}; "
         + $"sessions {(Sessions ? "on" : "off")}, request-timeout {RequestTimeout.TotalMilliseconds} ms, "
@@ -226,7 +222,7 @@ public sealed record RaftClientSettings
         if (errors.Count > 0) throw Refusal(errors);
     }
 
-    /// <summary>All that is wrong, each with its key, its value and what would be right.</summary>
+    /// <summary>All errors, each with its key, its value and the valid values.</summary>
     public IReadOnlyList<string> Errors()
     {
         var errors = Unreadable.ToList();
@@ -236,6 +232,9 @@ public sealed record RaftClientSettings
         if (errors.Count > 0) errors.AddRange(Misread.Except(errors));
         return errors;
     }
+
+    /// <summary>The name of the nodes' ActorSystem, for a client in the given one.</summary>
+    internal string SystemNameIn(ActorSystem system) => SystemName.Length > 0 ? SystemName : system.Name;
 
     internal static RaftSettingsException Refusal(IReadOnlyList<string> errors) =>
         new($"The client refuses to start: {errors.Count} of its settings, or of its system's, cannot be used. "
@@ -247,7 +246,7 @@ public sealed record RaftClientSettings
         CheckName("group", GroupId.Value, text => GroupId.Parse(text), errors);
         if (SystemName is null || SystemName.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('-' or '_')))
             errors.Add(Error("system-name", SystemName,
-                "is no name of an ActorSystem; it has letters and digits of ASCII, '-' and '_'"));
+                "is not a valid ActorSystem name; use only ASCII letters, digits, '-' and '_'"));
     }
 
     void CheckContactPoints(List<string> errors)
@@ -259,7 +258,7 @@ public sealed record RaftClientSettings
         foreach (var point in ContactPoints)
         {
             CheckName(key, point.Id.Value, text => NodeId.Parse(text), errors);
-            if (!NodeAddress.TryParse(point.Address, out _))
+            if (!RaftMember.IsAddress(point.Address))
                 errors.Add(Error(key, point, "has no address of the form host:port with a port of 1 to 65535"));
         }
 

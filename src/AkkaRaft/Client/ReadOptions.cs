@@ -1,6 +1,6 @@
 namespace AkkaRaft;
 
-/// <summary>How new a query's answer must be, and which node gives it.</summary>
+/// <summary>How fresh a query's answer must be, and which node gives it.</summary>
 public sealed record ReadOptions
 {
     /// <summary>Linearizable, at the leader.</summary>
@@ -22,17 +22,17 @@ public sealed record ReadOptions
     public LogIndex MinIndex { get; init; }
 
     /// <summary>
-    /// For <see cref="ReadConsistency.Local"/>: the node answers if it has applied the commit index that a leader told
-    /// it within this time. Above 0, up to 1 day, or null for any age; a time below <c>heartbeat-interval</c> and the
-    /// network's delay is seldom met. The state may be older in true time: the message was in flight for some time, and
-    /// a partitioned leader notices that only after <c>election-timeout-max</c>.
+    /// For <see cref="ReadConsistency.Local"/>: the node answers if it has applied the commit index that it received
+    /// from a leader within this time. Above 0, up to 1 day, or null for any age; a time below
+    /// <c>heartbeat-interval</c> and the network's delay is seldom met. The state may actually be older: the message
+    /// was in flight for some time, and a partitioned leader notices that only after <c>election-timeout-max</c>.
     /// </summary>
     public TimeSpan? MaxStaleness { get; init; }
 
     /// <summary>
     /// For <see cref="ReadConsistency.Local"/>: how long the node may wait for <see cref="MinIndex"/> and
     /// <see cref="MaxStaleness"/> before the query fails with <see cref="TooStaleException"/>. 0 to 1 day. At most, and
-    /// by default, the operation's time-out without the time for the answer: a quarter, at least 0.5 s, at most half.
+    /// by default, the operation's timeout minus a reserve for the reply: a quarter, at least 0.5 s, at most half.
     /// </summary>
     public TimeSpan? MaxWait { get; init; }
 
@@ -58,7 +58,7 @@ public sealed record ReadOptions
             throw new ArgumentOutOfRangeException(nameof(MaxStaleness), most,
                 $"It must be above 0 and at most 1 day. {Nothing}");
         if (MaxWait is { } wait && (wait < TimeSpan.Zero || wait > QueryTerms.LongestTime))
-            throw new ArgumentOutOfRangeException(nameof(MaxWait), wait, $"It is 0 up to 1 day. {Nothing}");
+            throw new ArgumentOutOfRangeException(nameof(MaxWait), wait, $"It must be from 0 to 1 day. {Nothing}");
         if (FromOrDefault == ReadFrom.LocalNode)
             throw new ArgumentException("A RaftClient has no node of its own: ask the RaftGroup, or name a node. "
                 + $"{Nothing}");
@@ -72,19 +72,19 @@ public sealed record ReadOptions
         MaxWait = Consistency == ReadConsistency.Local ? WaitWithin(timeout, MaxWait) : TimeSpan.Zero,
     };
 
-    /// <summary>How long the node may wait. The client must hear that it is too stale before it gives up.</summary>
-    internal static TimeSpan WaitWithin(TimeSpan timeout, TimeSpan? wish = null)
+    /// <summary>How long the node may wait. Its "too stale" reply must arrive before the client times out.</summary>
+    internal static TimeSpan WaitWithin(TimeSpan timeout, TimeSpan? requested = null)
     {
         var most = timeout == Timeout.InfiniteTimeSpan || timeout > QueryTerms.LongestTime
             ? QueryTerms.LongestTime
             : timeout - TimeForTheAnswer(timeout);
-        var wait = wish < most ? wish.Value : most;
+        var wait = requested < most ? requested.Value : most;
         return wait <= TimeSpan.Zero
             ? TimeSpan.Zero
             : TimeSpan.FromTicks(wait.Ticks / TimeSpan.TicksPerMicrosecond * TimeSpan.TicksPerMicrosecond);
     }
 
-    /// <summary>A quarter of the time-out; of a short one more, because a new process connects first.</summary>
+    /// <summary>A quarter of the timeout; more of a short one, because a new process must connect first.</summary>
     internal static TimeSpan TimeForTheAnswer(TimeSpan timeout)
     {
         var atLeast = TimeToConnect < timeout / 2 ? TimeToConnect : timeout / 2;
@@ -114,6 +114,6 @@ public sealed record ReadFrom
     /// <summary>Only this node: a contact point, or the leader that the client has found.</summary>
     public static ReadFrom Node(NodeId id) => new("node", id);
 
-    /// <summary>For a line of a log.</summary>
+    /// <summary>A short description for logs.</summary>
     public override string ToString() => Id is { } id ? $"{_kind} {id}" : _kind;
 }

@@ -25,7 +25,7 @@ public sealed class AutopilotPolicyTests
     [InlineData(MemberStatus.Leaving, true)]
     [InlineData(MemberStatus.Exiting, true)]
     [InlineData(MemberStatus.Up, false)]
-    public void Who_is_not_Up_and_reachable_is_not_added(MemberStatus status, bool isReachable)
+    public void A_member_that_is_not_Up_and_reachable_is_not_added(MemberStatus status, bool isReachable)
     {
         var scene = new Scene().Voters(1);
         scene[2].Claims.Add((scene[2].Home, status, isReachable));
@@ -58,14 +58,15 @@ public sealed class AutopilotPolicyTests
         var done = scene.Run(120);
 
         done.Count(action => action.Kind == RaftAutopilotActionKind.Add).ShouldBe(6);
-        done.Where(action => action.Kind == RaftAutopilotActionKind.Promote).Select(action => action.Change.Members.Count(wanted => wanted.Role == RaftMemberRole.Voter)).ShouldBe([3, 5]);
+        done.Where(action => action.Kind == RaftAutopilotActionKind.Promote).Select(action =>
+            action.Change.Members.Count(wanted => wanted.Role == RaftMemberRole.Voter)).ShouldBe([3, 5]);
         scene.VotersNow.ShouldBe("1 2 3 4 5");
         scene.LearnersNow.ShouldBe("6 7");
         scene.Look().Reason.ShouldContain("max-voters is 5");
     }
 
     [Fact]
-    public void An_even_number_of_voters_that_people_made_is_made_odd_by_one()
+    public void An_even_number_of_voters_set_by_an_operator_is_made_odd_by_one_promotion()
     {
         var scene = new Scene().Voters(1, 2).Learners(3);
 
@@ -82,7 +83,7 @@ public sealed class AutopilotPolicyTests
     [InlineData("elsewhere")]
     [InlineData("claimed twice")]
     [InlineData("stays a learner")]
-    public void Only_a_learner_that_is_well_in_every_way_is_promoted(string how)
+    public void Only_a_fully_healthy_learner_is_promoted(string how)
     {
         var scene = new Scene().Voters(1, 2).Learners(3);
         var learner = scene[3];
@@ -103,7 +104,7 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
-    public void Who_comes_and_goes_is_never_stable()
+    public void A_flapping_learner_is_never_stable()
     {
         var scene = new Scene().Voters(1, 2).Learners(3);
         for (var round = 0; round < 10; round++)
@@ -116,7 +117,7 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
-    public void A_new_leader_counts_from_its_own_first_look()
+    public void A_new_leader_counts_from_its_own_first_decision()
     {
         var scene = new Scene().Voters(1, 2).Learners(3);
         scene.Run(9).ShouldBeEmpty();
@@ -149,9 +150,11 @@ public sealed class AutopilotPolicyTests
 
         scene.Run(200).ShouldBeEmpty();
 
-        scene.Look().Reason.ShouldContain("removes the dead voter 3: not done, fewer voters than min-voters = 3 would be left");
+        scene.Look().Reason.ShouldContain(
+            "removes the dead voter 3: not done, fewer voters than min-voters = 3 would be left");
         scene.Up(4);
-        scene.Run(30).Select(action => action.Kind).ShouldBe([RaftAutopilotActionKind.Add, RaftAutopilotActionKind.Replace]);
+        scene.Run(30).Select(action => action.Kind)
+            .ShouldBe([RaftAutopilotActionKind.Add, RaftAutopilotActionKind.Replace]);
         scene.VotersNow.ShouldBe("1 2 4");
     }
 
@@ -176,18 +179,19 @@ public sealed class AutopilotPolicyTests
         {
             if (how == "heard") node.Talks = true;
             if (how == "reachable") node.Claims.Add((node.Home, MemberStatus.Up, true));
-            if (how == "claimed twice") node.Claims.AddRange([(node.Home, MemberStatus.Up, false), ("10.0.0.9:9", MemberStatus.Up, false)]);
+            if (how == "claimed twice") node.Claims.AddRange([(node.Home, MemberStatus.Up, false),
+                ("10.0.0.9:9", MemberStatus.Up, false)]);
         }
 
         scene.Run(200).ShouldBeEmpty(why);
     }
 
     [Fact]
-    public void One_that_is_heard_between_two_looks_is_not_dead()
+    public void A_member_that_responds_between_two_decisions_is_not_dead()
     {
         var scene = new Scene { Settings = Quick }.Voters(1, 2, 3, 4, 5).Dies(5);
         scene.Run(40).ShouldBeEmpty();
-        scene[5].HeardAt = scene.Now + TimeSpan.FromSeconds(5);   // and silent again before the next look
+        scene[5].HeardAt = scene.Now + TimeSpan.FromSeconds(5);   // and silent again before the next decision
         scene.Look(10).Action.ShouldBeNull();
 
         scene.Run(50).ShouldBeEmpty();
@@ -204,21 +208,22 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
-    public void Nobody_is_removed_when_that_is_left_to_people()
+    public void No_member_is_removed_when_remove_dead_is_off()
     {
-        var scene = new Scene { Settings = Quick.WithRemoveDead(false) }.Voters(1, 2, 3, 4, 5).Learners(6).Dies(4, 5, 6);
+        var scene = new Scene { Settings = Quick.WithRemoveDead(false) }.Voters(1, 2, 3, 4, 5).Learners(6)
+            .Dies(4, 5, 6);
 
         scene.Run(300).ShouldBeEmpty();
     }
 
     /// <summary>Whatever the cluster says of the others.</summary>
     [Fact]
-    public void Without_a_majority_that_is_heard_nothing_is_changed()
+    public void Without_a_responsive_majority_nothing_is_changed()
     {
         var scene = new Scene { Settings = Quick }.Voters(1, 2, 3, 4, 5).Up(6).Dies(3, 4, 5);
 
         scene.Run(300).ShouldBeEmpty();
-        scene.Look().Reason.ShouldBe("only 2 of 5 voters are heard, and 3 are needed to change anything");
+        scene.Look().Reason.ShouldBe("only 2 of 5 voters respond, and 3 are needed to change anything");
     }
 
     [Fact]
@@ -237,14 +242,15 @@ public sealed class AutopilotPolicyTests
     [InlineData("leaving", "leaves the cluster; the next leader decides")]
     public void Nothing_is_begun_at_the_wrong_time(string when, string reason)
     {
-        var scene = new Scene { IsJoint = when == "joint", IsCommitted = when != "uncommitted", IsLeaving = when == "leaving" }.Voters(1, 2).Learners(3).Up(4);
+        var scene = new Scene { IsJoint = when == "joint", IsCommitted = when != "uncommitted",
+            IsLeaving = when == "leaving" }.Voters(1, 2).Learners(3).Up(4);
 
         scene.Run(60).ShouldBeEmpty();
         scene.Look().Reason.ShouldContain(reason);
     }
 
     [Fact]
-    public void A_member_that_answers_from_another_place_is_moved_there()
+    public void A_member_that_answers_from_another_address_is_moved_there()
     {
         var scene = new Scene().Voters(1, 2, 3);
         scene[3].Claims[0] = ("10.0.0.33:7", MemberStatus.Up, true);
@@ -255,7 +261,8 @@ public sealed class AutopilotPolicyTests
         var action = scene.Run(3).ShouldHaveSingleItem();
 
         action.What.ShouldBe("moves node 3 from 10.0.0.3:1 to 10.0.0.33:7");
-        scene.Configuration.Find(Scene.Id(3)).ShouldBe(new RaftConfigurationMember(Scene.Id(3), "10.0.0.33:7", RaftMemberRole.Voter) { Storage = new StorageId("aa") });
+        scene.Configuration.Find(Scene.Id(3)).ShouldBe(new RaftConfigurationMember(Scene.Id(3), "10.0.0.33:7",
+            RaftMemberRole.Voter) { Storage = new StorageId("aa") });
     }
 
     [Fact]
@@ -279,7 +286,7 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
-    public void What_failed_is_not_tried_again_at_once_and_holds_nothing_else_up()
+    public void A_failed_change_is_not_retried_at_once_and_blocks_no_other()
     {
         var scene = new Scene().Voters(1).Up(2, 3);
         var failed = scene.Look(1).Action.ShouldNotBeNull();
@@ -293,7 +300,7 @@ public sealed class AutopilotPolicyTests
     }
 
     [Fact]
-    public void A_learner_that_people_promised_the_vote_is_left_to_the_leader()
+    public void A_learner_with_a_pending_promotion_is_left_to_the_leader()
     {
         var scene = new Scene().Voters(1).Learners(2, 3);
         scene[2].PromoteWhenCaughtUp = true;

@@ -9,7 +9,7 @@ internal sealed class SceneNode
 {
     public required string Home { get; init; }
 
-    /// <summary>Null if it is no member.</summary>
+    /// <summary>Null if it is not a member.</summary>
     public RaftMemberRole? Role { get; set; }
 
     public string? Address { get; set; }
@@ -18,7 +18,7 @@ internal sealed class SceneNode
 
     public bool HasStorage { get; set; } = true;
 
-    /// <summary>The leader hears it now.</summary>
+    /// <summary>The leader hears from it now.</summary>
     public bool Talks { get; set; } = true;
 
     public TimeSpan? HeardAt { get; set; }
@@ -59,7 +59,8 @@ internal sealed class Scene
 
     public IReadOnlyDictionary<int, SceneNode> Nodes => _nodes;
 
-    public SceneNode this[int id] => _nodes.TryGetValue(id, out var node) ? node : _nodes[id] = new SceneNode { Home = $"10.0.0.{id}:1", SpeaksFrom = $"10.0.0.{id}:1" };
+    public SceneNode this[int id] => _nodes.TryGetValue(id, out var node) ? node : _nodes[id] = new SceneNode
+        { Home = $"10.0.0.{id}:1", SpeaksFrom = $"10.0.0.{id}:1" };
 
     public static NodeId Id(int id) => new($"{id}");
 
@@ -90,15 +91,19 @@ internal sealed class Scene
         return this;
     }
 
-    public string VotersNow => string.Join(" ", _nodes.Where(node => node.Value.Role == RaftMemberRole.Voter).Select(node => node.Key));
+    public string VotersNow => string.Join(" ", _nodes.Where(node => node.Value.Role == RaftMemberRole.Voter)
+        .Select(node => node.Key));
 
-    public string LearnersNow => string.Join(" ", _nodes.Where(node => node.Value.Role == RaftMemberRole.Learner).Select(node => node.Key));
+    public string LearnersNow => string.Join(" ", _nodes.Where(node => node.Value.Role == RaftMemberRole.Learner)
+        .Select(node => node.Key));
 
     public RaftConfiguration Configuration => new(new LogIndex(Index), IsCommitted,
     [
-        .. _nodes.Where(node => node.Value.Role is not null).Select(node => new RaftConfigurationMember(Id(node.Key), node.Value.Address!, node.Value.Role!.Value)
+        .. _nodes.Where(node => node.Value.Role is not null)
+            .Select(node => new RaftConfigurationMember(Id(node.Key), node.Value.Address!, node.Value.Role!.Value)
         {
-            Storage = node.Value.HasStorage ? new StorageId("aa") : null, PromoteWhenCaughtUp = node.Value.PromoteWhenCaughtUp, VotedBefore = IsJoint && node.Value.Role == RaftMemberRole.Voter,
+            Storage = node.Value.HasStorage ? new StorageId("aa") : null, PromoteWhenCaughtUp =
+                node.Value.PromoteWhenCaughtUp, VotedBefore = IsJoint && node.Value.Role == RaftMemberRole.Voter,
         }).OrderBy(member => member.Id),
     ]);
 
@@ -113,15 +118,18 @@ internal sealed class Scene
                         .. node.Value.StaysLearner ? new[] { Settings.LearnerRole } : []]))), Settings);
             return new AutopilotView
             {
-                Status = new RaftStatus(Id(1), Leads ? RaftRole.Leader : RaftRole.Follower, new Term(Term), Leads ? Id(1) : null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero, LogIndex.Zero)
+                Status = new RaftStatus(Id(1), Leads ? RaftRole.Leader : RaftRole.Follower, new Term(Term), Leads
+                    ? Id(1) : null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero, LogIndex.Zero)
                 {
                     Address = this[1].SpeaksFrom,
                     Configuration = Configuration,
                     Peers =
                     [
-                        .. _nodes.Where(node => node.Key != 1 && node.Value.Role is not null).Select(node => new RaftPeerStatus(Id(node.Key), node.Value.SpeaksFrom)
+                        .. _nodes.Where(node => node.Key != 1 && node.Value.Role is not null)
+                            .Select(node => new RaftPeerStatus(Id(node.Key), node.Value.SpeaksFrom)
                         {
-                            HeardAgo = Now - node.Value.HeardAt, State = Leads ? node.Value.State : null, Lag = node.Value.Lag,
+                            HeardAgo = Now - node.Value.HeardAt, State = Leads ? node.Value.State : null,
+                                Lag = node.Value.Lag,
                         }),
                     ],
                 },
@@ -134,7 +142,7 @@ internal sealed class Scene
         }
     }
 
-    /// <summary>Time goes by before the look.</summary>
+    /// <summary>Time passes before the decision.</summary>
     public RaftAutopilotDecision Look(double seconds = 0)
     {
         Now += TimeSpan.FromSeconds(seconds);
@@ -150,13 +158,14 @@ internal sealed class Scene
         foreach (var wanted in action.Change.Members)
         {
             var node = this[int.Parse(wanted.Member.Id.Value)];
-            (node.Role, node.Address, node.PromoteWhenCaughtUp) = (wanted.Role, wanted.Member.Address, wanted.PromoteWhenCaughtUp);
+            (node.Role, node.Address, node.PromoteWhenCaughtUp) = (wanted.Role, wanted.Member.Address,
+                wanted.PromoteWhenCaughtUp);
         }
     }
 
     public void Fail(RaftAutopilotAction action) => Memory = Memory.Failed(action.What, Now);
 
-    /// <summary>Looks each second and carries out each decision; returns them in order.</summary>
+    /// <summary>Decides each second and carries out each decision; returns them in order.</summary>
     public IReadOnlyList<RaftAutopilotAction> Run(int seconds)
     {
         var done = new List<RaftAutopilotAction>();

@@ -9,7 +9,8 @@ public sealed class ClusterReadmeTests
     [InlineData("src/AkkaRaft.Cluster/README.md")]
     public void The_example_of_a_page_is_the_one_that_this_project_compiles(string page)
     {
-        var example = RepositoryRoot.Read("tests", "AkkaRaft.Cluster.Tests", "Repository", "ClusterExample.cs").TrimEnd();
+        var example = RepositoryRoot.Read("tests", "AkkaRaft.Cluster.Tests", "Repository", "ClusterExample.cs")
+            .TrimEnd();
 
         RepositoryRoot.Read(page).ShouldContain($"```csharp\n{example}\n```");
     }
@@ -26,7 +27,8 @@ public sealed class ClusterReadmeTests
             Path.Combine(folder.FullName, "2")).WaitAsync(Clustered.Patience);
         try
         {
-            await Eventually.Holds("the autopilot has added the second node", async () => (await first.Group.GetConfiguration(Clustered.Patience)).Learners.Any(), Clustered.Patience);
+            await Eventually.Holds("the autopilot has added the second node", async () =>
+                (await first.Group.GetConfiguration(Clustered.Patience)).Learners.Any(), Clustered.Patience);
             (await second.Group.Propose<long>(new Increase(3), Clustered.Patience)).ShouldBe(3);
         }
         finally

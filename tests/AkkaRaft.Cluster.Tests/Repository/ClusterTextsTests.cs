@@ -1,4 +1,3 @@
-
 namespace AkkaRaft.Cluster.Tests.Repository;
 
 public sealed class ClusterTextsTests(ITestOutputHelper output)

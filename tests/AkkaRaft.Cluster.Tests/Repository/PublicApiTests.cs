@@ -1,4 +1,3 @@
-
 namespace AkkaRaft.Cluster.Tests.Repository;
 
 public sealed class PublicApiTests
@@ -6,8 +5,10 @@ public sealed class PublicApiTests
     const string Folder = "tests/AkkaRaft.Cluster.Tests/Repository";
 
     [Fact]
-    public void The_public_API_is_the_approved_one() => PublicApi.ShouldBeAsApproved(typeof(RaftCluster).Assembly, Folder);
+    public void The_public_API_is_the_approved_one() =>
+        PublicApi.ShouldBeAsApproved(typeof(RaftCluster).Assembly, Folder);
 
     [Fact]
-    public void All_that_was_released_is_still_there() => PublicApi.MissingSinceRelease(typeof(RaftCluster).Assembly, Folder).ShouldBeEmpty();
+    public void All_that_was_released_is_still_there() =>
+        PublicApi.MissingSinceRelease(typeof(RaftCluster).Assembly, Folder).ShouldBeEmpty();
 }

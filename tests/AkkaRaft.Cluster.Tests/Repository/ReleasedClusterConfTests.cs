@@ -1,4 +1,3 @@
-
 namespace AkkaRaft.Cluster.Tests.Repository;
 
 /// <summary>Applications may have copied the released configuration as a whole.</summary>

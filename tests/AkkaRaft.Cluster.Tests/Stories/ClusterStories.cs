@@ -5,33 +5,37 @@ using LeaderChanged = AkkaRaft.Events.LeaderChanged;
 
 namespace AkkaRaft.Cluster.Tests.Stories;
 
-/// <summary>Without an autopilot, Akka.Cluster is an address book, and tells that a node is about to leave.</summary>
+/// <summary>Without an autopilot, Akka.Cluster is an address book, and signals that a node is about to leave.</summary>
 public sealed class ClusterStories
 {
-    /// <summary>So that only the leaving itself can cause the hand-over.</summary>
+    /// <summary>So that only the leaving itself can cause the transfer.</summary>
     const string NoHandOverOnStop = "akka.coordinated-shutdown.phases "
         + "{ before-service-unbind.enabled = off, before-actor-system-terminate.enabled = off }";
 
     [Fact]
-    public async Task A_leader_that_is_told_to_leave_from_elsewhere_hands_over_first()
+    public async Task A_leader_that_is_asked_to_leave_by_another_member_transfers_leadership_first()
     {
         await using var story = new Clustered();
         await story.Found(3, more: NoHandOverOnStop);
         var leader = await story.Leader();
-        await story.Holds("all are Up", () => story.Places.Values.All(place => place.Cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 3));
+        await story.Holds("all are Up", () => story.Places.Values.All(place =>
+            place.Cluster.State.Members.Count(member => member.Status == MemberStatus.Up) == 3));
         var other = story.Places.First(place => place.Key != leader).Value;
         (await other.Group!.Propose<long>(new Increase(1), Clustered.Patience)).ShouldBe(1);
 
         other.Cluster.Leave(story[leader].Cluster.SelfAddress);
 
-        await story.Holds("it has handed over", () => story[leader].All<RoleChanged>().Any(changed => changed is { From: RaftRole.Leader, To: RaftRole.Follower }));
+        await story.Holds("it has handed over", () => story[leader].All<RoleChanged>()
+            .Any(changed => changed is { From: RaftRole.Leader, To: RaftRole.Follower }));
         story[leader].Attached!.Status.IsLeaving.ShouldBeTrue();
         await story[leader].System.WhenTerminated.WaitAsync(Clustered.Patience);
-        // Not because it was cut off.
-        story[leader].All<RoleChanged>().First(changed => changed.From == RaftRole.Leader).Reason.ShouldContain("is in term");
+        // Not because it was partitioned.
+        story[leader].All<RoleChanged>().First(changed => changed.From == RaftRole.Leader)
+            .Reason.ShouldContain("is in term");
         story.Places.Remove(leader);
         (await other.Group!.Propose<long>(new Increase(1), Clustered.Patience)).ShouldBe(2);
-        (await other.Group!.GetConfiguration(Clustered.Patience)).Voters.Count().ShouldBe(3, "it left the cluster, not the group");
+        (await other.Group!.GetConfiguration(Clustered.Patience)).Voters.Count()
+            .ShouldBe(3, "it left the cluster, not the group");
         await story.Holds("the address book has forgotten it", () => other.Attached!.Status.Members.Count == 2);
     }
 
@@ -41,7 +45,8 @@ public sealed class ClusterStories
         await using var story = new Clustered();
         await story.Found(3);
         var leader = await story.Leader();
-        await story.Becomes("all storages are known", leader, now => now.Members.All(member => member.Storage is not null));
+        await story.Becomes("all storages are known", leader, now =>
+            now.Members.All(member => member.Storage is not null));
         var before = await story.Configuration(leader);
         var mover = new[] { 1, 2, 3 }.First(node => node != leader);
         var old = story[mover].Address;
@@ -65,19 +70,23 @@ public sealed class ClusterStories
     }
 
     [Fact]
-    public async Task Two_members_that_claim_one_node_are_both_ignored_and_told_until_one_is_gone()
+    public async Task Two_members_that_claim_one_node_are_ignored_and_reported_until_one_is_gone()
     {
         await using var story = new Clustered();
         await story.Found(2);
         await story.Holds("both are known", () => story[1].Attached!.Status.Members.Count == 2);
 
         var impostor = await story.Join("raft, raft-node-2");
-        await story.Holds("node 2 is disputed", () => story[1].Attached!.Status is { Members.Count: 1, Problems.Count: 1 });
+        await story.Holds("node 2 is disputed", () => story[1].Attached!.Status is
+            { Members.Count: 1, Problems.Count: 1 });
         story[1].Attached!.Status.Problems.Single().ShouldContain("node 2 is claimed by 2 cluster members");
-        await story.Holds("it was told", () => story[1].All<ClusterProblemsChanged>().Any(told => told.Problems.Count == 1));
+        await story.Holds("it was told", () => story[1].All<ClusterProblemsChanged>()
+            .Any(told => told.Problems.Count == 1));
 
-        await CoordinatedShutdown.Get(impostor.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(Clustered.Patience);
-        await story.Holds("node 2 is known again", () => story[1].Attached!.Status is { Members.Count: 2, Problems.Count: 0 });
+        await CoordinatedShutdown.Get(impostor.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance)
+            .WaitAsync(Clustered.Patience);
+        await story.Holds("node 2 is known again", () => story[1].Attached!.Status is
+            { Members.Count: 2, Problems.Count: 0 });
         await story.Holds("that was told too", () => story[1].All<ClusterProblemsChanged>().Last().Problems.Count == 0);
         (await story[1].Group!.Propose<long>(new Increase(1), Clustered.Patience)).ShouldBe(1);
     }
@@ -89,11 +98,13 @@ public sealed class ClusterStories
         await story.Found(1);
         var web = await story.Join("web");
         var settings = RaftClusterSettings.Create(web.System);
-        await story.Holds("the member with the node is known", () => RaftCluster.Get(web.System).ContactPoints(settings).Count == 1);
+        await story.Holds("the member with the node is known", () => RaftCluster.Get(web.System).ContactPoints(settings)
+            .Count == 1);
         var points = RaftCluster.Get(web.System).ContactPoints(settings);
         points.ShouldBe([new RaftMember(new NodeId("1"), story[1].Address)]);
 
-        await using var client = RaftClient.Create(web.System, RaftClientSettings.Create(web.System).WithContactPoints(points));
+        await using var client = RaftClient.Create(web.System, RaftClientSettings.Create(web.System)
+            .WithContactPoints(points));
         (await client.Propose<long>(new Increase(3), Clustered.Patience)).ShouldBe(3);
     }
 
@@ -102,14 +113,17 @@ public sealed class ClusterStories
     {
         await using var story = new Clustered();
         var place = await story.Join("raft-node-7, raft-node-8", node: 1);
-        var group = Raft.Get(place.System).Start(Props.Create(() => new Tally()), RaftSettings.Create(place.System).WithMembers(new RaftMember(new NodeId("1"), place.Address)));
+        var group = Raft.Get(place.System).Start(Props.Create(() => new Tally()), RaftSettings.Create(place.System)
+            .WithMembers(new RaftMember(new NodeId("1"), place.Address)));
 
-        var errors = Should.Throw<RaftSettingsException>(() => RaftCluster.Get(place.System).Attach(group, RaftClusterSettings.Create(place.System))).Errors;
+        var errors = Should.Throw<RaftSettingsException>(() => RaftCluster.Get(place.System)
+            .Attach(group, RaftClusterSettings.Create(place.System))).Errors;
 
         errors.Count.ShouldBe(4);
         errors.ShouldAllBe(error => error.StartsWith("akka.cluster.roles = [raft-node-7, raft-node-8]: "));
         errors.ShouldContain(error => error.Contains("must have the role \"raft\""));
-        errors.ShouldContain(error => error.Contains("must have the role \"raft-node-1\", as akka.raft.node-id = \"1\" here"));
+        errors.ShouldContain(error =>
+            error.Contains("must have the role \"raft-node-1\", as akka.raft.node-id = \"1\" here"));
         errors.ShouldContain(error => error.Contains("the role \"raft-node-8\" names another node"));
     }
 
@@ -119,10 +133,13 @@ public sealed class ClusterStories
         await using var story = new Clustered();
         await story.Found(1);
         var settings = RaftClusterSettings.Create(story[1].System);
-        Should.Throw<InvalidOperationException>(() => RaftCluster.Get(story[1].System).Attach(story[1].Group!, settings)).Message.ShouldContain("is attached to Akka.Cluster already");
+        Should.Throw<InvalidOperationException>(() => RaftCluster.Get(story[1].System)
+            .Attach(story[1].Group!, settings)).Message.ShouldContain("is attached to Akka.Cluster already");
 
         var remote = await story.Join("", provider: "remote");
-        Should.Throw<ArgumentException>(() => RaftCluster.Get(remote.System).Attach(story[1].Group!, settings)).Message.ShouldContain("runs in another actor system");
-        Should.Throw<RaftSettingsException>(() => RaftCluster.Get(remote.System).ContactPoints(settings)).Errors.ShouldHaveSingleItem().ShouldBe("akka.actor.provider = remote: it must be cluster.");
+        Should.Throw<ArgumentException>(() => RaftCluster.Get(remote.System).Attach(story[1].Group!, settings))
+            .Message.ShouldContain("runs in another actor system");
+        Should.Throw<RaftSettingsException>(() => RaftCluster.Get(remote.System).ContactPoints(settings))
+            .Errors.ShouldHaveSingleItem().ShouldBe("akka.actor.provider = remote: it must be cluster.");
     }
 }

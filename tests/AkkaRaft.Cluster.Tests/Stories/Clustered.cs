@@ -22,7 +22,7 @@ public sealed record Increase(long By);
 
 public sealed record HowMany;
 
-/// <summary>The handler stands on each node until the test lets it go on.</summary>
+/// <summary>The handler blocks on each node until the test releases it.</summary>
 public sealed record Stand
 {
     public static ManualResetEventSlim Ends { get; } = new();
@@ -72,7 +72,7 @@ public sealed class Clustered : IAsyncDisposable
 
     public Place this[int node] => Places[node];
 
-    /// <summary>Without a node of the group. The first one founds the cluster.</summary>
+    /// <summary>Without a node of the group. The first one bootstraps the cluster.</summary>
     public async Task<Place> Join(string roles, string more = "", string provider = "cluster", int node = 0)
     {
         var address = $"127.0.0.1:{FreePort.Next()}";
@@ -92,13 +92,15 @@ public sealed class Clustered : IAsyncDisposable
         var place = new Place { System = system, Address = address };
         system.ActorOf(Props.Create(() => new Scribe(place.Told)), "scribe");
         if (provider != "cluster") return place;
-        var seed = Places.Values.FirstOrDefault()?.Address ?? address;   // whoever is there: the first of all may be gone
+        var seed = Places.Values.FirstOrDefault()?.Address
+            ?? address;   // whoever is there: the first of all may be gone
         await place.Cluster.JoinAsync(Address.Parse($"akka.tcp://story@{seed}")).WaitAsync(Patience);
         return place;
     }
 
-    /// <summary>With a node that founds the group, or waits to be added.</summary>
-    public async Task<Place> Start(int node, IEnumerable<RaftMember>? initialMembers = null, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null, string more = "")
+    /// <summary>With a node that bootstraps the group, or waits to be added.</summary>
+    public async Task<Place> Start(int node, IEnumerable<RaftMember>? initialMembers = null, Func<RaftClusterSettings,
+        RaftClusterSettings>? cluster = null, string more = "")
     {
         var place = Places[node] = await Join($"raft, raft-node-{node}", more, node: node);
         Run(node, initialMembers, cluster);
@@ -108,17 +110,21 @@ public sealed class Clustered : IAsyncDisposable
     /// <summary>Their addresses are known only when they have joined.</summary>
     public async Task Found(int nodes, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null, string more = "")
     {
-        for (var node = 1; node <= nodes; node++) Places[node] = await Join($"raft, raft-node-{node}", more, node: node);
-        var initialMembers = Places.Select(place => new RaftMember(new NodeId($"{place.Key}"), place.Value.Address)).ToList();
+        for (var node = 1; node <= nodes; node++) Places[node] = await Join($"raft, raft-node-{node}", more,
+            node: node);
+        var initialMembers = Places.Select(place => new RaftMember(new NodeId($"{place.Key}"), place.Value.Address))
+            .ToList();
         foreach (var node in Places.Keys) Run(node, initialMembers, cluster);
         foreach (var place in Places.Values) await place.Group!.WhenReady.WaitAsync(Patience);
     }
 
-    public void Run(int node, IEnumerable<RaftMember>? initialMembers, Func<RaftClusterSettings, RaftClusterSettings>? cluster)
+    public void Run(int node, IEnumerable<RaftMember>? initialMembers, Func<RaftClusterSettings,
+        RaftClusterSettings>? cluster)
     {
         var place = Places[node];
         var settings = RaftSettings.Create(place.System);
-        settings = initialMembers is null ? settings.WithMembers().WithJoin(true) : settings.WithMembers(initialMembers);
+        settings = initialMembers is null ? settings.WithMembers().WithJoin(true)
+            : settings.WithMembers(initialMembers);
         place.Group = Raft.Get(place.System).Start(Props.Create(() => new Tally()), settings);
         var members = RaftClusterSettings.Create(place.System);
         place.Attached = RaftCluster.Get(place.System).Attach(place.Group, cluster?.Invoke(members) ?? members);
@@ -131,7 +137,7 @@ public sealed class Clustered : IAsyncDisposable
         Places.Remove(node);
     }
 
-    /// <summary>By its own word.</summary>
+    /// <summary>As the node itself reports.</summary>
     public async Task<int> Leader()
     {
         var leader = 0;
@@ -153,11 +159,13 @@ public sealed class Clustered : IAsyncDisposable
 
     /// <summary>The configuration must be committed, too.</summary>
     public Task Becomes(string what, int by, Func<RaftConfiguration, bool> isSo) =>
-        Eventually.Holds(what, async () => await Configuration(by) is { IsCommitted: true, IsJoint: false } now && isSo(now), Patience);
+        Eventually.Holds(what, async () => await Configuration(by) is { IsCommitted: true, IsJoint: false } now
+            && isSo(now), Patience);
 
     /// <summary>As quick as the settings allow.</summary>
     public static RaftClusterSettings Quick(RaftClusterSettings settings) => settings.WithAutopilot(true)
-        .WithInterval(TimeSpan.FromMilliseconds(200)).WithStableAfter(TimeSpan.FromMilliseconds(600)).WithRemoveDeadAfter(TimeSpan.FromSeconds(4)).WithRetryAfter(TimeSpan.FromSeconds(1))
+        .WithInterval(TimeSpan.FromMilliseconds(200)).WithStableAfter(TimeSpan.FromMilliseconds(600))
+            .WithRemoveDeadAfter(TimeSpan.FromSeconds(4)).WithRetryAfter(TimeSpan.FromSeconds(1))
         .WithActionTimeout(TimeSpan.FromSeconds(30));
 
     public async ValueTask DisposeAsync()

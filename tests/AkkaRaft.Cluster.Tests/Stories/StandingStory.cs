@@ -25,7 +25,7 @@ public sealed class StandingStory : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_handler_and_a_disk_that_stand_cost_no_node_its_leader_nor_its_place_in_the_cluster()
+    public async Task A_blocked_handler_and_disk_cause_no_election_and_no_unreachable_member()
     {
         await _clustered.Holds("all are in the cluster",
             () => _clustered.Places.Values.All(place => place.Cluster.State.Members.Count == 3));

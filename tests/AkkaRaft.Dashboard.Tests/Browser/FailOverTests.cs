@@ -32,7 +32,7 @@ public sealed class FailOverTests(Chromium chromium)
     }
 
     [FactWith(Needs.Chromium)]
-    public async Task Leadership_is_handed_over_by_keyboard_alone()
+    public async Task Leadership_is_transferred_by_keyboard_alone()
     {
         await using var cluster = new LocalCluster(3, "dashboard-keyboard");
         var old = await LeaderOf(cluster);
@@ -63,7 +63,7 @@ public sealed class FailOverTests(Chromium chromium)
         });
         await Expect(told).ToContainTextAsync($"Node {next} is the leader in term");
         await Expect(window.RowOf(next).Locator(".role")).ToHaveTextAsync("Leader");
-        // Who works by keyboard goes on from there, although the button does something else now.
+        // A keyboard user continues from there, although the button does something else now.
         await Expect(window.Page.Locator("section:has(#nodes) :focus")).ToHaveCountAsync(1);
         await Expect(button).ToHaveAccessibleNameAsync($"Transfer leadership: node {next}");
         window.Complaints.ShouldBeEmpty();

@@ -11,10 +11,11 @@ namespace AkkaRaft.Dashboard.Tests.Browser;
 [Collection(nameof(Chromium))]
 public sealed class PageTests(Chromium chromium)
 {
-    const string Hostile = "<img src=x onerror=\"document.title='owned'\"><b>bold</b><script>alert(1)</script> &amp; '\"";
+    const string Hostile =
+        "<img src=x onerror=\"document.title='owned'\"><b>bold</b><script>alert(1)</script> &amp; '\"";
 
     [FactWith(Needs.Chromium)]
-    public async Task Texts_of_nodes_and_users_are_no_markup()
+    public async Task Text_from_nodes_and_users_never_becomes_markup()
     {
         await using var served = await ServedPage.Start();
         var group = MadeUpState.Group(Hostile) with
@@ -45,7 +46,8 @@ public sealed class PageTests(Chromium chromium)
             "#tables h2", "#tables p", "#tables th", "#tables td" })
             await Expect(window.Page.Locator(place).First).ToContainTextAsync(Hostile);
         await Expect(window.Page.Locator("#nodes")).ToContainTextAsync($"It is repairing {Hostile}");
-        (await window.Page.Locator("main :is(img, b:not(.legend b), script), nav :is(img, b, script)").CountAsync()).ShouldBe(0);
+        (await window.Page.Locator("main :is(img, b:not(.legend b), script), nav :is(img, b, script)").CountAsync())
+            .ShouldBe(0);
         (await window.Page.TitleAsync()).ShouldContain(Hostile);
         window.Complaints.ShouldBeEmpty();
     }
@@ -54,14 +56,15 @@ public sealed class PageTests(Chromium chromium)
     [TheoryWith(Needs.Chromium)]
     [InlineData(ColorScheme.Light, 1400)]
     [InlineData(ColorScheme.Dark, 360)]
-    public async Task Nothing_is_in_the_way_of_a_reader(ColorScheme colors, int width)
+    public async Task The_page_has_no_accessibility_violations(ColorScheme colors, int width)
     {
         await using var served = await ServedPage.Start();
         var group = MadeUpState.Group() with
         {
             Leader = null,
             CanWrite = false,
-            Findings = [new FindingData("No majority takes part.", "Start node 3.", [new EvidenceData("3", "is silent")])],
+            Findings = [new FindingData("No majority takes part.", "Start node 3.",
+                [new EvidenceData("3", "is silent")])],
             Nodes =
             [
                 MadeUpState.Node("1", "candidate"),
@@ -92,12 +95,13 @@ public sealed class PageTests(Chromium chromium)
         var found = await window.Page.RunAxe();
 
         found.Passes.Length.ShouldBeGreaterThan(20);
-        found.Violations.Select(rule => $"{rule.Id}: {string.Join(", ", rule.Nodes.Select(node => node.Html))}").ShouldBeEmpty();
+        found.Violations.Select(rule => $"{rule.Id}: {string.Join(", ", rule.Nodes.Select(node => node.Html))}")
+            .ShouldBeEmpty();
         (await window.Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - innerWidth")).ShouldBe(0);
     }
 
     [FactWith(Needs.Chromium)]
-    public async Task The_odd_node_stands_out_by_words()
+    public async Task An_unhealthy_node_is_highlighted_by_text()
     {
         await using var served = await ServedPage.Start();
         var group = MadeUpState.Group() with
@@ -133,7 +137,8 @@ public sealed class PageTests(Chromium chromium)
         await Expect(window.Page.Locator(".plot").First.Locator(".area")).ToHaveCountAsync(2);
     }
 
-    /// <summary>A leader whose followers' disks hang commits nothing; and what the page does not reach, clients may.</summary>
+    /// <summary>A leader whose followers' disks hang commits nothing; and what the page does not reach, clients
+    /// may.</summary>
     [TheoryWith(Needs.Chromium)]
     [InlineData(true, "Unavailable for writes")]
     [InlineData(false, "Status unknown")]
@@ -142,7 +147,8 @@ public sealed class PageTests(Chromium chromium)
         await using var served = await ServedPage.Start();
         var group = answers
             ? MadeUpState.Group() with { IsWell = false, CanWrite = false }
-            : MadeUpState.Group() with { IsWell = false, CanWrite = null, Leader = null, Nodes = [new NodeData("1", "10.0.0.1:4053", Answers: false)] };
+            : MadeUpState.Group() with { IsWell = false, CanWrite = null, Leader = null,
+                Nodes = [new NodeData("1", "10.0.0.1:4053", Answers: false)] };
         await using var window = await chromium.Open(served, page => MadeUpState.Show(page, group));
 
         await Expect(window.Page.Locator("#level")).ToHaveTextAsync(word);
@@ -156,7 +162,8 @@ public sealed class PageTests(Chromium chromium)
     public async Task A_report_does_not_take_silence_for_success()
     {
         await using var served = await ServedPage.Start();
-        var group = MadeUpState.Group() with { Leader = null, CanWrite = false, Traffic = [new TrafficData(MadeUpState.Now, 0, null, null, 0, 0)] };
+        var group = MadeUpState.Group() with
+            { Leader = null, CanWrite = false, Traffic = [new TrafficData(MadeUpState.Now, 0, null, null, 0, 0)] };
         await using var window = await chromium.Open(served, async page =>
         {
             await page.AddInitScriptAsync("Object.defineProperty(navigator, 'clipboard', { value: undefined })");
@@ -172,7 +179,7 @@ public sealed class PageTests(Chromium chromium)
     }
 
     [FactWith(Needs.Chromium)]
-    public async Task A_command_of_the_program_is_done_when_the_page_has_asked()
+    public async Task An_application_command_runs_after_confirmation()
     {
         await using var cluster = new LocalCluster(1, "orders");
         var client = cluster.Start(1).Client;
@@ -185,7 +192,8 @@ public sealed class PageTests(Chromium chromium)
             options.Clients.Add(client);
             options.Commands.Add(drain);
         });
-        await using var window = await chromium.Open(served, page => MadeUpState.Show(page, [drain], MadeUpState.Group("default")));
+        await using var window = await chromium.Open(served, page =>
+            MadeUpState.Show(page, [drain], MadeUpState.Group("default")));
         var dialog = window.Page.GetByRole(AriaRole.Dialog);
         var yes = dialog.GetByRole(AriaRole.Button, new() { Name = "Drain" });
 
@@ -201,7 +209,7 @@ public sealed class PageTests(Chromium chromium)
     }
 
     [FactWith(Needs.Chromium)]
-    public async Task A_page_whose_server_is_gone_says_how_old_it_is_and_goes_on_by_itself()
+    public async Task A_page_whose_server_is_gone_shows_its_age_and_reconnects()
     {
         await using var served = await ServedPage.Start();
         await using var window = await chromium.Open(served, page => MadeUpState.Show(page, MadeUpState.Group()));
@@ -213,7 +221,8 @@ public sealed class PageTests(Chromium chromium)
         await Expect(broken).ToHaveTextAsync(new Regex("status 502. Last update at [0-9:]{8}, [0-9]+ s ago."));
         await Expect(window.Page.GetByRole(AriaRole.Status).First).ToContainTextAsync("Not receiving updates.");
 
-        await MadeUpState.Show(window.Page, MadeUpState.Group() with { Verdict = "There is a leader: node 1, of term 8." });
+        await MadeUpState.Show(window.Page, MadeUpState.Group() with
+            { Verdict = "There is a leader: node 1, of term 8." });
         await Expect(broken).ToBeHiddenAsync();
         await Expect(window.Page.Locator("#verdict")).ToHaveTextAsync("There is a leader: node 1, of term 8.");
     }

@@ -13,7 +13,7 @@ public sealed class AccessTests
     [InlineData("::ffff:127.0.0.1", null)]
     [InlineData("10.0.0.7", "another machine")]
     [InlineData("::ffff:10.0.0.7", "another machine")]
-    [InlineData(null, "another machine")]   // a Unix socket: a proxy's way
+    [InlineData(null, "another machine")]   // a Unix socket: as a proxy would use
     public void Without_a_policy_only_this_machine_is_served(string? from, string? why)
     {
         var context = new DefaultHttpContext();
@@ -40,7 +40,8 @@ public sealed class AccessTests
     [InlineData("Sec-Fetch-Site", "same-origin", HttpStatusCode.OK)]
     [InlineData("Sec-Fetch-Site", "cross-site", HttpStatusCode.Forbidden)]
     [InlineData("Sec-Fetch-Site", "same-site", HttpStatusCode.Forbidden)]
-    public async Task Without_a_policy_no_proxy_other_name_or_other_site_gets_through(string header, string value, HttpStatusCode status)
+    public async Task Without_a_policy_no_proxy_other_name_or_other_site_gets_through(string header, string value,
+        HttpStatusCode status)
     {
         await using var page = await ServedPage.Start();
 
@@ -56,17 +57,19 @@ public sealed class AccessTests
     public void No_browser_speaks_HTTP_1_0_but_proxies_do()
     {
         var context = new DefaultHttpContext();
-        (context.Request.Host, context.Request.Protocol, context.Connection.RemoteIpAddress) = (new HostString("localhost", 5000), "HTTP/1.0", IPAddress.Loopback);
+        (context.Request.Host, context.Request.Protocol, context.Connection.RemoteIpAddress) =
+            (new HostString("localhost", 5000), "HTTP/1.0", IPAddress.Loopback);
 
         LocalBrowser.WhyNot(context, "ReadPolicy").ShouldNotBeNull().ShouldContain("came through a proxy");
     }
 
-    /// <summary>Over plain HTTP browsers send no Sec-Fetch-Site, and the application may let all origins read.</summary>
+    /// <summary>Over plain HTTP browsers send no Sec-Fetch-Site, and the application may let all origins
+    /// read.</summary>
     [Theory]
     [InlineData("/raft/token")]
     [InlineData("/raft/data")]
     [InlineData("/raft/live")]
-    public async Task A_script_of_another_site_is_told_nothing_over_plain_HTTP(string path)
+    public async Task A_cross_site_script_is_refused_over_plain_HTTP(string path)
     {
         await using var page = await ServedPage.Start(options => options.LocalBrowsersMayAct = true);
 
@@ -85,7 +88,8 @@ public sealed class AccessTests
         (await answer.Content.ReadAsStringAsync()).ShouldBe(
             "Access is limited to browsers on the server's own machine, at http://localhost, and this request is for "
                 + "another host name. To allow other users, set "
-            + "the authorization policy that they must meet: app.MapRaftDashboard(\"/raft\", options => options.ReadPolicy = \"...\").\n");
+            + "the authorization policy that they must meet: "
+            + "app.MapRaftDashboard(\"/raft\", options => options.ReadPolicy = \"...\").\n");
     }
 
     [Fact]
@@ -100,12 +104,13 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_policy_decides_who_reads_wherever_he_is()
+    public async Task A_policy_decides_who_reads_regardless_of_their_address()
     {
         await using var page = await ServedPage.Start(options => options.ReadPolicy = "ops", NamedUsers.Add);
 
         using var stranger = await page.Get("/raft/data");
-        using var user = await page.Get("/raft/data", ("User", "bob"), ("X-Forwarded-For", "10.0.0.7"), ("Host", "orders.example"));
+        using var user = await page.Get("/raft/data", ("User", "bob"), ("X-Forwarded-For", "10.0.0.7"),
+            ("Host", "orders.example"));
 
         stranger.StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
         user.StatusCode.ShouldBe(HttpStatusCode.OK);
@@ -115,7 +120,8 @@ public sealed class AccessTests
     [Fact]
     public async Task AllowAnonymous_does_not_undo_a_policy()
     {
-        await using var page = await ServedPage.Start(options => options.ReadPolicy = "ops", NamedUsers.Add, more: endpoints => endpoints.AllowAnonymous());
+        await using var page = await ServedPage.Start(options => options.ReadPolicy = "ops", NamedUsers.Add,
+            more: endpoints => endpoints.AllowAnonymous());
 
         using var answer = await page.Get("/raft/data");
 
@@ -123,18 +129,22 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_policy_that_is_not_known_is_told_at_the_start()
+    public async Task An_unknown_policy_fails_at_startup()
     {
-        (await Should.ThrowAsync<InvalidOperationException>(() => ServedPage.Start(options => options.ReadPolicy = "opps", NamedUsers.Add))).Message.ShouldContain("\"opps\"");
-        (await Should.ThrowAsync<InvalidOperationException>(() => ServedPage.Start(options => options.ActPolicy = "ops"))).Message.ShouldContain("AddAuthorization");
+        (await Should.ThrowAsync<InvalidOperationException>(() => ServedPage.Start(options =>
+            options.ReadPolicy = "opps", NamedUsers.Add))).Message.ShouldContain("\"opps\"");
+        (await Should.ThrowAsync<InvalidOperationException>(() =>
+            ServedPage.Start(options => options.ActPolicy = "ops"))).Message.ShouldContain("AddAuthorization");
     }
 
     static readonly string[] s_headers =
     [
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
+        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
         "nosniff", "no-referrer", "no-store",
     ];
 
     static IEnumerable<string> HeadersOf(HttpResponseMessage answer) =>
-        new[] { "Content-Security-Policy", "X-Content-Type-Options", "Referrer-Policy", "Cache-Control" }.Select(name => answer.Headers.GetValues(name).Single());
+        new[] { "Content-Security-Policy", "X-Content-Type-Options", "Referrer-Policy", "Cache-Control" }.Select(name =>
+            answer.Headers.GetValues(name).Single());
 }

@@ -36,7 +36,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         (await TextOf(nobody, "detail")).ShouldContain("9");
 
         async Task<HttpResponseMessage> Transfer(string? to, LeaderInfo shown) => await page.Post("/raft/transfer",
-            new { group = "dashboard-transfer/default", to, leader = shown.Node.Value, term = shown.Term.Value }, await page.Token());
+            new { group = "dashboard-transfer/default", to, leader = shown.Node.Value, term = shown.Term.Value },
+                await page.Token());
     }
 
     [Fact]
@@ -68,9 +69,9 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
         }
     }
 
-    /// <summary>What has begun cannot be called back, and somebody will ask who did it.</summary>
+    /// <summary>An action that has started cannot be canceled, and must be auditable.</summary>
     [Fact]
-    public async Task An_act_outlasts_its_browser_and_the_log_tells_how_it_ended()
+    public async Task An_action_outlasts_its_browser_and_its_outcome_is_logged()
     {
         var drain = new Drain(one.Client);
         using var tab = new CancellationTokenSource();
@@ -89,7 +90,7 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task An_act_has_a_minute()
+    public async Task An_action_times_out_after_a_minute()
     {
         var drain = new Drain(one.Client);
         var pressed = drain.Press(CancellationToken.None);
@@ -106,19 +107,21 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     [Fact]
     public async Task The_log_has_the_user_whom_the_token_is_for()
     {
-        var log = new ToldLog();
+        var log = new RecordedLog();
         await using var page = await ServedPage.Start(options =>
         {
             options.ReadPolicy = options.ActPolicy = "ops";
             options.Clients.Add(one.Client);
-            options.Commands.Add(new RaftDashboardCommand("kill", "Kill", (_, _) => throw new InvalidOperationException("It lives.")) { NeedsNode = false });
+            options.Commands.Add(new RaftDashboardCommand("kill", "Kill", (_, _) =>
+                throw new InvalidOperationException("It lives.")) { NeedsNode = false });
         }, builder =>
         {
             NamedUsers.Add(builder);
             builder.Logging.AddProvider(log);
         });
 
-        using var answer = await page.Post("/raft/command", new { command = "kill", group = OneNode.Group }, await page.Token(("User", "ada")), ("User", "ada"));
+        using var answer = await page.Post("/raft/command", new { command = "kill", group = OneNode.Group },
+            await page.Token(("User", "ada")), ("User", "ada"));
 
         log.Lines.ShouldBe(
         [
@@ -128,14 +131,15 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Nobody_acts_without_a_token_of_his_own()
+    public async Task An_action_requires_the_users_own_token()
     {
         var kills = 0;
         await using var page = await ServedPage.Start(options =>
         {
             options.ReadPolicy = options.ActPolicy = "ops";
             options.Clients.Add(one.Client);
-            options.Commands.Add(new RaftDashboardCommand("kill", "Kill", (_, _) => Task.FromResult($"{++kills}")) { NeedsNode = false });
+            options.Commands.Add(new RaftDashboardCommand("kill", "Kill", (_, _) => Task.FromResult($"{++kills}"))
+                { NeedsNode = false });
         }, NamedUsers.Add);
         var ofBob = await page.Token(("User", "bob"));
 
@@ -147,13 +151,14 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
 
         async Task<HttpStatusCode> Kill(string token, params (string, string)[] headers)
         {
-            using var answer = await page.Post("/raft/command", new { command = "kill", group = OneNode.Group }, token, headers);
+            using var answer = await page.Post("/raft/command", new { command = "kill", group = OneNode.Group }, token,
+                headers);
             return answer.StatusCode;
         }
     }
 
     [Fact]
-    public async Task Who_may_only_read_is_offered_nothing_and_gets_no_token()
+    public async Task A_read_only_user_gets_no_buttons_and_no_token()
     {
         await using var page = await ServedPage.Start(options =>
         {
@@ -186,7 +191,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     [Fact]
     public async Task Where_local_browsers_may_act_readers_elsewhere_may_not()
     {
-        await using var page = await ServedPage.Start(options => (options.ReadPolicy, options.LocalBrowsersMayAct) = ("ops", true), NamedUsers.Add);
+        await using var page = await ServedPage.Start(options => (options.ReadPolicy, options.LocalBrowsersMayAct) =
+            ("ops", true), NamedUsers.Add);
 
         using var here = await page.Get("/raft/token", ("User", "ada"));
         using var elsewhere = await page.Get("/raft/token", ("User", "ada"), ("X-Forwarded-For", "10.0.0.7"));
@@ -207,7 +213,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     {
         await using var page = await Serve();
 
-        using var answer = await page.Post("/raft/transfer", new StringContent(body, null, "application/json"), await page.Token());
+        using var answer = await page.Post("/raft/transfer", new StringContent(body, null, "application/json"),
+            await page.Token());
 
         answer.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
         (await TextOf(answer, "detail")).ShouldEndWith("Nothing was done.");
@@ -218,7 +225,8 @@ public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
     {
         await using var page = await Serve();
 
-        using var answer = await page.Post("/raft/transfer", JsonContent.Create(new { group = new string('x', 100_000) }), await page.Token());
+        using var answer = await page.Post("/raft/transfer",
+            JsonContent.Create(new { group = new string('x', 100_000) }), await page.Token());
 
         answer.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
     }

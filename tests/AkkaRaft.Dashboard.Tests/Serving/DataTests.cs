@@ -18,7 +18,7 @@ public sealed class DataTests
     }
 
     [Fact]
-    public async Task The_data_tell_of_the_leader_and_of_silent_nodes()
+    public async Task The_data_report_the_leader_and_silent_nodes()
     {
         await using var cluster = new LocalCluster(3, "dashboard-data");
         foreach (var node in new[] { 1, 2 }) cluster.Start(node);
@@ -26,7 +26,8 @@ public sealed class DataTests
         await using var page = await ServedPage.Start(options => options.Clients.Add(cluster.Groups[1].Client));
 
         // A busy node answers too late now and then.
-        var data = await Eventually.Holds("a leader is shown, and both nodes answer", page.Data, data => data["groups"]![0]!["leader"] is not null
+        var data = await Eventually.Holds("a leader is shown, and both nodes answer", page.Data, data =>
+            data["groups"]![0]!["leader"] is not null
             && data["groups"]![0]!["nodes"]!.AsArray().Count(node => node!["answers"]!.GetValue<bool>()) == 2);
 
         var group = data["groups"]!.AsArray().ShouldHaveSingleItem()!;
@@ -50,11 +51,12 @@ public sealed class DataTests
 
         await Eventually.Holds("the group is gone", async () => !await IsShown());
 
-        async Task<bool> IsShown() => (await page.Data())["groups"]!.AsArray().Any(group => group!["cluster"]!.GetValue<string>() == "dashboard-found");
+        async Task<bool> IsShown() => (await page.Data())["groups"]!.AsArray()
+            .Any(group => group!["cluster"]!.GetValue<string>() == "dashboard-found");
     }
 
     [Fact]
-    public async Task The_data_tell_what_came_before_anybody_looked_and_what_clients_get()
+    public async Task The_data_include_earlier_events_and_the_traffic()
     {
         await using var cluster = new LocalCluster(1, "dashboard-events");
         var group = cluster.Start(1);
@@ -62,10 +64,13 @@ public sealed class DataTests
         await using var page = await ServedPage.Start(options => options.Clients.Add(group.Client));
 
         await Eventually.Holds("the election is shown", page.Data,
-            data => data["groups"]![0]!["events"]!.AsArray().Any(happened => happened!["text"]!.GetValue<string>().StartsWith("Node 1 leads in term ")));
+            data => data["groups"]![0]!["events"]!.AsArray()
+                .Any(happened => happened!["text"]!.GetValue<string>().StartsWith("Node 1 leads in term ")));
         await group.Client.Propose(new Increase(1), s_patience);
         var traffic = await Eventually.Holds("a write is shown", page.Data,
-            data => data["groups"]![0]!["traffic"]!.AsArray().Any(point => point!["writesPerSecond"]!.GetValue<double>() > 0));
-        traffic["groups"]![0]!["traffic"]!.AsArray().ShouldContain(point => point!["p99Ms"] != null && point["p99Ms"]!.GetValue<double>() > 0);
+            data => data["groups"]![0]!["traffic"]!.AsArray()
+                .Any(point => point!["writesPerSecond"]!.GetValue<double>() > 0));
+        traffic["groups"]![0]!["traffic"]!.AsArray()
+            .ShouldContain(point => point!["p99Ms"] != null && point["p99Ms"]!.GetValue<double>() > 0);
     }
 }

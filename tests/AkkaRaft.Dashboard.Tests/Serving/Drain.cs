@@ -30,7 +30,7 @@ internal sealed class Drain
         _acts = new Acts(new GroupClients(() => [client]), new Access(options, services), options, services, Time);
     }
 
-    public ToldLog Log { get; } = new();
+    public RecordedLog Log { get; } = new();
 
     public FakeTimeProvider Time { get; } = new();
 
@@ -43,7 +43,8 @@ internal sealed class Drain
     {
         var asked = Request("", tab);
         await _acts.Token(asked);
-        var pressed = Request(JsonSerializer.Serialize(new { command = "drain", group = OneNode.Group, node = "1" }), tab);
+        var pressed = Request(JsonSerializer.Serialize(new { command = "drain", group = OneNode.Group, node = "1" }),
+            tab);
         pressed.Request.Headers["RequestVerificationToken"] = (string?)Told(asked)!["token"];
 
         await _acts.Run(pressed);

@@ -16,10 +16,12 @@ public sealed class HostileTextTests
         await Should.ThrowAsync<Exception>(async () => await group.WhenReady);
         await group.WhenStopped;
         var client = RaftClient.Create(cluster.SystemOf(1),
-            group.Client.Settings.WithContactPoints([.. group.Client.Settings.ContactPoints, new RaftMember(new NodeId("2"), "<img>:4051")]));
+            group.Client.Settings.WithContactPoints([.. group.Client.Settings.ContactPoints,
+                new RaftMember(new NodeId("2"), "<img>:4051")]));
         await using var page = await ServedPage.Start(options => options.Clients.Add(client));
 
-        var text = await Eventually.Holds("the error is shown twice", () => page.Browser.GetStringAsync("/raft/data"), data => data.Split("onerror").Length > 2);
+        var text = await Eventually.Holds("the error is shown twice", () => page.Browser.GetStringAsync("/raft/data"),
+            data => data.Split("onerror").Length > 2);
         var shown = JsonNode.Parse(text)!["groups"]![0]!;
 
         text.ShouldNotContain('<');
@@ -29,7 +31,7 @@ public sealed class HostileTextTests
     }
 
     [Fact]
-    public async Task The_pages_own_path_is_no_markup()
+    public async Task The_pages_own_path_never_becomes_markup()
     {
         await using var page = await ServedPage.Start(pattern: "/{any}");
 

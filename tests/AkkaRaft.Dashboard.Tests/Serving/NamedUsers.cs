@@ -9,7 +9,8 @@ using Microsoft.Extensions.Options;
 namespace AkkaRaft.Dashboard.Tests.Serving;
 
 /// <summary>The header User names the user and the role. Policy "ops" wants any, policy "lead" wants ada.</summary>
-internal sealed class NamedUsers(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory log, UrlEncoder encoder)
+internal sealed class NamedUsers(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory log,
+    UrlEncoder encoder)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, log, encoder)
 {
     public static void Add(WebApplicationBuilder builder)

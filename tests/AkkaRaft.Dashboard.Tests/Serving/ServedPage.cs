@@ -13,7 +13,8 @@ internal sealed class ServedPage : IAsyncDisposable
     readonly WebApplication _app;
 
     ServedPage(WebApplication app) =>
-        (_app, Browser) = (app, new HttpClient { BaseAddress = new UriBuilder(app.Urls.First()) { Host = "localhost" }.Uri });
+        (_app, Browser) =
+            (app, new HttpClient { BaseAddress = new UriBuilder(app.Urls.First()) { Host = "localhost" }.Uri });
 
     public HttpClient Browser { get; }
 
@@ -62,10 +63,13 @@ internal sealed class ServedPage : IAsyncDisposable
         return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["token"]!.GetValue<string>();
     }
 
-    public Task<HttpResponseMessage> Post(string path, object body, string token, params (string Name, string Value)[] headers)
+    public Task<HttpResponseMessage> Post(string path, object body, string token,
+        params (string Name, string Value)[] headers)
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = body as HttpContent ?? JsonContent.Create(body) };
-        foreach (var (name, value) in headers.Append(("RequestVerificationToken", token))) request.Headers.TryAddWithoutValidation(name, value);
+        var request = new HttpRequestMessage(HttpMethod.Post, path)
+            { Content = body as HttpContent ?? JsonContent.Create(body) };
+        foreach (var (name, value) in headers.Append(("RequestVerificationToken",
+            token))) request.Headers.TryAddWithoutValidation(name, value);
         return Browser.SendAsync(request);
     }
 

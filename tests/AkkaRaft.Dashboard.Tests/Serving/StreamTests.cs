@@ -7,7 +7,7 @@ namespace AkkaRaft.Dashboard.Tests.Serving;
 public sealed class StreamTests
 {
     [Fact]
-    public async Task The_stream_tells_the_state_again_and_again_and_ends_with_its_host()
+    public async Task The_stream_sends_the_state_repeatedly_and_ends_with_its_host()
     {
         await using var page = await ServedPage.Start();
         using var answer = await page.Get("/raft/live");
@@ -17,25 +17,28 @@ public sealed class StreamTests
         var first = await Next(stream);
         var second = await Next(stream);
         first!["groups"].ShouldNotBeNull();
-        DateTime.Parse(second!["at"]!.GetValue<string>(), CultureInfo.InvariantCulture).ShouldBeGreaterThan(DateTime.Parse(first["at"]!.GetValue<string>(), CultureInfo.InvariantCulture));
+        DateTime.Parse(second!["at"]!.GetValue<string>(), CultureInfo.InvariantCulture)
+            .ShouldBeGreaterThan(DateTime.Parse(first["at"]!.GetValue<string>(), CultureInfo.InvariantCulture));
 
         var stopped = page.Stop();
         await ReadToEnd(stream);
         await stopped;
     }
 
-    /// <summary>In a rolling restart a host still answers for a while, until the load balancer sends nobody any more.</summary>
+    /// <summary>In a rolling restart a host still answers for a while, until the load balancer stops routing to
+    /// it.</summary>
     [Fact]
     public async Task The_stream_outlasts_the_drain_of_its_host()
     {
         var drain = new SlowStop();
-        await using var page = await ServedPage.Start(build: builder => builder.Services.AddSingleton<IHostedService>(drain));
+        await using var page = await ServedPage.Start(build: builder =>
+            builder.Services.AddSingleton<IHostedService>(drain));
         using var answer = await page.Get("/raft/live");
         using var stream = new StreamReader(await answer.Content.ReadAsStreamAsync());
 
         var stopped = page.Stop();
         await drain.Begun;
-        for (var i = 0; i < 4; i++) (await Next(stream)).ShouldNotBeNull();   // at most two were under way
+        for (var i = 0; i < 4; i++) (await Next(stream)).ShouldNotBeNull();   // at most two were in flight
 
         drain.End();
         await ReadToEnd(stream);
@@ -46,7 +49,7 @@ public sealed class StreamTests
     {
         while (await Next(stream) is not null)
         {
-            // What was under way.
+            // What was in flight.
         }
     }
 

@@ -54,7 +54,7 @@ public sealed class GroupReportTests
             data => data.Leader.ShouldBeNull(), data => data.CanWrite.ShouldBe(false));
 
     [Fact]
-    public void Of_a_leader_that_only_the_page_does_not_reach_nothing_bad_is_said()
+    public void A_leader_that_only_the_page_cannot_reach_is_not_reported_as_failed()
     {
         var data = Of([Told.By(2).Follows(1), Told.By(3).Follows(1)], 1);
 
@@ -86,7 +86,7 @@ public sealed class GroupReportTests
     }
 
     [Fact]
-    public void Of_two_clusters_it_is_not_said_that_clients_cannot_write()
+    public void With_two_clusters_write_availability_is_unknown()
     {
         var data = Of([Told.ByLeader(1, commit: 9, stored: [9, 9, 9]), Told.ByLeader(2, commit: 9, stored: [9, 9, 9])]);
 

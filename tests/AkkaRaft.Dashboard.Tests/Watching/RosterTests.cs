@@ -19,7 +19,7 @@ public sealed class RosterTests
     }
 
     [Fact]
-    public void A_moment_without_any_answer_makes_nobody_forgotten()
+    public void A_poll_without_answers_drops_no_node()
     {
         Hear(1);
 
@@ -30,21 +30,21 @@ public sealed class RosterTests
 
     /// <summary>It has no log yet, and knows no members.</summary>
     [Fact]
-    public void A_newcomer_that_alone_answers_makes_nobody_forgotten()
+    public void An_answer_from_only_a_new_node_drops_no_node()
     {
         Hear(1);
 
-        _roster.Hear([Told.By(3)]).Select(node => node.Node.Value).ShouldBe(["1", "2"]);
+        _roster.Update([Told.By(3)]).Select(node => node.Node.Value).ShouldBe(["1", "2"]);
 
         Asked.ShouldBe(["1", "2", "3"]);
     }
 
     [Fact]
-    public void A_removed_node_is_no_silent_one()
+    public void A_removed_node_is_not_reported_as_silent()
     {
         Hear(1);
 
-        _roster.Hear([Knows(Told.By(1, voters: 2), 2)]).Select(node => node.Node.Value).ShouldBe(["2"]);
+        _roster.Update([Knows(Told.By(1, voters: 2), 2)]).Select(node => node.Node.Value).ShouldBe(["2"]);
 
         Asked.ShouldBe(["1", "2"]);
     }
@@ -52,7 +52,7 @@ public sealed class RosterTests
     IEnumerable<string> Asked => _roster.ToAsk.Select(node => node.Id.Value).Order();
 
     IEnumerable<string> Hear(params int[] nodes) =>
-        _roster.Hear([.. nodes.Select(node => Knows(Told.By(node), 3))]).Select(node => node.Node.Value).Order();
+        _roster.Update([.. nodes.Select(node => Knows(Told.By(node), 3))]).Select(node => node.Node.Value).Order();
 
     static RaftExplanation Knows(RaftExplanation told, int members) => told.With(status => status with
     {

@@ -9,22 +9,25 @@ public sealed class TimelineTests
     readonly Timeline _timeline = new();
 
     [Fact]
-    public void Events_of_all_nodes_stand_in_the_order_of_time_also_when_their_node_has_forgotten_them()
+    public void Events_of_all_nodes_are_ordered_by_time_and_kept_after_their_node_has_dropped_them()
     {
         _timeline.Add([Told("1", 0, (1, 5, "a"), (2, 9, "d")), Told("2", 0, (1, 6, "b"))]);
 
         var events = _timeline.Add([Told("2", 0, (1, 6, "b, twice"), (2, 8, "c")), Told("1", 20, (1, 21, "e"))]);
 
-        events.Select(happened => $"{happened.Node} {happened.Text}").ShouldBe(["1 a", "2 b, twice", "2 c", "1 d", "1 e"]);
+        events.Select(happened => $"{happened.Node} {happened.Text}")
+            .ShouldBe(["1 a", "2 b, twice", "2 c", "1 d", "1 e"]);
         events[0].ShouldBe(new EventData(s_start.AddSeconds(5).UtcDateTime, "1", "election", "a"));
     }
 
     [Fact]
-    public void A_change_of_members_stands_once()
+    public void A_membership_change_is_listed_once()
     {
         RaftActivity[] told = [Told("1", 0, (1, 5, "voters 1, 2")), Told("2", 0, (1, 6, "voters 1, 2"))];
 
-        _timeline.Add(told.Select(node => node with { Happenings = [.. node.Happenings.Select(one => one with { Kind = RaftHappeningKind.Member, MembersSince = new LogIndex(7) })] }))
+        _timeline.Add(told.Select(node =>
+            node with { Happenings = [.. node.Happenings.Select(one =>
+            one with { Kind = RaftHappeningKind.Member, MembersSince = new LogIndex(7) })] }))
             .ShouldHaveSingleItem().Node.ShouldBe("1");
     }
 
@@ -33,7 +36,8 @@ public sealed class TimelineTests
     {
         var told = Told("4", 0, (1, 5, "Node 4 is no member any more."), (9, 60, "Node 4 is no member any more."));
 
-        _timeline.Add([told with { Happenings = [.. told.Happenings.Select(one => one with { Kind = RaftHappeningKind.Member })] }])
+        _timeline.Add([told with
+            { Happenings = [.. told.Happenings.Select(one => one with { Kind = RaftHappeningKind.Member })] }])
             .Count.ShouldBe(2);
     }
 
@@ -50,6 +54,7 @@ public sealed class TimelineTests
     static RaftActivity Told(string node, int startedAt, params (int Number, int Second, string Text)[] happenings) =>
         new(new NodeId(node), s_start.AddSeconds(startedAt), TimeSpan.FromMinutes(1))
         {
-            Happenings = [.. happenings.Select(one => new RaftHappening(one.Number, s_start.AddSeconds(one.Second), RaftHappeningKind.Election, one.Text))],
+            Happenings = [.. happenings.Select(one =>
+                new RaftHappening(one.Number, s_start.AddSeconds(one.Second), RaftHappeningKind.Election, one.Text))],
         };
 }

@@ -8,19 +8,20 @@ public sealed class ViewTests
     static readonly DateTimeOffset s_start = DateTimeOffset.UnixEpoch;
 
     [Fact]
-    public void Who_has_seen_the_view_before_gets_only_what_is_new()
+    public void A_viewer_with_the_previous_view_gets_only_the_delta()
     {
         var first = View.After(null, s_start, [Group("a", seconds: 3, "x"), Group("b", seconds: 3, "x")]);
 
-        var second = View.After(first, s_start, [Group("a", seconds: 4, "x"), Group("b", seconds: 4, "x", "y"), Group("c", seconds: 4, "x")]);
+        var second = View.After(first, s_start, [Group("a", seconds: 4, "x"), Group("b", seconds: 4, "x", "y"),
+            Group("c", seconds: 4, "x")]);
 
         second.Follows(first).ShouldBeTrue();
-        Said(second.News).ShouldBe(["a:  / 4", "b: x y / 4", "c: x / 1 2 3 4"]);
-        Said(second.Whole).ShouldBe(["a: x / 1 2 3 4", "b: x y / 1 2 3 4", "c: x / 1 2 3 4"]);
+        Said(second.Delta).ShouldBe(["a:  / 4", "b: x y / 4", "c: x / 1 2 3 4"]);
+        Said(second.Full).ShouldBe(["a: x / 1 2 3 4", "b: x y / 1 2 3 4", "c: x / 1 2 3 4"]);
     }
 
     [Fact]
-    public void Who_has_missed_a_view_needs_the_whole()
+    public void A_viewer_that_missed_a_view_needs_the_full_one()
     {
         var first = View.After(null, s_start, []);
         var third = View.After(View.After(first, s_start, []), s_start, []);
@@ -35,7 +36,8 @@ public sealed class ViewTests
             new TrafficData(s_start.AddSeconds(second).UtcDateTime, second, null, null, 0, 0))],
     };
 
-    static IEnumerable<string> Said(byte[] json) => JsonSerializer.Deserialize<GroupData[]>(json, JsonSerializerOptions.Web)!
+    static IEnumerable<string> Said(byte[] json) =>
+        JsonSerializer.Deserialize<GroupData[]>(json, JsonSerializerOptions.Web)!
         .Select(group => $"{group.Id}: {string.Join(' ', group.Events?.Select(one => one.Text) ?? [])} / "
             + string.Join(' ', group.Traffic.Select(point => point.WritesPerSecond)));
 }

@@ -10,13 +10,13 @@ public sealed class AnswerDeliveryTests : Akka.TestKit.Xunit2.TestKit
     public async Task A_caller_that_blocks_holds_up_neither_other_answers_nor_its_own_next_request()
     {
         var delivery = new AnswerDelivery();
-        // Also while the delivery is wary, and after that.
+        // Also while batching is suspended, and after that.
         for (var message = 0; message < 8; message++)
         {
             var (gate, second) = (new ManualResetEventSlim(), new TaskCompletionSource());
             delivery.Add(new Caller(() =>
             {
-                AnswerRound.TellOfArrival(TestActor);
+                AnswerBatch.NotifyOfArrival(TestActor);
                 gate.Wait(2 * Patience);
             }));
             delivery.Add(new Caller(second.SetResult));
@@ -30,9 +30,9 @@ public sealed class AnswerDeliveryTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void The_actor_hears_of_new_requests_when_all_callers_have_their_answers()
+    public void The_actor_is_notified_of_new_requests_when_all_callers_have_their_answers()
     {
-        new AnswerRound([new Caller(() => AnswerRound.TellOfArrival(TestActor)), new Caller(() => TestActor.Tell(2))])
+        new AnswerBatch([new Caller(() => AnswerBatch.NotifyOfArrival(TestActor)), new Caller(() => TestActor.Tell(2))])
             .Execute();
 
         ExpectMsg(2, Patience);

@@ -28,7 +28,7 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void A_node_that_cannot_now_or_lost_its_snapshot_is_left_for_another_and_nothing_of_it_stays()
+    public void A_backup_fails_over_from_a_busy_node_or_a_lost_snapshot_and_keeps_no_partial_data()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var stream = new MemoryStream();
@@ -48,7 +48,7 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void A_stream_that_cannot_go_back_ends_with_the_first_node_that_fails()
+    public void A_backup_to_an_unseekable_stream_ends_with_the_first_node_that_fails()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var backup = client.Backup(new OneWay(), timeout: TimeSpan.FromMinutes(1));
@@ -58,7 +58,7 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         Tell(BackupChunk.Gone(Id(2), Next<BackupChunkRequest>(2)), from: 2);
         Tell(Ready(3, Next<BackupRequest>(3)), from: 3);
 
-        FailureOf<RaftBackupException>(backup).Message.ShouldContain("Discard what was written to the stream");
+        FailureOf<RaftBackupException>(backup).Message.ShouldContain("Discard what was written");
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void A_leader_that_answers_more_slowly_than_the_retry_interval_is_heard_all_the_same()
+    public void A_leader_that_answers_more_slowly_than_the_retry_interval_still_succeeds()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var members = client.GetConfiguration(TimeSpan.FromHours(1));
@@ -169,10 +169,12 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         Next<StatusRequest>(1);
         if (after > TimeSpan.Zero) Pass(after);
         var members = new Configuration([.. Enumerable.Range(1, 3).Select(n => new Member(Id(n), AddressOf(n)))]);
-        Tell(new StatusReply(new RaftStatus(Id(1), RaftRole.Leader, new Term(7), Id(1), Snapshot.Last, Snapshot.Last.Index, Snapshot.Last.Index, Snapshot.Last.Index)
+        Tell(new StatusReply(new RaftStatus(Id(1), RaftRole.Leader, new Term(7), Id(1), Snapshot.Last,
+            Snapshot.Last.Index, Snapshot.Last.Index, Snapshot.Last.Index)
         {
             Configuration = RaftConfiguration.Of(LogIndex.Zero, members, LogIndex.Zero),
-            Peers = [.. new[] { 2, 3 }.Select(n => new RaftPeerStatus(Id(n), AddressOf(n)) { HeardAgo = TimeSpan.Zero, State = RaftPeerState.Replicate, Lag = n })],
+            Peers = [.. new[] { 2, 3 }.Select(n => new RaftPeerStatus(Id(n), AddressOf(n))
+                { HeardAgo = TimeSpan.Zero, State = RaftPeerState.Replicate, Lag = n })],
         }), from: 1);
     }
 
@@ -184,10 +186,12 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         while (Node(node).HasMessages) Node(node).ExpectMsg<WhoLeadsRequest>();
     }
 
-    static BackupReply Ready(int node, BackupRequest asked) => new(Id(node), asked.RequestId, BackupOutcome.Ready, "") { Snapshot = Snapshot, PieceBytes = 4 };
+    static BackupReply Ready(int node, BackupRequest asked) => new(Id(node), asked.RequestId, BackupOutcome.Ready, "")
+        { Snapshot = Snapshot, PieceBytes = 4 };
 
     static BackupChunk Piece(int node, BackupChunkRequest asked) =>
-        new(Id(node), asked.RequestId, false, asked.Offset, SomeBackup.Content.AsMemory((int)asked.Offset, asked.Bytes));
+        new(Id(node), asked.RequestId, false, asked.Offset,
+            SomeBackup.Content.AsMemory((int)asked.Offset, asked.Bytes));
 
     void SendPieces(int node)
     {

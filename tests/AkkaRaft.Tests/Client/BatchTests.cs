@@ -70,7 +70,8 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         while (requests < 100)
         {
             var batch = ExpectProposals(2);
-            batch.Requests.Sum(r => r.Body.Size + CommandOrQuery.RequestOverhead).ShouldBeInRange(requests + batch.Requests.Count < 100 ? limit / 2 : 1, limit);
+            batch.Requests.Sum(r => r.Body.Size + CommandOrQuery.RequestOverhead)
+                .ShouldBeInRange(requests + batch.Requests.Count < 100 ? limit / 2 : 1, limit);
             requests += batch.Requests.Count;
         }
 
@@ -95,9 +96,8 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
     public void While_many_clients_of_the_system_have_requests_in_flight_each_has_one_message_in_flight()
     {
         var client = NewClientOf(leader: 2, term: 7);
-        List<PartialMessages> others = [.. Enumerable.Range(1, PartialMessages.ManyClients - 1)
-            .Select(_ => new PartialMessages(Sys))];
-        others.ForEach(other => other.Report(hasInFlight: true));
+        var others = SystemClients.Of(Sys);
+        others.AddBusy(SystemClients.ManyClients - 1);
         var first = Sent(client, 1);
         for (var i = 2; i <= 3; i++) _ = client.Propose<long>(new Add(i));
         ExpectNothingSent(1, 2, 3);
@@ -105,12 +105,12 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         Reply(2, 2, 7, Ok(first.Requests[0], 12, 0));
 
         ExpectProposals(2).Requests.Select(AmountOf).ShouldBe([2, 3]);
-        others[0].Report(hasInFlight: false);
+        others.AddBusy(-1);
         Sent(client, 4);
     }
 
     [Fact]
-    public async Task Who_waits_for_an_answer_goes_when_a_message_is_full_or_one_under_way_is_given_up()
+    public async Task Waiting_requests_are_sent_when_a_batch_is_full_or_one_in_flight_is_abandoned()
     {
         var client = NewClientOf(leader: 2, term: 7, Settings.WithMaxBatchRequests(3));
         using var cancelled = new CancellationTokenSource();
@@ -136,7 +136,7 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
 
     /// <summary>Later callers must not wait until the lost message's caller gives up.</summary>
     [Fact]
-    public void What_is_unanswered_for_long_holds_nothing_up()
+    public void A_long_unanswered_batch_does_not_block_later_ones()
     {
         var client = NewClientOf(leader: 2, term: 7);
         for (var i = 0; i < 4; i++)
@@ -204,7 +204,7 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
     }
 
     [Fact]
-    public void More_than_max_pending_requests_are_refused_at_once_and_room_returns()
+    public void More_than_max_pending_requests_are_refused_at_once_until_capacity_returns()
     {
         var client = NewClientOf(leader: 1, term: 7, Settings.WithMaxPendingRequests(2));
         var first = client.Propose<long>(new Add(1));
@@ -226,7 +226,8 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         var client = NewClientOf(leader: 1, term: 7, Settings.WithMaxCommandSize(1000).WithMaxPendingBytes(1000));
         _ = client.Propose<long>(new string('x', 700));
 
-        FailureOf<OverloadedException>(client.Propose<long>(new string('y', 700))).Message.ShouldContain("akka.raft.client.max-pending-bytes = 1000");
+        FailureOf<OverloadedException>(client.Propose<long>(new string('y', 700)))
+            .Message.ShouldContain("akka.raft.client.max-pending-bytes = 1000");
 
         ExpectProposals(1).Requests.Count.ShouldBe(1);
         ExpectNothingSent(1);

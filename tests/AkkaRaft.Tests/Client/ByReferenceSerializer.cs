@@ -22,5 +22,6 @@ public sealed class ByReferenceSerializer(ExtendedActorSystem system) : Serializ
     }
 
     public override object FromBinary(byte[] bytes, string manifest) =>
-        Crossing.TryRemove(BitConverter.ToInt32(bytes), out var value) ? value : throw new SerializationException("It has crossed already.");
+        Crossing.TryRemove(BitConverter.ToInt32(bytes), out var value) ? value
+            : throw new SerializationException("It has crossed already.");
 }

@@ -1,5 +1,6 @@
 using Akka.Actor.Setup;
 using Akka.TestKit.Xunit2;
+using AkkaRaft.Client;
 using AkkaRaft.Tests.StateMachine;
 using Microsoft.Extensions.Time.Testing;
 
@@ -28,7 +29,8 @@ public abstract class ClientTestKit : TestKit
         : base(ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(
                 ((Akka.Configuration.Config)"akka.loglevel = WARNING\nakka.test.single-expect-default = 20s")
-                    .WithFallback(Akka.TestKit.Configs.TestConfigs.TestSchedulerConfig).WithFallback(RaftSettings.ReferenceConfig).WithFallback(DefaultConfig)),
+                    .WithFallback(Akka.TestKit.Configs.TestConfigs.TestSchedulerConfig)
+                        .WithFallback(RaftSettings.ReferenceConfig).WithFallback(DefaultConfig)),
             RaftSetup.Create().WithTimeProvider(time)), output: output)
     {
         _time = time;
@@ -61,13 +63,16 @@ public abstract class ClientTestKit : TestKit
         .WithClusterId(new ClusterId("shop"))
         .WithGroupId(new GroupId("orders"))
         .WithSystemName(System)
-        .WithContactPoints(new RaftMember(Id(1), AddressOf(1)), new RaftMember(Id(2), AddressOf(2)), new RaftMember(Id(3), AddressOf(3)));
+        .WithContactPoints(new RaftMember(Id(1), AddressOf(1)), new RaftMember(Id(2), AddressOf(2)),
+            new RaftMember(Id(3), AddressOf(3)));
 
     protected TestProbe Node(int n) => _nodes[AddressOf(n)];
 
     protected RaftClient NewClient(RaftClientSettings? settings = null)
     {
-        var client = RaftClient.Create(Sys, settings ?? Settings, Codec, address => _nodes[address.ToString()].Ref);
+        (settings ??= Settings).Validate();
+        var client = new RaftClient(Codec,
+            new RequestChannel(Sys, settings, isShared: false, address => _nodes[address.ToString()].Ref));
         Sys.ActorSelection("/user/raft-client-1").Tell(new Identify("client"), _barrier.Ref);
         _client = _barrier.ExpectMsg<ActorIdentity>().Subject;
         return client;
@@ -143,7 +148,8 @@ public abstract class ClientTestKit : TestKit
     internal LeaderHint HintOf(int? leader, long term) =>
         new(new Term(term), leader is { } n ? Id(n) : null, leader is { } m ? AddressOf(m) : null);
 
-    protected void Hint(int from, int? leader, long term) => _client.Tell(new LeaderReply(Id(from), HintOf(leader, term)), Node(from).Ref);
+    protected void Hint(int from, int? leader, long term) =>
+        _client.Tell(new LeaderReply(Id(from), HintOf(leader, term)), Node(from).Ref);
 
     internal void Reply(int from, int? leader, long term, params ClientReply[] replies) =>
         _client.Tell(new ClientReplyBatch(Id(from), HintOf(leader, term), replies), Node(from).Ref);
@@ -153,12 +159,14 @@ public abstract class ClientTestKit : TestKit
     internal ClientReply Ok(ClientRequest request, long index, object? value) =>
         new(request.RequestId, ClientOutcome.Ok, new LogIndex(index), value is null ? null : Codec.Encode(value), null);
 
-    internal static ClientReply Ended(ClientRequest request, ClientOutcome outcome, string? error = null, long index = 0) =>
+    internal static ClientReply Ended(ClientRequest request, ClientOutcome outcome, string? error = null,
+        long index = 0) =>
         new(request.RequestId, outcome, new LogIndex(index), null, error);
 
     /// <summary>A limit in real time; the client's own timeouts are virtual.</summary>
     protected static void WaitFor(Task task) =>
-        ((IAsyncResult)task).AsyncWaitHandle.WaitOne(TimeSpan.FromSeconds(10)).ShouldBeTrue("the operation has not ended");
+        ((IAsyncResult)task).AsyncWaitHandle.WaitOne(TimeSpan.FromSeconds(10))
+            .ShouldBeTrue("the operation has not ended");
 
     protected static T ResultOf<T>(Task<T> task)
     {
@@ -172,11 +180,12 @@ public abstract class ClientTestKit : TestKit
         return Should.Throw<TError>(() => task.GetAwaiter().GetResult());
     }
 
-    protected static Address RemoteAddress(int n, string system = System) => new("akka.tcp", system, $"10.0.0.{n}", 4051);
+    protected static Address RemoteAddress(int n, string system = System) =>
+        new("akka.tcp", system, $"10.0.0.{n}", 4051);
 
     protected void Publish(object lifecycleEvent) => Sys.EventStream.Publish(lifecycleEvent);
 
-    /// <summary>Counts the client's looks at the clock: one for each message.</summary>
+    /// <summary>Counts the client's reads of the clock: one for each message.</summary>
     sealed class WatchedTime : FakeTimeProvider
     {
         int _readings;

@@ -1,3 +1,5 @@
+using AkkaRaft.Client;
+
 namespace AkkaRaft.Tests.Client;
 
 public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(output)
@@ -14,7 +16,9 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
         ["find the leader"] = client => client.FindLeader(),
         ["transfer leadership"] = client => client.TransferLeadership(Id(2)),
         ["members"] = client => client.GetConfiguration(),
-        ["change members"] = client => client.ChangeMembers(new RaftMembershipChange([new RaftWantedMember(new RaftMember(Id(1), AddressOf(1)), RaftMemberRole.Voter)], new LogIndex(1))),
+        ["change members"] = client =>
+            client.ChangeMembers(new RaftMembershipChange(
+            [new RaftWantedMember(new RaftMember(Id(1), AddressOf(1)), RaftMemberRole.Voter)], new LogIndex(1))),
         ["add a member"] = client => client.AddMember(new RaftMember(Id(4), AddressOf(4))),
         ["remove a member"] = client => client.RemoveMember(Id(3)),
         ["wait for a voter"] = client => client.WaitUntilVoter(Id(3)),
@@ -24,7 +28,7 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
     public static TheoryData<string> AllCalls => new(Calls.Keys);
 
     [Theory, MemberData(nameof(AllCalls))]
-    public void A_closed_client_answers_every_call_as_surely_not_applied(string call)
+    public void A_closed_client_answers_every_call_as_definitely_not_applied(string call)
     {
         var client = NewClient();
         WaitFor(client.DisposeAsync().AsTask());
@@ -32,7 +36,9 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
         var closed = FailureOf<ObjectDisposedException>(Calls[call](client));
 
         closed.ShouldBeOfType<ClientClosedException>().IsSurelyNotApplied.ShouldBeTrue();
-        closed.Message.ShouldBe("The client is closed: it was disposed of, or its actor system ends. Nothing was sent. Create another one, or ask another process.");
+        closed.Message.ShouldBe(
+            "The client is closed: it was disposed of, or its actor system is terminating. Nothing was sent. "
+            + "Create another one, or ask another process.");
     }
 
     [Fact]
@@ -42,14 +48,18 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
         WaitFor(Sys.Terminate());
 
         FailureOf<ClientClosedException>(client.Propose<long>(new Add(1)));
-        Should.Throw<ClientClosedException>(() => RaftClient.Create(Sys, Settings, Codec, _ => Node(1).Ref)).Message.ShouldContain("is ending, so no client can be created in it");
+        Should.Throw<ClientClosedException>(() => new RequestChannel(Sys, Settings, isShared: false, _ => Node(1).Ref))
+            .Message.ShouldContain("is ending, so no client can be created in it");
     }
 
     /// <summary>A sent request may still have an effect.</summary>
     [Theory]
-    [InlineData("propose", RaftOutcome.Unknown), InlineData("query", RaftOutcome.Unknown), InlineData("transfer leadership", RaftOutcome.Unknown)]
-    [InlineData("change members", RaftOutcome.Unknown), InlineData("status", RaftOutcome.NotApplied), InlineData("explain", RaftOutcome.NotApplied)]
-    public void What_is_under_way_when_the_client_is_closed_ends_as_what_it_is(string call, RaftOutcome outcome)
+    [InlineData("propose", RaftOutcome.Unknown), InlineData("query", RaftOutcome.Unknown),
+        InlineData("transfer leadership", RaftOutcome.Unknown)]
+    [InlineData("change members", RaftOutcome.Unknown), InlineData("status", RaftOutcome.NotApplied),
+        InlineData("explain", RaftOutcome.NotApplied)]
+    public void Requests_in_flight_when_the_client_is_closed_end_with_their_true_outcome(string call,
+        RaftOutcome outcome)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var pending = Calls[call](client);
@@ -62,7 +72,7 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Theory, MemberData(nameof(AllCalls))]
-    public void What_waits_for_a_leader_when_the_client_is_closed_has_surely_changed_nothing(string call)
+    public void What_waits_for_a_leader_when_the_client_is_closed_has_definitely_changed_nothing(string call)
     {
         if (call is "query" or "query of a node's own state") return;   // a query changes nothing anyhow, and says so
         var client = NewClient();

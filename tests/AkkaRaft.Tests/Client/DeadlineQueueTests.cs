@@ -31,5 +31,5 @@ public sealed class DeadlineQueueTests
     }
 
     static CommandOrQuery Query(int number, int deadline) =>
-        new(false, default, TimeSpan.Zero, TimeSpan.FromSeconds(deadline)) { Sequence = number };
+        new(false, default, (TimeSpan.Zero, TimeSpan.FromSeconds(deadline))) { Sequence = number };
 }

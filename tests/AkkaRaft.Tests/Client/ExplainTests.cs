@@ -49,7 +49,7 @@ public sealed class ExplainTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void A_diagnosis_also_asks_the_voters_that_are_no_contact_points_where_the_others_say_they_are()
+    public void A_diagnosis_also_asks_the_voters_that_are_not_contact_points_where_the_others_say_they_are()
     {
         var client = NewClient(Settings.WithContactPoints(new RaftMember(Id(1), AddressOf(1))));
         var asked = client.Diagnose(TimeSpan.FromSeconds(1));

@@ -31,7 +31,7 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void Hint_is_followed_at_once_even_to_a_node_that_is_no_contact_point()
+    public void Hint_is_followed_at_once_even_to_a_node_that_is_not_a_contact_point()
     {
         var client = NewClient();
         var proposal = client.Propose<long>(new Add(1));
@@ -59,7 +59,7 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void Leader_that_refuses_is_not_believed_to_lead_that_term_on_the_word_of_others()
+    public void Hints_from_others_do_not_restore_a_leader_that_refused_in_that_term()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -111,7 +111,7 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void Leader_that_was_only_slow_goes_on()
+    public void Leader_that_was_only_slow_is_used_again()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var slow = client.Propose<long>(new Add(1));
@@ -130,7 +130,7 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void Leader_that_stayed_silent_until_the_time_out_is_asked_before_it_is_sent_more()
+    public void Leader_that_stayed_silent_until_the_timeout_is_asked_before_it_is_sent_more()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var lost = client.Propose<long>(new Add(1), timeout: Silence * 2);
@@ -192,7 +192,7 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
-    public void Question_that_was_lost_is_repeated_while_new_ones_come()
+    public void Lost_request_is_retried_while_new_ones_arrive()
     {
         var client = NewClient();
         var status = new RaftStatus(Id(3), RaftRole.Follower, new Term(7), Id(1), default, default, default, default);

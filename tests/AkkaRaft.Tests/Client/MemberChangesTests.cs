@@ -8,16 +8,23 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(5, [1, 2], promote: [3]);
 
-        ResultOf(Serve(Ask(() => client.AddMember(At(4))))).ToString().ShouldBe($"voters {Text(1, 2)}; learners {Text(3, 4)}");
+        ResultOf(Serve(Ask(() => client.AddMember(At(4))))).ToString()
+            .ShouldBe($"voters {Text(1, 2)}; learners {Text(3, 4)}");
         Asked[^1].Expected.ShouldBe(new LogIndex(5));
         Asked[^1].Learners.ShouldAllBe(learner => learner.PromoteWhenCaughtUp);
-        ResultOf(Serve(Ask(() => client.PromoteMember(Id(4))))).ToString().ShouldBe($"voters {Text(1, 2, 4)}; learner {Text(3)}");
+        ResultOf(Serve(Ask(() => client.PromoteMember(Id(4))))).ToString()
+            .ShouldBe($"voters {Text(1, 2, 4)}; learner {Text(3)}");
         Asked[^1].Expected.ShouldBe(new LogIndex(6));
-        ResultOf(Serve(Ask(() => client.DemoteMember(Id(2))))).ToString().ShouldBe($"voters {Text(1, 4)}; learners {Text(2, 3)}");
-        Asked[^1].Learners.OrderBy(learner => learner.Id).Select(learner => learner.PromoteWhenCaughtUp).ShouldBe([false, true]);
-        ResultOf(Serve(Ask(() => client.MoveMember(At(3, place: 9))))).Find(Id(3)).ShouldNotBeNull().Address.ShouldBe(AddressOf(9));
-        Asked[^1].Learners.OrderBy(learner => learner.Id).Select(learner => learner.PromoteWhenCaughtUp).ShouldBe([false, true], "what moves stays what it is");
-        ResultOf(Serve(Ask(() => client.RemoveMember(Id(2))))).ToString().ShouldBe($"voters {Text(1, 4)}; learner 3={AddressOf(9)}");
+        ResultOf(Serve(Ask(() => client.DemoteMember(Id(2))))).ToString()
+            .ShouldBe($"voters {Text(1, 4)}; learners {Text(2, 3)}");
+        Asked[^1].Learners.OrderBy(learner => learner.Id).Select(learner => learner.PromoteWhenCaughtUp)
+            .ShouldBe([false, true]);
+        ResultOf(Serve(Ask(() => client.MoveMember(At(3, place: 9))))).Find(Id(3)).ShouldNotBeNull()
+            .Address.ShouldBe(AddressOf(9));
+        Asked[^1].Learners.OrderBy(learner => learner.Id).Select(learner => learner.PromoteWhenCaughtUp)
+            .ShouldBe([false, true], "what moves stays what it is");
+        ResultOf(Serve(Ask(() => client.RemoveMember(Id(2))))).ToString()
+            .ShouldBe($"voters {Text(1, 4)}; learner 3={AddressOf(9)}");
         Asked[^1].Force.ShouldBeFalse();
         ResultOf(Serve(Ask(() => client.RemoveMember(Id(3), force: true))));
         Asked[^1].Force.ShouldBeTrue();
@@ -25,15 +32,17 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void What_is_done_already_is_not_asked_of_the_leader()
+    public void A_change_that_is_already_in_effect_is_not_sent()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(5, [1, 2], learners: [3], promote: [4]);
 
         foreach (var done in (Func<Task<RaftConfiguration>>[])
         [
-            () => client.AddMember(At(2)), () => client.AddMember(At(2), learner: true), () => client.AddMember(At(3), learner: true), () => client.AddMember(At(4)),
-            () => client.PromoteMember(Id(2)), () => client.DemoteMember(Id(3)), () => client.RemoveMember(Id(9)), () => client.MoveMember(At(3)),
+            () => client.AddMember(At(2)), () => client.AddMember(At(2), learner: true), () =>
+                client.AddMember(At(3), learner: true), () => client.AddMember(At(4)),
+            () => client.PromoteMember(Id(2)), () => client.DemoteMember(Id(3)), () => client.RemoveMember(Id(9)), () =>
+                client.MoveMember(At(3)),
         ])
         {
             ResultOf(Serve(Ask(done))).ShouldBe(Goes);
@@ -41,22 +50,30 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
 
         Asked.ShouldBeEmpty();
         ResultOf(Serve(Ask(() => client.AddMember(At(3)))));
-        Asked.ShouldHaveSingleItem().Learners.ShouldAllBe(learner => learner.PromoteWhenCaughtUp, "it is to be promoted now");
+        Asked.ShouldHaveSingleItem().Learners.ShouldAllBe(learner => learner.PromoteWhenCaughtUp,
+            "it is to be promoted now");
         ResultOf(Serve(Ask(() => client.DemoteMember(Id(4)))));
-        Asked[^1].Learners.Single(learner => learner.Id == Id(4)).PromoteWhenCaughtUp.ShouldBeFalse("and that one is not, any more");
+        Asked[^1].Learners.Single(learner => learner.Id == Id(4))
+            .PromoteWhenCaughtUp.ShouldBeFalse("and that one is not, any more");
     }
 
     [Theory]
-    [InlineData("add at another address", "Node 2 is a member already, at 10.0.0.2:4051. Nothing was changed. To move it, call MoveMember (members move 2=10.0.0.9:4051).")]
+    [InlineData("add at another address",
+        "Node 2 is a member already, at 10.0.0.2:4051. Nothing was changed. "
+        + "To move it, call MoveMember (members move 2=10.0.0.9:4051).")]
     [InlineData("add at another's address", "nodes 3 and 9 cannot both be at 10.0.0.3:4051")]
-    [InlineData("promote a stranger", "There is no member 9: the group has voter 1=10.0.0.1:4051; learners 2=10.0.0.2:4051, 3=10.0.0.3:4051. Nothing was changed. Add it first.")]
+    [InlineData("promote a stranger",
+        "There is no member 9: the group has voter 1=10.0.0.1:4051; learners 2=10.0.0.2:4051, 3=10.0.0.3:4051. "
+        + "Nothing was changed. Add it first.")]
     [InlineData("demote a stranger", "There is no member 9")]
     [InlineData("move a stranger", "There is no member 9")]
     [InlineData("move to another's address", "nodes 3 and 2 cannot both be at 10.0.0.3:4051")]
     [InlineData("demote the only voter", "without voters nothing would ever be committed again")]
     [InlineData("remove the only voter", "without voters nothing would ever be committed again")]
-    [InlineData("replace by itself", "Node 2 cannot replace itself: of two storages with one name one would be taken for the other. Nothing was changed.")]
-    public void What_cannot_be_meant_is_a_wrong_argument_and_nothing_is_changed(string what, string why)
+    [InlineData("replace by itself",
+        "Node 2 cannot replace itself: the group would confuse its old storage with its new one. "
+        + "Nothing was changed.")]
+    public void An_impossible_change_is_an_argument_error_and_changes_nothing(string what, string why)
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(5, [1], learners: [2, 3]);
@@ -79,7 +96,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact, Trait("RaftBug", "B64")]
-    public void When_somebody_was_quicker_it_reads_and_decides_again()
+    public void After_a_concurrent_change_the_client_reads_and_decides_again()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Fates.Enqueue(asked =>
@@ -95,7 +112,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
 
     /// <summary>The first request was carried out, but its reply was lost with the leader.</summary>
     [Fact]
-    public void When_nobody_knows_what_became_of_it_it_reads_and_finds_it_done()
+    public void After_an_unknown_outcome_the_client_reads_and_finds_the_change_done()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Fates.Enqueue(asked =>
@@ -103,7 +120,8 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
             Goes = Configuration(7, [1, 2, 3, 4]);
             return Reply(asked, MembershipOutcome.Interrupted, "the leader lost its leadership during the change");
         });
-        Fates.Enqueue(asked => Reply(asked, MembershipOutcome.Conflict, "the configuration in force is that of index 7"));
+        Fates.Enqueue(asked =>
+            Reply(asked, MembershipOutcome.Conflict, "the configuration in force is that of index 7"));
 
         ResultOf(Serve(Ask(() => client.AddMember(At(4))))).ShouldBe(Goes);
 
@@ -111,7 +129,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void A_refusal_ends_it_with_the_leaders_words()
+    public void A_refusal_fails_the_change_with_the_leaders_reason()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Fates.Enqueue(asked => Reply(asked, MembershipOutcome.Refused, "node 2 was last heard 9000 ms ago"));
@@ -124,11 +142,12 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
 
     /// <summary>Such a configuration may be undone or replaced.</summary>
     [Theory, InlineData(false), InlineData(true)]
-    public void It_decides_only_by_a_configuration_that_is_agreed_on_and_stays(bool joint)
+    public void The_client_decides_only_by_a_committed_configuration_that_is_not_joint(bool joint)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var looks = 0;
-        Goes = joint ? Configuration(6, [1, 2, 4], votedBefore: [1, 2]) : Configuration(6, [1, 2, 3, 4], committed: false);
+        Goes = joint ? Configuration(6, [1, 2, 4], votedBefore: [1, 2])
+            : Configuration(6, [1, 2, 3, 4], committed: false);
         OnLook = () =>
         {
             if (++looks == 3) Goes = Configuration(7, [1, 2, 3]);
@@ -140,7 +159,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void A_change_of_somebody_else_that_does_not_end_is_told_at_the_time_out()
+    public void Another_change_that_does_not_finish_is_reported_at_the_timeout()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(6, [1, 2, 3, 4], committed: false);
@@ -155,7 +174,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void Waiting_for_a_voter_tells_how_far_it_has_come_and_ends_when_that_is_agreed_on()
+    public void Waiting_for_a_voter_reports_progress_and_ends_when_the_promotion_is_committed()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var progress = new Told();
@@ -164,7 +183,8 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         OnLook = () =>
         {
             looks++;
-            KnownPeers = [new RaftPeerStatus(Id(4), AddressOf(4)) { Lag = 100 - looks, Transfer = looks == 1 ? new RaftSnapshotTransfer(Id(4), default, 10, 10, 20) : null }];
+            KnownPeers = [new RaftPeerStatus(Id(4), AddressOf(4)) { Lag = 100 - looks, Transfer = looks == 1
+                ? new RaftSnapshotTransfer(Id(4), default, 10, 10, 20) : null }];
             if (looks == 3) Goes = Configuration(7, [1, 2, 3, 4], committed: false);
             if (looks == 5) Goes = Configuration(7, [1, 2, 3, 4]);
         };
@@ -174,13 +194,14 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         looks.ShouldBe(5, "once each poll interval, and not ended by what was not committed");
         progress.Reports.Select(report => (report.Node, report.Role, report.Lag)).ShouldBe(
         [
-            (Id(4), RaftMemberRole.Learner, 99L), (Id(4), RaftMemberRole.Learner, 98L), (Id(4), RaftMemberRole.Voter, 97L), (Id(4), RaftMemberRole.Voter, 96L), (Id(4), RaftMemberRole.Voter, 95L),
+            (Id(4), RaftMemberRole.Learner, 99L), (Id(4), RaftMemberRole.Learner, 98L), (Id(4), RaftMemberRole.Voter,
+                97L), (Id(4), RaftMemberRole.Voter, 96L), (Id(4), RaftMemberRole.Voter, 95L),
         ]);
         progress.Reports[0].Transfer.ShouldNotBeNull();
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void Who_is_no_member_or_a_learner_that_is_to_stay_one_is_not_waited_for(bool learner)
+    public void A_non_member_or_a_permanent_learner_is_not_waited_for(bool learner)
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = learner ? Configuration(6, [1, 2, 3], learners: [4]) : Configuration(6, [1, 2, 3]);
@@ -188,23 +209,25 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         var failed = FailureOf<MembershipChangeException>(Serve(Ask(() => client.WaitUntilVoter(Id(4)))));
 
         failed.Failure.ShouldBe(MembershipChangeFailure.Refused);
-        failed.Message.ShouldContain(learner ? "it is a learner that is to stay one. Promote it." : "it is no member. Add it.");
+        failed.Message.ShouldContain(learner ? "it is a permanent learner. Promote it."
+            : "it is not a member. Add it.");
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_node_that_does_not_vote_in_time_is_told_with_what_it_lacks(bool heard)
+    public void A_node_that_does_not_vote_in_time_is_reported_with_its_lag(bool heard)
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(6, [1, 2, 3], promote: [4]);
-        KnownPeers = [new RaftPeerStatus(Id(4), AddressOf(4)) { Lag = 4711, HeardAgo = heard ? TimeSpan.FromSeconds(1) : null, Transfer = new RaftSnapshotTransfer(Id(4), default, 10, 10, 20) }];
+        KnownPeers = [new RaftPeerStatus(Id(4), AddressOf(4)) { Lag = 4711, HeardAgo = heard ? TimeSpan.FromSeconds(1)
+            : null, Transfer = new RaftSnapshotTransfer(Id(4), default, 10, 10, 20) }];
         var wait = Ask(() => client.WaitUntilVoter(Id(4)));
 
         Serve(wait, Timeout);
 
         var late = FailureOf<OutcomeUnknownException>(wait).Message;
         late.ShouldContain("it lacks 4711 entries of the leader's log and has 10 of 20 bytes of a snapshot");
-        late.Contains("the leader has not heard it: see whether it runs at that address").ShouldBe(!heard);
-        late.ShouldContain("The leader promotes it when it has caught up; wait on.");
+        late.Contains("the leader has not heard from it: check that it runs at that address").ShouldBe(!heard);
+        late.ShouldContain("The leader promotes it when it has caught up; keep waiting.");
     }
 
     [Fact]
@@ -221,7 +244,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         }
 
         var unknown = FailureOf<OutcomeUnknownException>(wait);
-        unknown.Message.ShouldContain("Whether node 4 votes by now is not known");
+        unknown.Message.ShouldContain("Whether node 4 has become a voter is not known");
         unknown.InnerException.ShouldNotBeNull();
     }
 
@@ -232,19 +255,21 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
         var looks = 0;
         OnLook = () =>
         {
-            if (Goes.Find(Id(4)) is { Role: RaftMemberRole.Learner } && ++looks == 4) Goes = Configuration(8, [1, 2, 3, 4]);
+            if (Goes.Find(Id(4)) is { Role: RaftMemberRole.Learner } && ++looks == 4) Goes =
+                Configuration(8, [1, 2, 3, 4]);
         };
 
         ResultOf(Serve(Ask(() => client.ReplaceMember(Id(2), At(4))))).ToString().ShouldBe($"voters {Text(1, 3, 4)}");
 
-        Asked.Select(asked => (asked.Expected.Value, asked.Voters.Count, asked.Learners.Count)).ShouldBe([(5L, 3, 1), (8L, 3, 0)]);
+        Asked.Select(asked => (asked.Expected.Value, asked.Voters.Count, asked.Learners.Count))
+            .ShouldBe([(5L, 3, 1), (8L, 3, 0)]);
     }
 
     [Theory]
     [InlineData("added", 1)]
     [InlineData("promoted", 1)]
     [InlineData("removed", 0)]
-    public void Replacing_goes_on_where_it_was(string done, int left)
+    public void Replacing_resumes_where_it_stopped(string done, int left)
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = done switch
@@ -277,7 +302,7 @@ public sealed class MemberChangesTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact, Trait("RaftBug", "B92")]
-    public void Members_are_found_where_they_were_said_to_be_last()
+    public void Members_are_found_at_their_last_reported_address()
     {
         var client = NewClientOf(leader: 1, term: 7, Settings.WithContactPoints(At(1), At(2)));
         Tell(new LeaderReply(Id(1), HintOf(1, 7)) { Members = [At(1), At(2), At(3)] }, from: 1);

@@ -6,7 +6,7 @@ public sealed class MemberOutcomeTests(ITestOutputHelper output) : MembersTestKi
     sealed class ClosedMeanwhile : Exception;
 
     [Fact]
-    public void A_change_that_was_made_is_not_told_as_not_made_when_nobody_says_who_belongs_to_the_group()
+    public void A_completed_change_is_not_reported_as_failed_when_the_members_cannot_be_read()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
@@ -22,12 +22,13 @@ public sealed class MemberOutcomeTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void A_node_that_may_have_been_added_is_not_told_as_not_added_when_the_client_is_closed()
+    public void A_node_that_may_have_been_added_is_not_reported_as_not_added_when_the_client_is_closed()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Fates.Enqueue(asked => Reply(asked, MembershipOutcome.Interrupted,
             "the leader lost its leadership during the change"));
-        Fates.Enqueue(asked => Reply(asked, MembershipOutcome.Conflict, "the configuration in force is that of index 7"));
+        Fates.Enqueue(asked =>
+            Reply(asked, MembershipOutcome.Conflict, "the configuration in force is that of index 7"));
 
         var add = CloseAtLook(client, () => Asked.Count == 2, () => client.AddMember(At(4)));
 
@@ -35,7 +36,7 @@ public sealed class MemberOutcomeTests(ITestOutputHelper output) : MembersTestKi
     }
 
     [Fact]
-    public void A_node_that_is_half_replaced_is_told_as_that()
+    public void A_half_finished_replacement_is_reported_as_such()
     {
         var client = NewClientOf(leader: 1, term: 7);
 

@@ -23,10 +23,12 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
 
     private protected List<MembershipRequest> Asked { get; } = [];
 
-    protected static RaftConfiguration Configuration(long index, int[] voters, int[]? learners = null, int[]? promote = null, bool committed = true, int[]? votedBefore = null) =>
+    protected static RaftConfiguration Configuration(long index, int[] voters, int[]? learners = null,
+        int[]? promote = null, bool committed = true, int[]? votedBefore = null) =>
         new(new LogIndex(index), committed, [.. voters.Select(n => MemberOf(n, RaftMemberRole.Voter))
             .Concat((learners ?? []).Select(n => MemberOf(n, RaftMemberRole.Learner)))
-            .Concat((promote ?? []).Select(n => MemberOf(n, RaftMemberRole.Learner) with { PromoteWhenCaughtUp = true }))
+            .Concat((promote ?? [])
+                .Select(n => MemberOf(n, RaftMemberRole.Learner) with { PromoteWhenCaughtUp = true }))
             .Select(member => member with { VotedBefore = votedBefore?.Contains(int.Parse(member.Id.Value)) == true })
             .OrderBy(member => member.Id)]);
 
@@ -50,7 +52,8 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
     /// <summary>The same for a closed client, which has no mailbox.</summary>
     protected void TakeTurns() => _turns.TakeAll();
 
-    private protected MembershipRequest ExpectChange(int node) => Node(node).FishForMessage<MembershipRequest>(_ => true);
+    private protected MembershipRequest ExpectChange(int node) =>
+        Node(node).FishForMessage<MembershipRequest>(_ => true);
 
     /// <summary>The leader answers until the task ends; while it has no requests time passes.</summary>
     protected Task<T> Serve<T>(Task<T> task)
@@ -76,16 +79,20 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
         Settled(Task.FromResult(true));
     }
 
-    private protected void Answer(int from, MembershipRequest asked, MembershipOutcome outcome, long index, string why = "", int? leader = 1, long term = 7) =>
-        Tell(new MembershipReply(Id(from), HintOf(leader, term), asked.RequestId, outcome, new LogIndex(index), why), from);
+    private protected void Answer(int from, MembershipRequest asked, MembershipOutcome outcome, long index,
+        string why = "", int? leader = 1, long term = 7) =>
+        Tell(new MembershipReply(Id(from), HintOf(leader, term), asked.RequestId, outcome, new LogIndex(index), why),
+            from);
 
     private protected MembershipReply Reply(MembershipRequest asked, MembershipOutcome outcome, string why = "") =>
         new(Id(Leader), HintOf(Leader, LeadersTerm), asked.RequestId, outcome, Goes.Index, why);
 
     private protected MembershipReply Make(MembershipRequest asked)
     {
-        Goes = new RaftConfiguration(Goes.Index + 1, IsCommitted: true, [.. asked.Voters.Select(member => OfRole(member, RaftMemberRole.Voter))
-            .Concat(asked.Learners.Select(member => OfRole(member, RaftMemberRole.Learner))).OrderBy(member => member.Id)]);
+        Goes = new RaftConfiguration(Goes.Index + 1, IsCommitted: true,
+            [.. asked.Voters.Select(member => OfRole(member, RaftMemberRole.Voter))
+            .Concat(asked.Learners.Select(member => OfRole(member, RaftMemberRole.Learner)))
+                .OrderBy(member => member.Id)]);
         return Reply(asked, MembershipOutcome.Changed);
     }
 
@@ -113,7 +120,8 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
                 break;
             case StatusRequest when n == Leader:
                 OnLook?.Invoke();
-                Tell(new StatusReply(new RaftStatus(Id(n), RaftRole.Leader, new Term(LeadersTerm), Id(n), default, default, default, default) { Configuration = Goes, Peers = KnownPeers }), n);
+                Tell(new StatusReply(new RaftStatus(Id(n), RaftRole.Leader, new Term(LeadersTerm), Id(n), default,
+                    default, default, default) { Configuration = Goes, Peers = KnownPeers }), n);
                 break;
             case MembershipRequest asked when n == Leader:
                 Asked.Add(asked);
@@ -124,5 +132,6 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
 
     static RaftConfigurationMember MemberOf(int n, RaftMemberRole role) => new(Id(n), AddressOf(n), role);
 
-    static RaftConfigurationMember OfRole(Member member, RaftMemberRole role) => new(member.Id, member.Address, role) { PromoteWhenCaughtUp = member.PromoteWhenCaughtUp };
+    static RaftConfigurationMember OfRole(Member member, RaftMemberRole role) => new(member.Id, member.Address, role)
+        { PromoteWhenCaughtUp = member.PromoteWhenCaughtUp };
 }

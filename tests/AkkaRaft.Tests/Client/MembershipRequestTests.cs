@@ -6,12 +6,13 @@ namespace AkkaRaft.Tests.Client;
 public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTestKit(output)
 {
     [Fact]
-    public void A_change_that_is_made_ends_with_the_configuration_that_the_leader_goes_by()
+    public void A_completed_change_returns_the_leaders_configuration()
     {
         var client = NewClientOf(leader: 1, term: 7);
         Goes = Configuration(9, [1, 2, 3], learners: [4]);
         var change = Ask(() => client.ChangeMembers(new RaftMembershipChange(
-            [Wanted(1), Wanted(2), Wanted(3), Wanted(4, RaftMemberRole.Learner) with { PromoteWhenCaughtUp = true }], new LogIndex(5)) { Joint = RaftJointUse.AlwaysAndStay, Force = true }));
+            [Wanted(1), Wanted(2), Wanted(3), Wanted(4, RaftMemberRole.Learner) with { PromoteWhenCaughtUp = true }],
+                new LogIndex(5)) { Joint = RaftJointUse.AlwaysAndStay, Force = true }));
 
         var asked = Node(1).ExpectMsg<MembershipRequest>();
         (asked.Cluster, asked.Group, asked.Expected, asked.Joint, asked.Force).ShouldBe(
@@ -42,7 +43,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
     }
 
     [Fact]
-    public void A_leader_that_stays_busy_until_the_time_out_has_surely_changed_nothing()
+    public void A_leader_that_stays_busy_until_the_timeout_has_definitely_changed_nothing()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
@@ -56,7 +57,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
         var busy = FailureOf<MembershipChangeException>(Serve(change));
         busy.Failure.ShouldBe(MembershipChangeFailure.Busy);
-        busy.Message.ShouldContain("another change is in progress. Nothing was changed. Try again when that has "
+        busy.Message.ShouldContain("another change is in progress. Nothing was changed. Retry when that has "
             + "ended.");
         busy.IsSurelyNotApplied.ShouldBeTrue();
     }
@@ -76,7 +77,8 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
         Pass(Timeout);
 
-        FailureOf<OutcomeUnknownException>(Serve(change)).Message.ShouldContain("A change that has begun is finished by whoever leads. Read the members again.");
+        FailureOf<OutcomeUnknownException>(Serve(change))
+            .Message.ShouldContain("Any leader completes a change that has started. Read the members again.");
     }
 
     [Fact]
@@ -91,10 +93,12 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
     }
 
     [Theory]
-    [InlineData(MembershipOutcome.Conflict, MembershipChangeFailure.ConfigurationChanged, "Read the members again and decide anew")]
+    [InlineData(MembershipOutcome.Conflict, MembershipChangeFailure.ConfigurationChanged,
+        "Read the members again, and decide whether to retry")]
     [InlineData(MembershipOutcome.Refused, MembershipChangeFailure.Refused,
         "or force the change if you accept the risk")]
-    internal void A_leader_that_will_not_says_why(MembershipOutcome outcome, MembershipChangeFailure failure, string advice)
+    internal void A_leader_that_refuses_gives_its_reason(MembershipOutcome outcome, MembershipChangeFailure failure,
+        string advice)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
@@ -103,7 +107,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
         var failed = FailureOf<MembershipChangeException>(Settled(change));
         failed.Failure.ShouldBe(failure);
-        failed.Message.ShouldContain("node \"1\", which leads, says: it is raining. Nothing was changed.");
+        failed.Message.ShouldContain("the leader, node \"1\", refused: it is raining. Nothing was changed.");
         failed.Message.ShouldContain(advice);
         failed.IsSurelyNotApplied.ShouldBeTrue();
     }
@@ -114,12 +118,14 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
 
-        Answer(1, Node(1).ExpectMsg<MembershipRequest>(), MembershipOutcome.NotLeader, index: 0, "node 1 does not lead", leader: 2, term: 8);
+        Answer(1, Node(1).ExpectMsg<MembershipRequest>(), MembershipOutcome.NotLeader, index: 0, "node 1 does not lead",
+            leader: 2, term: 8);
         var again = Node(2).ExpectMsg<MembershipRequest>();
         again.Expected.ShouldBe(new LogIndex(5));
         Answer(2, again, MembershipOutcome.Conflict, index: 6, "somebody was quicker", leader: 2, term: 8);
 
-        FailureOf<MembershipChangeException>(Settled(change)).Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged, "this very change has surely done nothing");
+        FailureOf<MembershipChangeException>(Settled(change))
+            .Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged, "this very change has surely done nothing");
     }
 
     /// <summary>The leader may have changed it again after the first copy.</summary>
@@ -130,22 +136,28 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
     [InlineData("a lost connection", true)]
     [InlineData("an interruption", false)]
     [InlineData("an interruption", true)]
-    public void A_change_that_was_sent_twice_ends_as_done_or_as_unknown_but_never_as_not_done(string between, bool changedSince)
+    public void A_change_that_was_sent_twice_ends_as_done_or_as_unknown_but_never_as_not_done(string between,
+        bool changedSince)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
         var asked = Node(1).ExpectMsg<MembershipRequest>();
 
-        if (between == "an interruption") Answer(1, asked, MembershipOutcome.Interrupted, index: 6, "the leader leads no more", leader: null, term: 8);
+        if (between == "an interruption") Answer(1, asked, MembershipOutcome.Interrupted, index: 6,
+            "the leader leads no more", leader: null, term: 8);
         if (between == "a lost connection") Publish(new DisassociatedEvent(RemoteAddress(9), RemoteAddress(1), false));
         Hint(from: 2, leader: 2, term: 8);
         var again = ExpectChange(2);
         again.Expected.ShouldBe(new LogIndex(5), "it is meant for what it was meant for");
-        Answer(2, again, changedSince ? MembershipOutcome.Conflict : MembershipOutcome.Unchanged, index: 7, changedSince ? "the configuration in force is another one" : "", leader: 2, term: 8);
+        Answer(2, again, changedSince ? MembershipOutcome.Conflict : MembershipOutcome.Unchanged, index: 7, changedSince
+            ? "the configuration in force is another one" : "", leader: 2, term: 8);
 
         (Leader, LeadersTerm) = (2, 8);
         if (!changedSince) ResultOf(Serve(change));
-        else FailureOf<OutcomeUnknownException>(Settled(change)).Message.ShouldContain("in force by now is that of index 7, not 5. It may be this change, or somebody else's. Read the members again.");
+        else FailureOf<OutcomeUnknownException>(Settled(change))
+            .Message.ShouldContain(
+            "current configuration is that of index 7, not 5. It may result from this change or from another one. "
+            + "Read the members again.");
     }
 
     [Fact]
@@ -168,7 +180,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
 
     /// <summary>Akka returns messages that were surely not delivered.</summary>
     [Fact]
-    public void A_change_that_was_surely_not_delivered_did_nothing()
+    public void A_change_that_was_definitely_not_delivered_did_nothing()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var change = Ask(() => client.ChangeMembers(Change(5)));
@@ -177,7 +189,8 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
         Publish(new DeadLetter(asked, Node(2).Ref, Node(1).Ref));
         Answer(1, ExpectChange(1), MembershipOutcome.Conflict, index: 6, "somebody was quicker");
 
-        FailureOf<MembershipChangeException>(Settled(change)).Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged);
+        FailureOf<MembershipChangeException>(Settled(change))
+            .Failure.ShouldBe(MembershipChangeFailure.ConfigurationChanged);
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -209,13 +222,15 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
         {
             "no voters" => [Wanted(1, RaftMemberRole.Learner)],
             "a name twice" => [Wanted(1), Wanted(2), Wanted(2) with { Role = RaftMemberRole.Learner }],
-            "an address twice" => [Wanted(1), Wanted(2), new RaftWantedMember(new RaftMember(Id(3), AddressOf(2)), RaftMemberRole.Voter)],
+            "an address twice" => [Wanted(1), Wanted(2),
+                new RaftWantedMember(new RaftMember(Id(3), AddressOf(2)), RaftMemberRole.Voter)],
             "no address" => [Wanted(1), new RaftWantedMember(new RaftMember(Id(2), "nowhere"), RaftMemberRole.Voter)],
             "leaving" => [Wanted(1), Wanted(2, RaftMemberRole.Leaving)],
             _ => [.. Enumerable.Range(1, 65).Select(n => Wanted(n))],
         };
 
-        var refused = FailureOf<ArgumentException>(client.ChangeMembers(new RaftMembershipChange(members, new LogIndex(5))));
+        var refused = FailureOf<ArgumentException>(
+            client.ChangeMembers(new RaftMembershipChange(members, new LogIndex(5))));
 
         refused.Message.ShouldContain(why);
         refused.Message.ShouldContain("Nothing was changed.");

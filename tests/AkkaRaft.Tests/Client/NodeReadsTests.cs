@@ -26,12 +26,14 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         var client = NewClient();
         _ = client.Query<long>(new Get(), OfNode2 with
         {
-            Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250),
+            Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9),
+                MaxStaleness = TimeSpan.FromMilliseconds(250),
         });
 
         ExpectQueries(2).Terms.ShouldBe(new QueryTerms(ReadConsistency.Local)
         {
-            AnyNode = true, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250), MaxWait = TimeSpan.FromMilliseconds(3750),
+            AnyNode = true, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250),
+                MaxWait = TimeSpan.FromMilliseconds(3750),
         });
     }
 
@@ -69,7 +71,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         var query = client.Query<long>(new Get(), ReadConsistency.Local);
         var first = ExpectQueries(2);
 
-        Reply(2, leader: null, term: 7, Ended(first.Requests.Single(), ClientOutcome.NotLeader, "Node 2 is recovering."));
+        Reply(2, leader: null, term: 7,
+            Ended(first.Requests.Single(), ClientOutcome.NotLeader, "Node 2 is recovering."));
         var second = ExpectQueries(3);
         Publish(new DisassociatedEvent(RemoteAddress(9), RemoteAddress(3), inbound: false));
         var third = ExpectQueries(1);
@@ -80,7 +83,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
     }
 
     [Fact]
-    public void A_node_that_is_silent_is_asked_again_and_its_first_answer_is_good_still()
+    public void A_silent_node_is_asked_again_and_its_first_answer_is_still_accepted()
     {
         var client = NewClient();
         var query = client.Query<long>(new Get(), OfNode2);
@@ -100,7 +103,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
     {
         var client = NewClient();
         var query = client.Query<long>(new Get(), OfNode2);
-        Reply(2, leader: null, term: 7, Ended(ExpectQueries(2).Requests.Single(), ClientOutcome.NotLeader, "Node 2 has heard no leader."));
+        Reply(2, leader: null, term: 7, Ended(ExpectQueries(2).Requests.Single(), ClientOutcome.NotLeader,
+            "Node 2 has heard no leader."));
 
         ExpectNothingSent(1, 2, 3);
         Pass(Poll);
@@ -112,7 +116,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
 
     /// <summary>A query without a timeout must not take more memory with each try.</summary>
     [Fact]
-    public void An_answer_to_one_of_the_last_tries_is_good_and_to_one_long_ago_is_not()
+    public void An_answer_to_a_recent_attempt_is_accepted_and_one_to_an_old_attempt_is_not()
     {
         var client = NewClient();
         var query = client.Query<long>(new Get(), OfNode2, global::System.Threading.Timeout.InfiniteTimeSpan);
@@ -148,7 +152,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         var status = client.GetStatus(Id(9));
 
         FailureOf<NodeUnreachableException>(query).Message.ShouldContain(client.Settings.ContactPoints[1].ToString());
-        FailureOf<NodeUnreachableException>(status).Message.ShouldContain("no address of it is known");
+        FailureOf<NodeUnreachableException>(status).Message.ShouldContain("its address is not known");
     }
 
     /// <summary>The reply must come in time even if the process has to connect first.</summary>
@@ -156,7 +160,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
     public void A_node_waits_so_long_that_its_answer_comes_before_the_client_gives_up(int timeout, int wait)
     {
         var client = NewClient();
-        _ = client.Query<long>(new Get(), OfNode2 with { Consistency = ReadConsistency.Local }, TimeSpan.FromMilliseconds(timeout));
+        _ = client.Query<long>(new Get(), OfNode2 with { Consistency = ReadConsistency.Local },
+            TimeSpan.FromMilliseconds(timeout));
 
         ExpectQueries(2).Terms.MaxWait.ShouldBe(TimeSpan.FromMilliseconds(wait));
     }
@@ -165,9 +170,11 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
     public void Too_stale_is_an_error_of_its_own_that_says_how_far_the_node_is()
     {
         var client = NewClient();
-        var query = client.Query<long>(new Get(), OfNode2 with { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9) });
+        var query = client.Query<long>(new Get(), OfNode2 with
+            { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9) });
 
-        Reply(2, leader: 1, term: 7, Ended(ExpectQueries(2).Requests.Single(), ClientOutcome.TooStale, "It is behind.", index: 4));
+        Reply(2, leader: 1, term: 7, Ended(ExpectQueries(2).Requests.Single(), ClientOutcome.TooStale, "It is behind.",
+            index: 4));
 
         var error = FailureOf<TooStaleException>(query);
         (error.Node, error.Applied, error.IsSurelyNotApplied).ShouldBe((Id(2), new LogIndex(4), true));
@@ -178,12 +185,14 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
     public void A_node_that_is_too_stale_is_one_answer_of_any_node()
     {
         var client = NewClient();
-        var query = client.Query<long>(new Get(), new ReadOptions { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9) });
+        var query = client.Query<long>(new Get(), new ReadOptions
+            { Consistency = ReadConsistency.Local, MinIndex = new LogIndex(9) });
 
         foreach (var node in new[] { 2, 3, 1 })
         {
             query.IsCompleted.ShouldBeFalse();
-            Reply(node, leader: 1, term: 7, Ended(ExpectQueries(node).Requests.Single(), ClientOutcome.TooStale, "It is behind.", index: 4));
+            Reply(node, leader: 1, term: 7, Ended(ExpectQueries(node).Requests.Single(), ClientOutcome.TooStale,
+                "It is behind.", index: 4));
         }
 
         FailureOf<TooStaleException>(query);
@@ -204,12 +213,13 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
             new() { From = ReadFrom.LocalNode },
         ];
 
-        foreach (var options in wrong) FailureOf<ArgumentException>(client.Query<long>(new Get(), options)).Message.ShouldContain("Nothing was asked.");
+        foreach (var options in wrong) FailureOf<ArgumentException>(client.Query<long>(new Get(), options))
+            .Message.ShouldContain("Nothing was asked.");
         ExpectNothingSent(1, 2, 3);
     }
 
     [Fact]
-    public void A_client_that_is_closed_tells_readers_to_ask_again()
+    public void A_closed_client_tells_readers_to_retry()
     {
         var client = NewClient();
         var query = client.Query<long>(new Get(), OfNode2);

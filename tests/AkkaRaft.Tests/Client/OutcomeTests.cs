@@ -18,7 +18,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Refusal_of_a_node_that_does_not_lead_is_tried_again_at_the_leader_that_it_names()
+    public void Refusal_of_a_node_that_does_not_lead_is_retried_at_the_leader_that_it_names()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -43,10 +43,12 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         var first = ExpectProposals(1);
         var second = ExpectProposals(1);
 
-        Reply(1, leader: 2, term: 7, [.. second.Requests.Concat(first.Requests).Select(r => Ended(r, ClientOutcome.NotLeader))]);
+        Reply(1, leader: 2, term: 7,
+            [.. second.Requests.Concat(first.Requests).Select(r => Ended(r, ClientOutcome.NotLeader))]);
         Hint(from: 3, leader: 3, term: 8);
 
-        ExpectProposals(3).Requests.Concat(ExpectProposals(3).Requests).Select(r => ((Add)Codec.Decode(r.Body)).Amount).ShouldBe([1, 2, 3, 4]);
+        ExpectProposals(3).Requests.Concat(ExpectProposals(3).Requests).Select(r => ((Add)Codec.Decode(r.Body)).Amount)
+            .ShouldBe([1, 2, 3, 4]);
     }
 
     /// <summary>The refusal belongs to an earlier try; the current one may be appended already.</summary>
@@ -67,7 +69,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact, Trait("RaftBug", "B51")]
-    public void Reply_to_nothing_that_is_under_way_is_ignored()
+    public void Reply_to_no_request_in_flight_is_ignored()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -80,7 +82,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
 
     [Theory, Trait("RaftBug", "B50")]
     [InlineData("refused"), InlineData("another leader"), InlineData("same leader, later term")]
-    public void Command_under_way_is_unknown_when_a_later_term_has_a_leader_and_is_never_sent_again(string how)
+    public void Command_in_flight_is_unknown_when_a_later_term_has_a_leader_and_is_never_retried(string how)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -136,8 +138,9 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Theory]
-    [InlineData(typeof(DisassociatedEvent)), InlineData(typeof(AssociationErrorEvent)), InlineData(typeof(QuarantinedEvent))]
-    public void Command_under_way_is_unknown_as_soon_as_its_node_is_gone_and_is_never_sent_again(Type how)
+    [InlineData(typeof(DisassociatedEvent)), InlineData(typeof(AssociationErrorEvent)),
+        InlineData(typeof(QuarantinedEvent))]
+    public void Command_in_flight_is_unknown_as_soon_as_its_node_is_gone_and_is_never_retried(Type how)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -197,7 +200,8 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         var batch = ExpectProposals(1);
 
         Publish(new DeadLetter(batch, Sys.DeadLetters, Node(1).Ref));
-        Publish(new DeadLetter(new ProposeBatch(batch.Cluster, batch.Group, batch.Requests), Sys.DeadLetters, Node(1).Ref));    // another client's
+        Publish(new DeadLetter(new ProposeBatch(batch.Cluster, batch.Group, batch.Requests), Sys.DeadLetters, Node(1)
+            .Ref));    // another client's
         Hint(from: 2, leader: 2, term: 8);
 
         Reply(2, 2, 8, Ok(Node(2).FishForMessage<ProposeBatch>(_ => true).Requests.Single(), 12, 5L));
@@ -225,7 +229,8 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         _ = client.Propose<long>(new Add(1));
         var batch = ExpectProposals(1);
 
-        Publish(new DeadLetter(new ProposeBatch(batch.Cluster, batch.Group, batch.Requests), Sys.DeadLetters, Node(1).Ref));
+        Publish(new DeadLetter(new ProposeBatch(batch.Cluster, batch.Group, batch.Requests), Sys.DeadLetters, Node(1)
+            .Ref));
         Hint(from: 1, leader: 1, term: 7);
 
         ExpectNothingSent(1, 2, 3);
@@ -236,12 +241,13 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     [InlineData("Rejected", typeof(CommandRejectedException), RaftOutcome.NotApplied)]
     [InlineData("Unknown", typeof(OutcomeUnknownException), RaftOutcome.Unknown)]
     [InlineData("ResultUnavailable", typeof(ResultUnavailableException), RaftOutcome.Applied)]
-    public void Outcome_that_the_node_tells_ends_the_command_at_once(string outcome, Type error, RaftOutcome known)
+    public void Outcome_that_the_node_reports_ends_the_command_at_once(string outcome, Type error, RaftOutcome known)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
 
-        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), Enum.Parse<ClientOutcome>(outcome), "the node's own words", index: 12));
+        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), Enum.Parse<ClientOutcome>(outcome),
+            "the node's own words", index: 12));
 
         var thrown = FailureOf<RaftException>(proposal);
         thrown.ShouldBeOfType(error);
@@ -257,7 +263,8 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose(new Add(1));
 
-        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), ClientOutcome.ResultUnavailable, "too large", index: 12));
+        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), ClientOutcome.ResultUnavailable, "too large",
+            index: 12));
 
         WaitFor(proposal);
         proposal.Status.ShouldBe(TaskStatus.RanToCompletion);
@@ -280,7 +287,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Time_out_is_surely_not_applied_before_a_leader_was_found_and_unknown_after_it_was_sent()
+    public void Timeout_is_definitely_not_applied_before_a_leader_was_found_and_unknown_after_it_was_sent()
     {
         var client = NewClient();
         var neverSent = client.Propose<long>(new Add(1), timeout: TimeSpan.FromSeconds(1));
@@ -299,7 +306,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Command_that_was_surely_refused_until_its_time_out_is_surely_not_applied()
+    public void Command_that_was_definitely_refused_until_its_timeout_is_definitely_not_applied()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
@@ -326,7 +333,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Cancellation_of_a_command_under_way_ignores_its_answer()
+    public void Cancellation_of_a_command_in_flight_ignores_its_answer()
     {
         var client = NewClientOf(leader: 1, term: 7);
         using var source = new CancellationTokenSource();
@@ -342,7 +349,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Closing_ends_everything_as_what_it_is()
+    public void Closing_ends_each_operation_with_its_true_outcome()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var sent = client.Propose<long>(new Add(1));
@@ -359,7 +366,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Time_out_that_no_timer_takes_is_refused()
+    public void Timeout_out_of_range_is_refused()
     {
         var client = NewClient();
 
@@ -373,7 +380,8 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     static object Gone(Type type, int node) => type.Name switch
     {
         nameof(DisassociatedEvent) => new DisassociatedEvent(RemoteAddress(9), RemoteAddress(node), inbound: true),
-        nameof(AssociationErrorEvent) => new AssociationErrorEvent(new TimeoutException(), RemoteAddress(9), RemoteAddress(node), false, LogLevel.WarningLevel),
+        nameof(AssociationErrorEvent) => new AssociationErrorEvent(new TimeoutException(), RemoteAddress(9),
+            RemoteAddress(node), false, LogLevel.WarningLevel),
         _ => new QuarantinedEvent(RemoteAddress(node), 7),
     };
 }

@@ -17,7 +17,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClientTestKit(output)
     }
 
     [Theory, InlineData("gone"), InlineData("deposed"), InlineData("unknown")]
-    public void Query_under_way_is_sent_again_to_the_next_leader(string how)
+    public void Query_in_flight_is_retried_to_the_next_leader(string how)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var query = client.Query<long>(new Get());
@@ -43,7 +43,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClientTestKit(output)
     }
 
     [Fact]
-    public void Query_without_an_answer_in_time_is_unknown_and_says_to_ask_again()
+    public void Query_without_an_answer_in_time_is_unknown_and_says_to_retry()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var query = client.Query<long>(new Get());

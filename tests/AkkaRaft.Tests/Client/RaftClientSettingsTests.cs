@@ -99,10 +99,12 @@ public sealed class RaftClientSettingsTests
         var error = Should.Throw<RaftSettingsException>(settings.Validate);
 
         error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.cluster-id = ") && e.Contains("a shop"));
-        error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.contact-points = ") && e.Contains("10.0.0.1:4051"));
+        error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.contact-points = ")
+            && e.Contains("10.0.0.1:4051"));
         error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.request-timeout = ") && e.Contains("soon"));
         error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.max-pending-requests = 0"));
-        error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.max-batch-byte = 1:") && e.Contains("no such setting"));
+        error.Errors.ShouldContain(e => e.StartsWith("akka.raft.client.max-batch-byte = 1:")
+            && e.Contains("no such setting"));
     }
 
     [Fact]
@@ -110,8 +112,10 @@ public sealed class RaftClientSettingsTests
     {
         Valid.Errors().ShouldBeEmpty();
         Valid.WithContactPoints().Errors().Single().ShouldContain("contact-points");
-        Valid.WithContactPoints(RaftMember.Parse("1=a:1"), RaftMember.Parse("1=b:1")).Errors().Single().ShouldContain("\"1\" more than once");
-        Valid.WithContactPoints(new RaftMember(new NodeId("1"), "localhost")).Errors().Single().ShouldContain("host:port");
+        Valid.WithContactPoints(RaftMember.Parse("1=a:1"), RaftMember.Parse("1=b:1")).Errors().Single()
+            .ShouldContain("\"1\" more than once");
+        Valid.WithContactPoints(new RaftMember(new NodeId("1"), "localhost")).Errors().Single()
+            .ShouldContain("host:port");
         Valid.WithSystemName("a b").Errors().Single().ShouldContain("system-name = a b");
         Valid.WithRequestTimeout(TimeSpan.Zero).Errors().Single().ShouldContain("request-timeout = 0ms");
         Valid.WithLeaderPollInterval(TimeSpan.FromDays(2)).Errors().Single().ShouldContain("leader-poll-interval");
@@ -127,7 +131,8 @@ public sealed class RaftClientSettingsTests
         using var local = ActorSystem.Create("local", HostConfig("local", 128_000));
         using var narrow = ActorSystem.Create("narrow", HostConfig("remote", 64_000));
 
-        Should.Throw<RaftSettingsException>(() => RaftClient.Create(local, Valid)).Message.ShouldContain("akka.actor.provider");
+        Should.Throw<RaftSettingsException>(() => RaftClient.Create(local, Valid))
+            .Message.ShouldContain("akka.actor.provider");
         var error = Should.Throw<RaftSettingsException>(() => RaftClient.Create(narrow, Valid));
         error.Message.ShouldContain("akka.raft.client.max-batch-bytes = 72KiB");
         error.Message.ShouldContain("maximum-frame-size = 64000");

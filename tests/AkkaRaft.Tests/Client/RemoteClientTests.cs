@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.TestKit.Xunit2;
+using AkkaRaft.Client;
 using AkkaRaft.Tests.StateMachine;
 using AkkaRaft.Transport;
 
@@ -45,7 +46,8 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
                     break;
                 case ProposeBatch batch:
                     Sender.Tell(new ClientReplyBatch(new NodeId("1"), Hint,
-                        [.. batch.Requests.Select(r => new ClientReply(r.RequestId, ClientOutcome.Ok, new LogIndex(4), r.Body, null))]));
+                        [.. batch.Requests.Select(r =>
+                            new ClientReply(r.RequestId, ClientOutcome.Ok, new LogIndex(4), r.Body, null))]));
                     break;
             }
         }
@@ -60,7 +62,8 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
     static IActorRef StartNode(ActorSystem system, IActorRef? keepsSilentTo = null)
     {
         var node = Props.Create(() => new FakeNode(AddressOf(system), keepsSilentTo));
-        return ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Parent(NodePath.NodeName, node)), NodePath.GroupName(new GroupId("orders")));
+        return ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Parent(NodePath.NodeName, node)),
+            NodePath.GroupName(new GroupId("orders")));
     }
 
     RaftClient NewClient(ActorSystem nodes)
@@ -72,7 +75,7 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
             .WithSessions(false)
             .WithRequestTimeout(TimeSpan.FromMinutes(1))
             .WithContactPoints(new RaftMember(new NodeId("1"), AddressOf(nodes)));
-        return RaftClient.Create(Sys, settings, _codec, RaftClient.Nodes(Sys, settings));
+        return new RaftClient(_codec, new RequestChannel(Sys, settings, isShared: false));
     }
 
     [Fact]
@@ -88,7 +91,7 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
     }
 
     [Fact]
-    public async Task Command_under_way_is_unknown_long_before_its_time_out_when_the_nodes_process_ends()
+    public async Task Command_in_flight_is_unknown_long_before_its_timeout_when_the_nodes_process_ends()
     {
         var nodes = ActorSystem.Create("nodes", Remoting);
         StartNode(nodes, keepsSilentTo: TestActor);
@@ -115,7 +118,8 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
         var proposal = client.Propose<Add>(new Add(2));
         await FishForMessageAsync<AllDeadLetters>(letter => letter.Message is ProposeBatch, TimeSpan.FromSeconds(20));
         proposal.IsCompleted.ShouldBeFalse();
-        await AwaitAssertAsync(() => StartNode(Sys), TimeSpan.FromSeconds(10));    // the name is free a moment after the actor's end
+        await AwaitAssertAsync(() =>
+            StartNode(Sys), TimeSpan.FromSeconds(10));    // the name is free a moment after the actor's end
 
         (await proposal.WaitAsync(TimeSpan.FromSeconds(20))).ShouldBe(new Add(2));
     }

@@ -12,7 +12,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     static RaftClientSettings On => Settings.WithSessions(true).WithRetryInterval(Retry);
 
     static ClientReply Granted(long requestId, long session, int maxResults = 100) =>
-        new(requestId, ClientOutcome.Ok, new LogIndex(session), null, null) { Session = new SessionGrant(Lease, maxResults) };
+        new(requestId, ClientOutcome.Ok, new LogIndex(session), null, null)
+            { Session = new SessionGrant(Lease, maxResults) };
 
     long ExpectCall(int node, SessionAct act)
     {
@@ -21,7 +22,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         return call.RequestId;
     }
 
-    RaftClient NewClientIn(long session, int leader = 1, long term = 7, int maxResults = 100, RaftClientSettings? settings = null)
+    RaftClient NewClientIn(long session, int leader = 1, long term = 7, int maxResults = 100,
+        RaftClientSettings? settings = null)
     {
         var client = NewClientOf(leader, term, settings ?? On);
         var proposal = client.Propose<long>(new Add(0));
@@ -84,7 +86,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void The_lowest_unanswered_number_is_told_with_each_message()
+    public void The_lowest_unanswered_number_is_sent_with_each_message()
     {
         var client = NewClientIn(session: 40);
         _ = client.Propose<long>(new Add(1));
@@ -137,7 +139,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_command_that_a_living_leader_does_not_answer_is_sent_again_ever_more_slowly()
+    public void A_command_that_a_live_leader_does_not_answer_is_retried_with_backoff()
     {
         var client = NewClientIn(session: 40);
         var proposal = client.Propose<long>(new Add(1), timeout: TimeSpan.FromMinutes(1));
@@ -190,7 +192,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
 
     [Theory]
     [InlineData("Overloaded", typeof(OverloadedException)), InlineData("Rejected", typeof(CommandRejectedException))]
-    public void A_refusal_of_the_only_copy_is_sure(string outcome, Type error)
+    public void A_refusal_of_the_only_copy_means_not_applied(string outcome, Type error)
     {
         var client = NewClientIn(session: 40);
         var proposal = client.Propose<long>(new Add(1));
@@ -203,7 +205,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void Time_outs_stay_unknown()
+    public void Timeouts_stay_unknown()
     {
         var client = NewClientIn(session: 40);
         var proposal = client.Propose<long>(new Add(1), timeout: TimeSpan.FromMilliseconds(500));
@@ -215,7 +217,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         _ = client.Propose<long>(new Add(2));
         Hint(from: 1, leader: 1, term: 7);
         var next = Commands(1);
-        (next.Session!.Value.LowestUnanswered, next.Requests.Single().Sequence).ShouldBe((3, 3));   // nobody waits for number 2 any more
+        (next.Session!.Value.LowestUnanswered, next.Requests.Single().Sequence)
+            .ShouldBe((3, 3));   // nobody waits for number 2 any more
     }
 
     [Fact, Trait("RaftBug", "B85")]
@@ -223,7 +226,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientIn(session: 40, maxResults: 2);
         var sent = new[] { client.Propose<long>(new Add(1)), client.Propose<long>(new Add(2)) };
-        var waiting = client.Propose<long>(new Add(3));   // the session has no room for it
+        var waiting = client.Propose<long>(new Add(3));   // the session is full
         var first = Requests(1, 2);
         Settle();
 
@@ -246,14 +249,15 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
 
     /// <summary>It is in no log, so it may get another number in another session.</summary>
     [Fact, Trait("RaftBug", "B85")]
-    public void A_command_that_was_surely_refused_outlives_its_session()
+    public void A_command_that_was_definitely_refused_outlives_its_session()
     {
         var client = NewClientIn(session: 40);
         var lost = client.Propose<long>(new Add(1));
         var first = Commands(1).Requests.Single();
         var refused = client.Propose<long>(new Add(2));
         var second = Commands(1).Requests.Single();
-        Reply(1, leader: null, term: 7, Ended(second, ClientOutcome.NotLeader), Ended(first, ClientOutcome.SessionExpired));
+        Reply(1, leader: null, term: 7, Ended(second, ClientOutcome.NotLeader),
+            Ended(first, ClientOutcome.SessionExpired));
 
         FailureOf<OutcomeUnknownException>(lost);
         Pass(Poll);
@@ -267,7 +271,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
 
     /// <summary>A slow leader opens a session for each copy in the end.</summary>
     [Fact]
-    public void A_session_is_asked_for_ever_more_slowly_and_those_that_other_copies_opened_are_closed()
+    public void Opening_a_session_is_retried_with_backoff_and_duplicate_sessions_are_closed()
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1), TimeSpan.FromMinutes(5));
@@ -289,7 +293,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         Reply(1, 1, 7, Granted(open, 40));
         Commands(1).Session!.Value.Id.ShouldBe(new LogIndex(40));
         Reply(1, 1, 7, Granted(open, 40), Granted(open, 41));
-        Node(1).FishForMessage<ProposeBatch>(batch => batch.Call is { Act: SessionAct.Close }).Session!.Value.Id.ShouldBe(new LogIndex(41));
+        Node(1).FishForMessage<ProposeBatch>(batch => batch.Call is { Act: SessionAct.Close })
+            .Session!.Value.Id.ShouldBe(new LogIndex(41));
         proposal.IsCompleted.ShouldBeFalse();
     }
 
@@ -304,7 +309,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         switch (how)
         {
             case "refused":
-                Reply(1, leader: 2, term: 8, new ClientReply(open.Call!.Value.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null, null));
+                Reply(1, leader: 2, term: 8, new ClientReply(open.Call!.Value.RequestId, ClientOutcome.NotLeader,
+                    LogIndex.Zero, null, null));
                 break;
             case "another leader":
                 Hint(from: 3, leader: 2, term: 8);
@@ -327,12 +333,13 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void When_there_are_too_many_sessions_the_commands_were_surely_not_applied()
+    public void When_there_are_too_many_sessions_the_commands_were_definitely_not_applied()
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1));
 
-        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Open), ClientOutcome.Overloaded, LogIndex.Zero, null, "max-sessions"));
+        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Open), ClientOutcome.Overloaded, LogIndex.Zero, null,
+            "max-sessions"));
 
         var error = FailureOf<OverloadedException>(proposal);
         error.IsSurelyNotApplied.ShouldBeTrue();
@@ -340,7 +347,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void A_command_whose_session_was_not_opened_in_time_was_surely_not_applied()
+    public void A_command_whose_session_was_not_opened_in_time_was_definitely_not_applied()
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1));
@@ -354,7 +361,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void An_answer_to_an_opening_that_was_given_up_opens_nothing_and_what_the_group_opened_is_closed()
+    public void A_late_answer_to_an_abandoned_open_request_closes_that_session()
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         _ = client.Propose<long>(new Add(1));
@@ -393,7 +400,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void A_session_whose_signs_of_life_were_not_answered_is_not_used_again()
+    public void A_session_whose_keep_alives_were_not_answered_is_not_used_again()
     {
         var client = NewClientIn(session: 40);
         Pass(Lease / 3);
@@ -407,11 +414,12 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void A_sign_of_life_that_finds_the_session_expired_costs_nobody_anything()
+    public void A_keep_alive_that_finds_the_session_expired_fails_no_command()
     {
         var client = NewClientIn(session: 40);
         Pass(Lease / 3);
-        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Keep), ClientOutcome.SessionExpired, new LogIndex(50), null, "gone"));
+        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Keep), ClientOutcome.SessionExpired, new LogIndex(50),
+            null, "gone"));
         ExpectNothingSent(1, 2, 3);
 
         var proposal = client.Propose<long>(new Add(1));
@@ -422,7 +430,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
-    public void No_more_commands_are_under_way_than_the_session_may_have_and_room_returns()
+    public void Commands_in_flight_are_limited_by_the_results_that_the_session_may_retain()
     {
         var client = NewClientIn(session: 40, maxResults: 2);
         for (var i = 1; i <= 4; i++) _ = client.Propose<long>(new Add(i));
@@ -451,7 +459,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void Closing_says_unknown_of_what_waits_to_be_sent_again()
+    public void Closing_says_unknown_of_what_waits_to_be_retried()
     {
         var client = NewClientIn(session: 40);
         var sent = client.Propose<long>(new Add(1));

@@ -6,7 +6,7 @@ namespace AkkaRaft.Tests.Client;
 public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(output)
 {
     [Fact]
-    public void Whoever_leads_after_it_is_told_by_its_own_word()
+    public void A_transfer_returns_the_new_leader_once_it_confirms_its_leadership()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var transfer = client.TransferLeadership(Id(2));
@@ -24,7 +24,7 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
     }
 
     [Fact]
-    public void A_leader_that_leads_already_is_told_at_once()
+    public void A_transfer_to_the_current_leader_completes_at_once()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var transfer = client.TransferLeadership(Id(1));
@@ -39,7 +39,7 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
     [InlineData(TransferOutcome.NoTarget, LeadershipTransferFailure.NoTarget)]
     [InlineData(TransferOutcome.Busy, LeadershipTransferFailure.Busy)]
     [InlineData(TransferOutcome.TimedOut, LeadershipTransferFailure.TimedOut)]
-    internal void A_leader_that_leads_on_says_why(TransferOutcome outcome, LeadershipTransferFailure failure)
+    internal void A_failed_transfer_gives_the_leaders_reason(TransferOutcome outcome, LeadershipTransferFailure failure)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var transfer = client.TransferLeadership();
@@ -66,9 +66,9 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
         ResultOf(transfer).Node.ShouldBe(Id(3));
     }
 
-    /// <summary>The next leader would hand over once more.</summary>
+    /// <summary>The next leader would transfer again.</summary>
     [Theory, InlineData(false), InlineData(true)]
-    public void A_leader_that_is_gone_or_deposed_may_have_obeyed_so_that_nobody_else_is_asked(bool gone)
+    public void A_transfer_without_a_target_is_not_retried_after_its_leader_is_lost(bool gone)
     {
         var client = NewClientOf(leader: 1, term: 7);
         var transfer = client.TransferLeadership();
@@ -82,7 +82,7 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
         while (Node(2).HasMessages) Node(2).ReceiveOne().ShouldBeOfType<WhoLeadsRequest>();
     }
 
-    /// <summary>Akka tells of a broken connection first, and of what it has not delivered afterwards.</summary>
+    /// <summary>Akka reports a broken connection first, and its undelivered messages afterwards.</summary>
     [Fact]
     public void A_request_that_never_arrived_goes_to_the_next_leader()
     {
@@ -93,15 +93,16 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
         Publish(new DisassociatedEvent(RemoteAddress(9), RemoteAddress(1), false));
         Publish(new DeadLetter(asked, Sys.DeadLetters, Node(1).Ref));
         Hint(from: 2, leader: 2, term: 8);
-        Answer(2, (TransferRequest)Node(2).FishForMessage(message => message is TransferRequest), TransferOutcome.Transferred, leader: null, term: 8);
+        Answer(2, (TransferRequest)Node(2).FishForMessage(message => message is TransferRequest),
+            TransferOutcome.Transferred, leader: null, term: 8);
         Hint(from: 3, leader: 3, term: 9);
 
         ResultOf(transfer).Node.ShouldBe(Id(3));
     }
 
-    /// <summary>A leader that was deposed for another reason has not obeyed.</summary>
+    /// <summary>A leader that was deposed for another reason has not transferred its leadership.</summary>
     [Fact]
-    public void Whoever_is_wanted_by_name_is_asked_for_again_at_the_next_leader()
+    public void A_transfer_to_a_named_target_is_retried_at_the_next_leader()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var transfer = client.TransferLeadership(Id(3));
@@ -138,12 +139,13 @@ public sealed class TransferTests(ITestOutputHelper output) : ClientTestKit(outp
     }
 
     [Fact]
-    public void A_refusal_for_overload_says_when_to_try_again()
+    public void A_refusal_for_overload_says_when_to_retry()
     {
         var client = NewClientOf(leader: 1, term: 7);
         var proposal = client.Propose<long>(new Add(1));
 
-        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), ClientOutcome.Overloaded) with { RetryAfter = TimeSpan.FromMilliseconds(250) });
+        Reply(1, 1, 7, Ended(ExpectProposals(1).Requests.Single(), ClientOutcome.Overloaded) with
+            { RetryAfter = TimeSpan.FromMilliseconds(250) });
 
         FailureOf<OverloadedException>(proposal).RetryAfter.ShouldBe(TimeSpan.FromMilliseconds(250));
     }

@@ -1,18 +1,16 @@
-using AkkaRaft.Node;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.Client;
 
-/// <summary>Asks the leader for a page, or gives it an order. The next leader is asked again.</summary>
-internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order, TimeSpan timeout,
-    TimeSpan deadline)
-    : RequestOperation<ActionsReply>(timeout, deadline)
+/// <summary>Lists or changes timers or outbox messages at the leader. Both are safe to retry.</summary>
+internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order)
+    : RequestOperation<ActionsReply>
 {
     bool _wasSent;
 
-    public override Exception Closed => Unknown("before the client was closed") ?? ClientErrors.ClosedUnanswered();
+    public override Exception ClosedError => Unknown("before the client was closed") ?? base.ClosedError;
 
-    public override Exception? Late(NodeAddress? at) => Unknown($"within {Diagnosis.In(Timeout)}");
+    public override Exception? TimeoutError(NodeAddress? at) => Unknown($"within {Diagnosis.In(Timeout)}");
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group)
     {
@@ -22,36 +20,28 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
 
     public override void OnReply(INodeReply message, RaftClientActor client)
     {
-        if (message is not ActionsReply reply || Attempt is null || reply.RequestId != RequestId) return;
-        if (!reply.IsRefused)
-        {
-            client.Answer(this, reply);
-            return;
-        }
-
-        client.LeadsNoLonger(Attempt);
-        (Attempt, SendAt) = (null, client.NextPoll);
+        if (message is ActionsReply reply && IsAwaiting(reply.RequestId))
+            AnswerOrRetry(reply.IsRefused ? null : reply, client);
     }
 
     Exception? Unknown(string when) => !_wasSent ? null : new OutcomeUnknownException(
-        $"No leader answered {when}; one of release 0.2 never does. "
+        $"No leader answered {when}; a leader of release 0.2 does not support this request. "
         + (order is null ? "Nothing was changed." : "The change may have been made. It is safe to retry."))
         { IsQuery = order is null };
 }
 
-/// <summary>What one node has sent of a feed, in order and without a gap.</summary>
+/// <summary>Consecutive changes of a feed, from one node.</summary>
 internal sealed record ChangeBatch(ChangesOutcome Outcome, ulong History, List<byte[]> Rows);
 
 /// <summary>Asks one node for the changes after a position, and collects its replies.</summary>
-internal sealed class ChangesOperation(RaftMember node, NodeAddress? address, long reader, string feed,
-    ChangePosition after, TimeSpan timeout, TimeSpan deadline)
-    : NodeOperation<ChangeBatch>(node.Id, address, timeout, deadline)
+internal sealed class ChangesOperation(RaftMember node, long reader, string feed, ChangePosition after)
+    : NodeOperation<ChangeBatch>(node.Id, NodeAddress.OrNull(node.Address))
 {
     readonly List<byte[]> _rows = [];
     ulong _history = after.History;
     ActionOrdinal _last = after.Place;
 
-    public override TimeSpan? AskAgainAfter => 2.5 * FeedReaders.LongestWait;
+    public override TimeSpan? RetryInterval => 2.5 * FeedProtocol.LongestWait;
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) =>
         new ChangesRequest(cluster, group, reader, feed, _history, _last);

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.Node;
+using Akka.Event;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
@@ -7,27 +7,35 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// One reader of a feed. It holds at most two batches, and asks for the next only when its consumer has come to the
-/// previous one. It moves to another node when its own is down, has no leader, or lags.
+/// One reader of a feed. It holds at most two batches, and requests the next only when its consumer has reached the
+/// previous one. It fails over when its node is down, has no leader, or lags.
 /// </summary>
-/// <remarks>Awaits stay on the caller's scheduler: in a simulation nothing may slip to the thread pool.</remarks>
-internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string feed)
+internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, string feed)
 {
-    static readonly TimeSpan Patience = 4 * FeedReaders.LongestWait;
+    static readonly TimeSpan ReplyTimeout = 4 * FeedProtocol.LongestWait;
+
+    static readonly TimeSpan LongOutage = TimeSpan.FromSeconds(30);
 
     int _turn;
+
+    public FeedReader(RaftClient client, IPayloadCodec codec, string feed) : this(client.Channel, codec, feed) { }
+
+    /// <summary>The contact points, then the other members. A node's own client has that node first.</summary>
+    List<RaftMember> KnownNodes => [.. channel.Settings.ContactPoints
+        .Select(contact => channel.Open.Members.FirstOrDefault(member => member.Id == contact.Id) ?? contact)
+        .UnionBy(channel.Open.Members, member => member.Id)];
 
     public async IAsyncEnumerable<Change<T>> Read<T>(ChangePosition after,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var coming = Next(after, ended.Token);
+        var next = Next(after, ended.Token);
         try
         {
             while (true)
             {
-                var (_, history, rows) = await coming.NoContext();
-                coming = Next(PositionOf(history, rows[^1]), ended.Token);
+                var (_, history, rows) = await next.NoContext();
+                next = Next(PositionOf(history, rows[^1]), ended.Token);
                 foreach (var row in rows)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
@@ -38,9 +46,7 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
         finally
         {
             ended.Cancel();
-            // Nobody awaits it any more.
-            _ = coming.ContinueWith(static task => task.Exception, CancellationToken.None,
-                TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
+            RequestChannel.Abandon(next);
         }
     }
 
@@ -50,26 +56,29 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
     async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)
     {
         HashSet<NodeId> withoutFeed = [];
-        var (servedAt, why) = (client.Now, "");
+        var (servedAt, why) = (channel.Now, "");
         for (var failures = 0; ; _turn++)
         {
-            client.OnFeedOutage(feed, servedAt, why);
-            var nodes = client.KnownNodes;
+            // One warning covers all readers of this client, of which there may be thousands.
+            if (channel.Now - servedAt is var outage && outage >= LongOutage && channel.MayWarn(LongOutage))
+                channel.Log.Warning("No node has served the feed \"{0}\" of group \"{1}\" for {2}, and its reader "
+                    + "keeps retrying. {3}", feed, channel.Settings.GroupId, Diagnosis.In(outage), why);
+            var nodes = KnownNodes;
             try
             {
-                // All have failed, or none is known: finding the leader waits for one, and names the members.
+                // All nodes have failed, or none is known. The search waits for a leader and learns the members.
                 if (failures++ >= nodes.Count)
                 {
                     failures = 0;
-                    if (nodes.Count > 0) await client.Pause(cancellationToken).NoContext();
-                    await client.FindLeader(Patience, cancellationToken).NoContext();
-                    if ((nodes = client.KnownNodes).Count == 0) continue;
+                    if (nodes.Count > 0) await channel.Pause(cancellationToken).NoContext();
+                    await channel.FindLeader(ReplyTimeout, cancellationToken).NoContext();
+                    if ((nodes = KnownNodes).Count == 0) continue;
                 }
 
                 var node = nodes[_turn % nodes.Count];
                 ChangeBatch batch;
-                while ((batch = await client.ReadChanges(node, feed, after, Patience, cancellationToken).NoContext())
-                    is { Outcome: ChangesOutcome.Read, Rows: [] }) servedAt = client.Now;
+                while ((batch = await Poll(node, after, cancellationToken).NoContext())
+                    is { Outcome: ChangesOutcome.Read, Rows: [] }) servedAt = channel.Now;
 
                 if (batch.Outcome == ChangesOutcome.Read) return batch;
                 // During a rolling upgrade another node may have the feed.
@@ -94,6 +103,9 @@ internal sealed class FeedReader(RaftClient client, IPayloadCodec codec, string 
             }
         }
     }
+
+    Task<ChangeBatch> Poll(RaftMember node, ChangePosition after, CancellationToken cancellationToken) =>
+        channel.Ask(new ChangesOperation(node, channel.NextId(), feed, after), ReplyTimeout, cancellationToken);
 
     Exception ErrorOf(ChangesOutcome outcome, RaftMember node, ChangePosition after)
     {

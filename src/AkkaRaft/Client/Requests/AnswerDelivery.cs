@@ -1,69 +1,70 @@
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// Gives the answers of one message to their callers on one thread of the pool: a work item for each costs more than
-/// the query. The callers' code runs there, so when it is slow or blocks, each further answer gets its own work item.
+/// Completes the tasks of one reply message on one pool thread, because a work item per task costs more than a query.
+/// The callers' continuations run on that thread, so if one is slow or blocks, each remaining task gets its own work
+/// item.
 /// </summary>
 internal sealed class AnswerDelivery
 {
-    /// <summary>After a caller has blocked, the answers of so many messages go one by one from the beginning.</summary>
-    const int WaryMessages = 4;
+    /// <summary>After a caller has blocked, this many messages are delivered without batching.</summary>
+    const int UnbatchedAfterBlock = 4;
 
-    static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2);
+    static readonly TimeSpan MaxBatchTime = TimeSpan.FromMilliseconds(2);
 
-    readonly List<IThreadPoolWorkItem> _gathered = [];
+    readonly List<IThreadPoolWorkItem> _pending = [];
     readonly Lock _gate = new();
-    readonly List<AnswerRound> _watched = [];
-    int _wary;
+    readonly List<AnswerBatch> _watched = [];
+    int _unbatchedLeft;
 
-    /// <summary>Whether what the caller does after its await runs on the pool anyway.</summary>
+    /// <summary>Whether the caller's continuation would run on the thread pool anyway.</summary>
     public static bool SuitsCaller =>
         SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default;
 
     /// <summary>Only the client's actor calls this and <see cref="Send"/>.</summary>
-    public void Add(IThreadPoolWorkItem answered) => _gathered.Add(answered);
+    public void Add(IThreadPoolWorkItem answered) => _pending.Add(answered);
 
     public void Send()
     {
-        if (_gathered.Count == 0) return;
-        var round = new AnswerRound([.. _gathered]);
-        if (_gathered.Count > 1 && TryWatch(round)) ThreadPool.UnsafeQueueUserWorkItem(round, preferLocal: false);
-        else round.Spread();
-        _gathered.Clear();
+        if (_pending.Count == 0) return;
+        var batch = new AnswerBatch([.. _pending]);
+        if (_pending.Count > 1 && TryWatch(batch)) ThreadPool.UnsafeQueueUserWorkItem(batch, preferLocal: false);
+        else batch.Spread();
+        _pending.Clear();
     }
 
-    bool TryWatch(AnswerRound round)
+    bool TryWatch(AnswerBatch batch)
     {
         lock (_gate)
         {
-            if (_wary > 0)
+            if (_unbatchedLeft > 0)
             {
-                _wary--;
+                _unbatchedLeft--;
                 return false;
             }
 
-            _watched.Add(round);
+            _watched.Add(batch);
             if (_watched.Count == 1) _ = Watch();
             return true;
         }
     }
 
-    // By the real clock: a blocked thread of the pool stays blocked while a virtual one stands. Callers on a scheduler
-    // of their own never get here (SuitsCaller), and no outcome depends on it.
+    // Uses the real clock, because a pool thread can block while a virtual clock stands still. Callers with their own
+    // scheduler never get here (SuitsCaller), and no outcome depends on this time.
     async Task Watch()
     {
         while (true)
         {
-            await Task.Delay(Patience, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await Task.Delay(MaxBatchTime, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             lock (_gate)
             {
-                foreach (var round in _watched.Where(round => !round.IsOver && round.RunsFor > Patience))
+                foreach (var batch in _watched.Where(batch => !batch.IsOver && batch.RunsFor > MaxBatchTime))
                 {
-                    round.Spread();
-                    _wary = WaryMessages;
+                    batch.Spread();
+                    _unbatchedLeft = UnbatchedAfterBlock;
                 }
 
-                _watched.RemoveAll(round => round.IsOver);
+                _watched.RemoveAll(batch => batch.IsOver);
                 if (_watched.Count == 0) return;
             }
         }

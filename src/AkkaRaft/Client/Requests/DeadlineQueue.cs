@@ -5,7 +5,7 @@ internal sealed class DeadlineQueue
 {
     const int Slack = 1024;
 
-    // Operations with one time-out come in the order of their deadlines, and need no sorting.
+    // Operations with the same timeout arrive in the order of their deadlines, and need no sorting.
     Queue<Operation> _inOrder = new();
     PriorityQueue<Operation, (TimeSpan Deadline, long Sequence)> _others = new();
     TimeSpan _latest;
@@ -17,7 +17,7 @@ internal sealed class DeadlineQueue
         if (operation.Deadline == TimeSpan.MaxValue) return;
         if (_inOrder.Count > 0 && operation.Deadline < _latest)
         {
-            _others.Enqueue(operation, PlaceOf(operation));
+            _others.Enqueue(operation, OrderOf(operation));
             return;
         }
 
@@ -34,16 +34,23 @@ internal sealed class DeadlineQueue
 
     public TimeSpan? Next() => First()?.Deadline;
 
-    /// <summary>The caller ends it.</summary>
+    /// <summary>An operation whose deadline has passed. It stays queued until it is ended.</summary>
     public Operation? Due(TimeSpan now) => First() is { } first && first.Deadline <= now ? first : null;
 
-    static (TimeSpan, long) PlaceOf(Operation operation) => (operation.Deadline, operation.Sequence);
+    static (TimeSpan, long) OrderOf(Operation operation) => (operation.Deadline, operation.Sequence);
 
     Operation? First()
     {
         Operation? first, other;
         while (_inOrder.TryPeek(out first) && first.IsOver) _inOrder.Dequeue();
         while (_others.TryPeek(out other, out _) && other.IsOver) _others.Dequeue();
-        return first is null || (other is not null && PlaceOf(other).CompareTo(PlaceOf(first)) < 0) ? other : first;
+        return first is null || (other is not null && OrderOf(other).CompareTo(OrderOf(first)) < 0) ? other : first;
     }
+}
+
+internal static class DueTimes
+{
+    /// <summary>The earlier of two times, where null means never.</summary>
+    public static TimeSpan? OrEarlier(this TimeSpan? time, TimeSpan? other) =>
+        time is null || other < time ? other : time;
 }

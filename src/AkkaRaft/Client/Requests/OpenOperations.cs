@@ -1,8 +1,8 @@
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// All operations that have not ended, shared by callers and actor. The limits apply here, before the actor's mailbox.
-/// A client that closes ends all of them.
+/// All operations that have not ended, shared by callers and actor. The limits are enforced here, before the actor's
+/// mailbox. Closing the client ends all of them.
 /// </summary>
 internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider time)
 {
@@ -17,14 +17,14 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     bool _isClosed;
     int _format = Formats.First;
 
-    /// <summary>With discovery: the members that a node named last.</summary>
+    /// <summary>The members, as a node last reported them.</summary>
     public IReadOnlyList<RaftMember> Members
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     } = [];
 
-    /// <summary>The newest format that all members read, as far as nodes have said.</summary>
+    /// <summary>The newest format that all members can read, as far as nodes have reported.</summary>
     public int Format
     {
         get => Volatile.Read(ref _format);
@@ -34,13 +34,13 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     /// <summary>Whether an operation with a large payload is open.</summary>
     public bool HasLarge => Volatile.Read(ref _largeBytes) > 0;
 
-    /// <summary>Time since the client was made.</summary>
+    /// <summary>Time since the client was created.</summary>
     public TimeSpan Now => time.GetElapsedTime(_origin);
 
     /// <summary>Completes when all operations have ended.</summary>
     public Task WhenClosed => _closed.Task;
 
-    /// <summary>True if the actor needs an <see cref="OperationsArrived"/>; else one is on its way.</summary>
+    /// <summary>True if the actor needs an <see cref="OperationsArrived"/>; otherwise one is pending.</summary>
     public bool Admit(Operation operation)
     {
         lock (_gate)
@@ -48,7 +48,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
             if (_isClosed) throw ClientErrors.Closed();
             if (_open.Count >= settings.MaxPendingRequests)
                 throw ClientErrors.TooMany("max-pending-requests", settings.MaxPendingRequests, _open.Count);
-            // Large payloads are counted apart, so that they leave room for small ones. One of them always has room.
+            // Large payloads have their own budget, so that they cannot starve small ones. One is always admitted.
             if (_bytes + operation.Size > settings.MaxPendingBytes || (operation.LargeBytes > 0 && _largeBytes > 0
                 && _largeBytes + operation.LargeBytes > settings.MaxPendingBytes))
                 throw ClientErrors.TooMany("max-pending-bytes", settings.MaxPendingBytes, _bytes + _largeBytes);
@@ -62,7 +62,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
         }
     }
 
-    /// <summary>What the actor has not taken yet, oldest first.</summary>
+    /// <summary>The operations that the actor has not taken yet, oldest first.</summary>
     public IReadOnlyList<Operation> TakeArrived()
     {
         lock (_gate)
@@ -84,7 +84,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
         }
     }
 
-    /// <summary>Admits no more, and returns what has not ended, oldest first.</summary>
+    /// <summary>Stops admitting, and returns the open operations, oldest first.</summary>
     public IReadOnlyList<Operation> Close()
     {
         lock (_gate)

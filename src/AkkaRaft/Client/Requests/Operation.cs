@@ -5,14 +5,14 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// Something that a caller awaits. Once the client actor has it, only that actor changes it. It ends once.
+/// A request that a caller awaits. After it is submitted, only the client's actor changes it. It ends once.
 /// </summary>
-internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSerializationVerificationNeeded
+internal abstract class Operation : INoSerializationVerificationNeeded
 {
-    public TimeSpan Timeout { get; } = timeout;
+    public TimeSpan Timeout { get; set; }
 
     /// <summary>On the client's clock.</summary>
-    public TimeSpan Deadline { get; } = deadline;
+    public TimeSpan Deadline { get; set; }
 
     public long Sequence { get; set; }
 
@@ -28,14 +28,12 @@ internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSeri
     public virtual NodeAddress? Address => null;
 
     /// <summary>The error if the client closes now.</summary>
-    public virtual Exception Closed =>
-        new ClientClosedException("The client was closed before it had found a leader. Nothing was sent. Ask another "
-            + "client.");
+    public abstract Exception ClosedError { get; }
 
-    /// <summary>The error if the time is up now; null if no leader was found.</summary>
-    public virtual Exception? Late(NodeAddress? at) => null;
+    /// <summary>The error if the deadline passes now; null for the general error that no leader was found.</summary>
+    public virtual Exception? TimeoutError(NodeAddress? at) => null;
 
-    /// <summary>The caller may not have heard of it yet.</summary>
+    /// <summary>True once the outcome is decided, which may be before the caller's task completes.</summary>
     public bool IsOver { get; protected set; }
 
     public abstract void Fail(Exception error);
@@ -44,11 +42,11 @@ internal abstract class Operation(TimeSpan timeout, TimeSpan deadline) : INoSeri
 }
 
 /// <summary>
-/// The caller's code after its await must not run inside the actor. Its task sees to that, or, with
-/// <paramref name="endsOnPool"/>, is completed by a thread of the pool, which may do so for many.
+/// An operation with its task. The caller's continuation must not run inside the actor, so either the task runs it
+/// asynchronously, or (<paramref name="endsOnPool"/>) a pool thread completes the task, in an
+/// <see cref="AnswerBatch"/>.
 /// </summary>
-internal abstract class Operation<TAnswer>(TimeSpan timeout, TimeSpan deadline, bool endsOnPool = false)
-    : Operation(timeout, deadline), IThreadPoolWorkItem
+internal abstract class Operation<TAnswer>(bool endsOnPool = false) : Operation, IThreadPoolWorkItem
 {
     readonly TaskCompletionSource<TAnswer> _end =
         new(endsOnPool ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,50 +62,46 @@ internal abstract class Operation<TAnswer>(TimeSpan timeout, TimeSpan deadline, 
         else Execute();
     }
 
-    /// <summary>Gives the answer to the caller.</summary>
+    /// <summary>Completes the caller's task.</summary>
     public void Execute() => _end.TrySetResult(_answer!);
 
     public override void Fail(Exception error) => EndBy(end => end.TrySetException(error));
 
     public override void Cancel(CancellationToken token) => EndBy(end => end.TrySetCanceled(token));
 
-    void EndBy(Action<TaskCompletionSource<TAnswer>> tell)
+    void EndBy(Action<TaskCompletionSource<TAnswer>> complete)
     {
         IsOver = true;
-        if (endsOnPool) ThreadPool.UnsafeQueueUserWorkItem(tell, _end, preferLocal: false);
-        else tell(_end);
+        if (endsOnPool) ThreadPool.UnsafeQueueUserWorkItem(complete, _end, preferLocal: false);
+        else complete(_end);
     }
 }
 
+/// <summary>The serialized result of a command or query.</summary>
 internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, NodeId Answerer)
 {
     /// <summary>Set if the value is a <see cref="PayloadReference"/>.</summary>
     public LargeAnswer? Large { get; init; }
 }
 
-/// <summary>The address is null if the client finds the node by its id.</summary>
-internal sealed class LargeAnswer(CommandOrQuery operation, NodeAddress? address)
+/// <summary>One transmission of a request, to the leader of a term.</summary>
+internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, object Message, TimeSpan SentAt)
 {
-    public CommandOrQuery Operation => operation;
-
-    public NodeAddress? Address => address;
+    public override string ToString() => $"{Node}={Address}";
 }
 
-/// <summary>One sending of a request, to the node that led this term.</summary>
-internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, object Message)
-{
-    public TimeSpan SentAt { get; init; }
-}
-
-internal sealed class CommandOrQuery(bool isCommand, EncodedRequest body, TimeSpan timeout, TimeSpan deadline)
-    : Operation<StateAnswer>(timeout, deadline, AnswerDelivery.SuitsCaller)
+/// <summary>A command or a query, with the state of its delivery.</summary>
+internal sealed class CommandOrQuery : Operation<StateAnswer>
 {
     /// <summary>The bytes around a payload in a message, rounded up.</summary>
     public const int RequestOverhead = 32;
 
-    public bool IsCommand { get; } = isCommand;
+    public CommandOrQuery(bool isCommand, EncodedRequest body, (TimeSpan Timeout, TimeSpan Deadline) limit)
+        : base(AnswerDelivery.SuitsCaller) => (IsCommand, Body, (Timeout, Deadline)) = (isCommand, body, limit);
 
-    public EncodedRequest Body { get; } = body;
+    public bool IsCommand { get; }
+
+    public EncodedRequest Body { get; }
 
     public QueryTerms Terms { get; init; } = QueryTerms.AtLeader;
 
@@ -117,15 +111,15 @@ internal sealed class CommandOrQuery(bool isCommand, EncodedRequest body, TimeSp
 
     public override int LargeBytes => Body.Large?.Size ?? 0;
 
-    /// <summary>Null unless somebody records traces.</summary>
+    /// <summary>Null unless tracing is enabled.</summary>
     public Activity? Span { get; init; }
 
     public override NodeId? Node => From.Id;
 
-    public override Exception Closed => ClientErrors.ClosedMeanwhile(this);
+    public override Exception ClosedError => ClientErrors.ClosedWhilePending(this);
 
     /// <summary>
-    /// The session of a command; zero if none. A command changes its session only if it is surely in no log.
+    /// The session of a command; zero if none. A command changes its session only if it is certainly in no log.
     /// </summary>
     public LogIndex Session { get; set; }
 
@@ -143,20 +137,20 @@ internal sealed class CommandOrQuery(bool isCommand, EncodedRequest body, TimeSp
 
     public int Retries { get; set; }
 
-    /// <summary>Its place among the <see cref="WaitingOperations"/>; null unless it waits.</summary>
-    public LinkedListNode<CommandOrQuery>? InLine { get; set; }
+    /// <summary>Its node in the list of <see cref="WaitingOperations"/>; null unless it waits.</summary>
+    public LinkedListNode<CommandOrQuery>? WaitingNode { get; set; }
 
-    /// <summary>The sending that is not answered; null while the operation waits here.</summary>
+    /// <summary>The unanswered attempt; null while the operation waits to be sent.</summary>
     public Attempt? Attempt { get; set; }
 
     /// <summary>
-    /// An attempt has a new number, which only its retries keep. Otherwise a late refusal of an earlier attempt could
-    /// send a command again that is in a log.
+    /// Each attempt has a new id, which only its retries keep. Otherwise a late refusal of an earlier attempt could
+    /// cause a command that is already in a log to be sent again (B85).
     /// </summary>
     public long RequestId { get; set; }
 }
 
-/// <summary>Tells the actor once for all operations that arrive together.</summary>
+/// <summary>Wakes the actor, once for all operations that arrive together.</summary>
 internal sealed class OperationsArrived : INoSerializationVerificationNeeded
 {
     public static readonly OperationsArrived Instance = new();

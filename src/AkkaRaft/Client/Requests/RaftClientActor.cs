@@ -6,50 +6,63 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// Finds the leader, sends it the operations in batches, and ends each with what is known. A command that may be in a
-/// log is sent again only in its session, under its number.
+/// Finds the leader, sends it the operations in batches, and completes each with its outcome. A command that may be in
+/// a log is retried only in its session, under its sequence number.
 /// </summary>
-internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
+internal sealed class RaftClientActor : UntypedActor, IWithTimers
 {
-    static readonly TimeSpan ShortestTimer = TimeSpan.FromMilliseconds(1);
+    static readonly Type[] WatchedEvents = [typeof(DisassociatedEvent), typeof(AssociationErrorEvent),
+        typeof(QuarantinedEvent), typeof(AllDeadLetters)];
 
     readonly RaftClientSettings _settings;
-    readonly OpenOperations _intake;
-    readonly Func<NodeAddress, ICanTell> _resolve;
-    readonly Bundler _bundler = Bundler.Of(Context.System);
-    readonly PartialMessages _partial = new(Context.System);
-    readonly string _nodesSystem;
-    readonly LeaderView _view = new();
-    readonly ForeignNodes _foreign = new();
-    readonly LeaderSearch _search;
+    readonly OpenOperations _open;
     readonly ContactDiscovery? _discovery;
-    readonly OperationTable _table = new();
+    readonly ClientRouter _router;
+    readonly ClientSession _session;
     readonly NodeReads _nodeReads;
+    readonly OperationMetrics _metrics;
+    readonly SystemClients _clients = SystemClients.Of(Context.System);
+    readonly ForeignNodes _foreign = new();
+    readonly OperationTable _table = new();
+    readonly List<RequestOperation> _requests = [];
     readonly DeadlineQueue _deadlines = new();
     readonly AnswerDelivery _delivery = new();
-    readonly OperationMetrics _metrics;
     TimeSpan? _wakeAt;
     bool _flushing;
+    bool _isCountedBusy;
 
-    public RaftClientActor(RaftClientSettings settings, OpenOperations intake, Func<NodeAddress, ICanTell> resolve,
+    public RaftClientActor(RaftClientSettings settings, OpenOperations open, Func<NodeAddress, ICanTell> resolve,
         ContactDiscovery? discovery)
     {
-        _discovery = discovery;
-        _settings = settings;
-        _intake = intake;
-        _resolve = resolve;
-        _nodesSystem = settings.SystemName.Length > 0 ? settings.SystemName : Context.System.Name;
-        _search = new LeaderSearch(settings);
-        _session = new ClientSession(settings);
-        _nodeReads = new NodeReads(settings, _table, _search, PlaceOf);
-        _metrics = new OperationMetrics(settings, intake);
+        (_settings, _open, _discovery) = (settings, open, discovery);
+        _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
+        _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
+        _nodeReads = new NodeReads(settings, _table, _router);
+        _metrics = new OperationMetrics(settings, open);
     }
 
-    public static Props Props(RaftClientSettings settings, OpenOperations intake,
-        Func<NodeAddress, ICanTell> resolve, ContactDiscovery? discovery) =>
-        Akka.Actor.Props.Create(() => new RaftClientActor(settings, intake, resolve, discovery));
-
     public ITimerScheduler Timers { get; set; } = null!;
+
+    public TimeSpan NextPoll => _open.Now + _settings.LeaderPollInterval;
+
+    LeaderView View => _router.View;
+
+    LeaderSearch Search => _router.Search;
+
+    public void Answer<T>(Operation<T> operation, T answer)
+    {
+        if (End(operation, null)) operation.Succeed(answer, _delivery);
+    }
+
+    public void Fail(Operation operation, Exception error)
+    {
+        if (End(operation, error)) operation.Fail(error);
+    }
+
+    public void OnNotLeader(Attempt asked)
+    {
+        if (View.Leads(asked)) View.Lose();
+    }
 
     protected override void PreStart()
     {
@@ -62,20 +75,20 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     protected override void PostStop()
     {
         Context.System.EventStream.Unsubscribe(Self);
-        _partial.Report(hasInFlight: false);
+        ReportBusy(false);
         _delivery.Send();
-        CloseSession();
-        foreach (var operation in _intake.Close())
+        _session.Close();
+        foreach (var operation in _open.Close())
         {
-            var closed = operation.Closed;
+            var closed = operation.ClosedError;
             _metrics.Ended(operation, closed);
             operation.Fail(closed);
         }
 
-        _intake.Closed();
+        _open.Closed();
     }
 
-    // A restarted actor would not know what is under way. PostStop has ended all of it.
+    // A restarted actor would not know what is in flight. PostStop has ended all operations.
     protected override void PostRestart(Exception reason) => Context.Stop(Self);
 
     protected override void OnReceive(object message)
@@ -99,24 +112,26 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 OnReplies(replies);
                 break;
             case LeaderReply { IsOtherCluster: true } reply:
-                _foreign.Hear(reply, _intake.Now);
+                _foreign.OnReply(reply, _open.Now);
                 break;
             case LeaderReply reply:
-                if (reply.WhyNone is { } why) _view.LastRefusal = ClientErrors.Quoted(reply.From, why);
-                _search.Learn(reply.Members);
-                if (reply.Members.Count > 0) _intake.Members = reply.Members;
+                View.OnRefusal(reply.From, reply.WhyNone);
+                Search.Learn(reply.Members);
+                if (reply.Members.Count > 0) _open.Members = reply.Members;
                 OnHint(reply.From, reply.Leader);
                 break;
             case Discovered found:
-                foreach (var address in _search.Discover(found.Addresses)) AskWhoLeads(address);
+                foreach (var address in Search.Discover(found.Addresses)) AskWhoLeads(address);
                 break;
             case PieceRequest request:
-                Sender.Tell(request.AnswerFrom((_nodeReads.InFlight(request.Id)
-                    ?? _table.InFlight(request.Id))?.Body.Large));
+                Sender.Tell(request.AnswerFrom(InFlight(request.Id)?.Body.Large));
                 OnHeard(request.Node);
                 break;
             case INodeReply reply:
-                OnReply(reply);
+                // Before the hint, which may cause requests in flight to be retried.
+                foreach (var request in _requests.ToArray()) request.OnReply(reply, this);
+                if (reply.Leader is { } hint) OnHint(reply.From, hint);
+                else OnHeard(reply.From);
                 break;
             case DisassociatedEvent gone:
                 OnNodeGone(gone.RemoteAddress);
@@ -142,22 +157,19 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         }
 
         _delivery.Send();
-        Settle();
+        RunDueWork();
     }
-
-    static readonly Type[] WatchedEvents = [typeof(DisassociatedEvent), typeof(AssociationErrorEvent),
-        typeof(QuarantinedEvent), typeof(AllDeadLetters)];
 
     void BeginArrived()
     {
-        foreach (var operation in _intake.TakeArrived()) Begin(operation);
+        foreach (var operation in _open.TakeArrived()) Begin(operation);
     }
 
     void Begin(Operation operation)
     {
         _deadlines.Add(operation);
         _metrics.Began(operation);
-        if (operation.Node is { } node && PlaceOf(operation) is null)
+        if (operation.Node is { } node && AddressOf(operation) is null)
         {
             Fail(operation, ClientErrors.UnknownNode(node, _settings));
             return;
@@ -175,7 +187,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case RequestOperation request:
                 _requests.Add(request);
-                if (request.Node is not null) Ask(request);
+                if (request.Node is not null) SendToNode(request);
                 break;
         }
     }
@@ -191,21 +203,21 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case CommandOrQuery state:
                 _table.Remove(state);
-                _session.Ended(state);
-                if (_table.HasWaiting) ScheduleFlush();   // there may be room for it now
+                _session.OnEnded(state);
+                if (_table.HasWaiting) ScheduleFlush();   // the pipeline or the session may have capacity now
                 break;
             case RequestOperation request:
                 _requests.Remove(request);
                 break;
         }
 
-        _intake.Release(operation);
+        _open.Release(operation);
         _deadlines.Ended();
         _metrics.Ended(operation, error);
         return true;
     }
 
-    // The message comes behind those in the mailbox, so their operations share a batch.
+    // The flush queues behind the messages in the mailbox, so their operations share a batch.
     void ScheduleFlush()
     {
         if (_flushing) return;
@@ -217,169 +229,156 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     {
         BeginArrived();
         _flushing = false;
-        foreach (var (to, queries) in _nodeReads.Send(_intake.Now, _intake.Format)) Tell(to, queries);
+        var now = _open.Now;
+        _nodeReads.Send(now, _open.Format);
+        if (!_router.MaySendToLeader(now)) return;
+        if (_requests.Count > 0) SendRequests(now);
+        SendBatches(commands: true, _settings.Sessions ? _session : null, now);
+        SendBatches(commands: false, null, now);
+    }
 
-        if (!MayAskLeader(_intake.Now) || _view is not { Leader: { } leader, Address: { } address }) return;
-
-        AskLeader(leader, address);
-        foreach (var commands in (ReadOnlySpan<bool>)[true, false])
+    void SendRequests(TimeSpan now)
+    {
+        foreach (var request in _requests.Where(each => each.MayGoToLeader(now)).OrderBy(each => each.GoesLast))
         {
-            if (commands && _settings.Sessions)
-            {
-                SendInSession(leader, address);
-                continue;
-            }
-
-            var waiting = _table.Waiting(commands);
-            while (waiting.Count > 0 && MaySend(commands))
-            {
-                var batch = ClientBatch.Take(waiting.Values, commands, _table, _settings, _intake.Format);
-                var attempt = new Attempt(leader, address, _view.Term, batch.Message) { SentAt = _intake.Now };
-                foreach (var (operation, requestId) in batch.Operations) _table.TakeOff(operation, requestId, attempt);
-                _search.Sent(_intake.Now);
-                Tell(address, batch.Message);
-            }
+            request.RequestId = _table.NextRequestId();
+            request.Attempt = _router.NewAttempt(request.MessageTo(_settings.ClusterId, _settings.GroupId), now);
+            _router.SendToLeader(request.Attempt.Message, now);
         }
     }
 
-    void Tell(NodeAddress to, object message) => _bundler.Tell(_resolve(to), message, Self, _intake.Format);
+    void SendBatches(bool commands, ClientSession? session, TimeSpan now)
+    {
+        var waiting = _table.Waiting(commands);
+        if (waiting.Count == 0 || session?.EnsureOpen(now) == false) return;
+        while (waiting.Count > 0 && MaySendBatch(commands, now))
+        {
+            var batch = ClientBatch.Take(waiting.Values, commands, session, _table, _settings, _open.Format);
+            if (batch.Operations.Count == 0) return;
+            var attempt = _router.NewAttempt(batch.Message, now);
+            foreach (var (operation, requestId) in batch.Operations) _table.MarkSent(operation, requestId, attempt);
+            session?.OnSent(batch, now);
+            _router.SendToLeader(batch.Message, now);
+        }
+    }
 
-    // Older messages may be lost and hold nothing up. Half of the bytes are enough, for the next operation may not fit.
-    bool MaySend(bool commands) =>
-        _table.MessagesInFlight(commands, since: _intake.Now - _settings.SilenceBeforeProbe)
-            < _partial.Limit(_intake.HasLarge)
+    // When the pipeline is full, only full batches are sent; otherwise many callers in a loop would cause one message
+    // per call. Old batches may be lost and do not count. Half of the bytes is full: the next operation may not fit.
+    bool MaySendBatch(bool commands, TimeSpan now) =>
+        _table.MessagesInFlight(commands, now - _settings.SilenceBeforeProbe) < _clients.PipelineDepth(_open.HasLarge)
         || _table.Waiting(commands).Count >= _settings.MaxBatchRequests
         || _table.Waiting(commands).Bytes >= _settings.MaxBatchBytes / 2;
 
+    void SendToNode(RequestOperation request)
+    {
+        request.SendAt = _open.Now + (request.RetryInterval ?? _settings.LeaderPollInterval);
+        if (AddressOf(request) is { } node)
+            _router.Send(node, request.MessageTo(_settings.ClusterId, _settings.GroupId));
+    }
+
+    CommandOrQuery? InFlight(long requestId) => _nodeReads.InFlight(requestId) ?? _table.InFlight(requestId);
+
     void OnReplies(ClientReplyBatch batch)
     {
-        // Before the hint, which may end as unknown what is still under way.
+        // Before the hint, which may end commands in flight with an unknown outcome.
         var refused = false;
         foreach (var reply in batch.Replies)
         {
-            if (OnSessionReply(reply, batch.From, ref refused)) continue;
-            if ((_nodeReads.InFlight(reply.RequestId) ?? _table.InFlight(reply.RequestId)) is not { } operation)
-                continue;
-            if (operation.From != ReadFrom.Leader)
-            {
-                OnNodeReply(operation, reply, batch.From);
-                continue;
-            }
-
-            if (reply.Failure is { } failure)
-            {
-                if (operation.IsInSession) _session.Confirmed(operation.SentAt);
-                Fail(operation, ClientErrors.HandlerThrew(failure, reply.Index));
-                continue;
-            }
-
-            if (operation.IsInSession && OnCopysReply(operation, reply, batch.From)) continue;
-
-            if (reply.Outcome == ClientOutcome.NotLeader
-                || (reply.Outcome == ClientOutcome.Unknown && (!operation.IsCommand || operation.IsInSession)))
-            {
-                if (operation.IsInSession && reply.Outcome == ClientOutcome.Unknown) operation.MayBeApplied = true;
-                if (reply.Error is { } why) _view.LastRefusal = ClientErrors.Quoted(batch.From, why);
-                refused |= _view.Leads(operation.Attempt!);
-                _table.Wait(operation);
-            }
-            else
-            {
-                OnOutcome(operation, reply, batch.From);
-            }
+            if (_session.OnSessionReply(reply, batch.From, ref refused)) continue;
+            if (InFlight(reply.RequestId) is not { } operation) continue;
+            if (operation.From != ReadFrom.Leader) OnNodeReply(operation, reply, batch.From);
+            else OnLeaderReply(operation, reply, batch.From, ref refused);
         }
 
-        if (refused) _view.Lose();
+        if (refused) View.Lose();
         // The node refuses and yet names itself as the leader: the search asks it again, at its own pace.
         if (refused && batch.Leader.Leader == batch.From) return;
         OnHint(batch.From, batch.Leader);
     }
 
+    void OnLeaderReply(CommandOrQuery operation, ClientReply reply, NodeId from, ref bool refused)
+    {
+        if (operation.IsInSession && _session.OnCommandReply(operation, reply, from)) return;
+        if (reply.Failure is { } failure)
+        {
+            Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index));
+        }
+        else if (reply.Outcome == ClientOutcome.NotLeader
+            || (reply.Outcome == ClientOutcome.Unknown && (!operation.IsCommand || operation.IsInSession)))
+        {
+            if (operation.IsInSession && reply.Outcome == ClientOutcome.Unknown) operation.MayBeApplied = true;
+            View.OnRefusal(from, reply.Error);
+            refused |= View.Leads(operation.Attempt!);
+            _table.Wait(operation);
+        }
+        else
+        {
+            Complete(operation, reply, from);
+        }
+    }
+
     void OnNodeReply(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
         if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
-            || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasOthers(reply.RequestId)))
-            _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error, "It cannot answer now."),
-                _intake.Now);
-        else OnOutcome(operation, reply, from);
+            || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasUntriedNodes(reply.RequestId)))
+            _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error ?? "It cannot answer now."),
+                _open.Now);
+        else Complete(operation, reply, from);
     }
 
-    void OnOutcome(CommandOrQuery operation, ClientReply reply, NodeId from)
+    void Complete(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
-        if (reply.Outcome == ClientOutcome.Ok)
+        if (reply.Outcome != ClientOutcome.Ok)
         {
-            Answer(operation, new StateAnswer(reply.Value, reply.Index, from)
-            {
-                Large = PayloadReference.In(reply.Value) is null ? null : new LargeAnswer(operation, PlaceOf(from)),
-            });
+            Fail(operation, ReplyErrors.Of(operation, reply, from));
             return;
         }
 
-        Fail(operation, reply.Outcome switch
-        {
-            ClientOutcome.Overloaded =>
-                new OverloadedException(ClientErrors.FromNode(from, reply.Error,
-                    "It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
-            ClientOutcome.Rejected when operation.IsCommand =>
-                new CommandRejectedException(ClientErrors.FromNode(from, reply.Error,
-                    "It cannot accept the command in this form. Definitely not "
-                    + "applied.")) { IsTooLarge = reply.IsTooLarge },
-            ClientOutcome.NotAgreed when operation.IsCommand =>
-                new CommandNotAgreedException(ClientErrors.FromNode(from, reply.Error,
-                    "Not all nodes can apply it yet. Definitely not applied.")),
-            ClientOutcome.Rejected or ClientOutcome.QueryFailed or ClientOutcome.NotAgreed =>
-                new QueryFailedException(ClientErrors.FromNode(from, reply.Error,
-                    "The query failed. Nothing was changed."))
-                    { IsTooLarge = reply.IsTooLarge, AwaitsUpgrade = reply.Outcome == ClientOutcome.NotAgreed },
-            ClientOutcome.TooStale =>
-                new TooStaleException(ClientErrors.FromNode(from, reply.Error,
-                    "It is older than the query allows. Nothing was changed."), from, reply.Index),
-            ClientOutcome.ResultUnavailable =>
-                new ResultUnavailableException(ClientErrors.FromNode(from, reply.Error,
-                    "It was done, but its result cannot be sent."), reply.Index) { IsQuery = !operation.IsCommand },
-            _ => new OutcomeUnknownException(ClientErrors.FromNode(from, reply.Error, ClientErrors.UnknownByNode)),
-        });
+        var large = PayloadReference.In(reply.Value) is { } reference
+            ? new LargeAnswer(operation, reference, from, _router.AddressOf(from))
+            : null;
+        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large });
     }
 
     void OnHint(NodeId from, LeaderHint hint)
     {
-        _intake.Format = Math.Max(_intake.Format, hint.Format);
+        _open.Format = Math.Max(_open.Format, hint.Format);
         OnHeard(from);
-        if (_view.Hear(from, hint, _search.AddressOf))
+        if (View.OnHint(from, hint, Search.AddressOf))
         {
-            LeaveLostSession(from);
+            _session.ExpireIfRecovered(from);
             OnNewLeader();
         }
 
-        if (from != _view.Leader || hint.Leader != from || hint.Term != _view.Term || _requests.Count == 0) return;
+        if (from != View.Leader || hint.Leader != from || hint.Term != View.Term || _requests.Count == 0) return;
         foreach (var waiting in _requests.Where(request => request.AwaitsLeader).ToArray())
-            Answer(waiting, _view.LastKnown!);
+            Answer(waiting, View.LastKnown!);
     }
 
     void OnHeard(NodeId from)
     {
-        if (from != _view.Leader) return;
-        _search.Heard(_intake.Now, owesMore: IsOwedMore);
+        if (from != View.Leader) return;
+        Search.OnHeard(_open.Now, owesMore: AwaitsLeaderReply);
         if (_table.HasWaiting) ScheduleFlush();
     }
 
     void OnNewLeader()
     {
-        // The new leader's log decides about them, and the new leader does not know our request ids.
-        AttemptsLost(attempt => !_view.Leads(attempt), attempt => ClientErrors.Deposed(attempt, _view));
-        _search.Heard(_intake.Now, owesMore: IsOwedMore);
+        // Attempts at earlier leaders get no reply: the new leader decides their fate, but lacks our request ids.
+        AttemptsLost(attempt => !View.Leads(attempt), attempt => ClientErrors.Deposed(attempt, View));
+        Search.OnHeard(_open.Now, owesMore: AwaitsLeaderReply);
         ScheduleFlush();
     }
 
     void OnNodeGone(Address? remote)
     {
         if (remote is null) return;
-        AttemptsLost(attempt => attempt.Address.IsOf(remote, _nodesSystem), ClientErrors.NodeGone);
-        if (_view.Address?.IsOf(remote, _nodesSystem) == true) _view.Lose();
-        _nodeReads.OnNodeGone(address => address.IsOf(remote, _nodesSystem), _intake.Now);
+        AttemptsLost(attempt => attempt.Address.IsOf(remote, NodesSystem), ClientErrors.NodeGone);
+        if (View.Address?.IsOf(remote, NodesSystem) == true) View.Lose();
+        _nodeReads.OnNodeGone(address => address.IsOf(remote, NodesSystem), _open.Now);
     }
 
-    // Akka returns only what it has surely not delivered.
+    // A dead letter was certainly not delivered, so even a command without a session can be retried.
     void OnUndelivered(object message)
     {
         foreach (var request in _requests.Where(request => ReferenceEquals(request.Attempt?.Message, message)))
@@ -387,14 +386,14 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         if (message is not (ProposeBatch or QueryBatch)) return;
         if (_session.Opening is { } opening && ReferenceEquals(opening.Message, message))
         {
-            if (opening.Node == _view.Leader) _view.Lose();
-            _session.StopOpening();
+            if (opening.Node == View.Leader) View.Lose();
+            _session.AbandonOpening();
         }
 
-        if (message is QueryBatch queries) _nodeReads.OnUndelivered(queries, _intake.Now);
+        if (message is QueryBatch queries) _nodeReads.OnUndelivered(queries, _open.Now);
         foreach (var operation in _table.InFlight(f => ReferenceEquals(f.Message, message)))
         {
-            if (operation.Attempt!.Node == _view.Leader) _view.Lose();
+            if (operation.Attempt!.Node == View.Leader) View.Lose();
             _table.Wait(operation);
         }
     }
@@ -402,14 +401,14 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     void AttemptsLost(Func<Attempt, bool> which, Func<Attempt, Exception> error)
     {
         foreach (var operation in _table.InFlight(which)) AttemptLost(operation, error);
-        if (_session.Opening is { } opening && which(opening)) _session.StopOpening();
+        if (_session.Opening is { } opening && which(opening)) _session.AbandonOpening();
         foreach (var request in _requests)
         {
             if (request is { Attempt: { } attempt, AwaitsLeader: false } && which(attempt)) request.OnAttemptLost();
         }
     }
 
-    // No reply will come. Queries and commands in a session may go again; any other command may be in a log.
+    // No reply will come. Queries and commands in a session can be retried; any other command may be in a log.
     void AttemptLost(CommandOrQuery operation, Func<Attempt, Exception> error)
     {
         if (operation.IsInSession) operation.MayBeApplied = true;
@@ -423,90 +422,85 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         ScheduleFlush();
     }
 
-    void Settle()
+    void RunDueWork()
     {
-        var now = _intake.Now;
-        while (_deadlines.Due(now) is { } late) Fail(late, Explained(Late(late), now - late.Timeout));
+        var now = _open.Now;
+        while (_deadlines.Due(now) is { } late) Fail(late, Explained(TimeoutError(late), now - late.Timeout));
 
         if (_discovery is not null && (MustSearch(now) || _nodeReads.IsBusy)) _discovery.LookUp(Self, now);
-        if (MustSearch(now) && now >= _search.NextAskAt)
+        if (MustSearch(now) && now >= Search.NextAskAt)
         {
-            foreach (var address in _search.Ask(_view, now)) AskWhoLeads(address);
+            foreach (var address in Search.Ask(View, now)) AskWhoLeads(address);
         }
 
         foreach (var request in _requests)
         {
-            if (request.Node is not null && request.SendAt <= now) Ask(request);
+            if (request.Node is not null && request.SendAt <= now) SendToNode(request);
         }
 
-        OnTimeOfSession(now);
-        if (_nodeReads.OnTime(now) || _nodeReads.HasReady
-            || (MayAskLeader(now) && _requests.Exists(request => request.MayGoToLeader(now)))) ScheduleFlush();
+        _session.OnTime(now);
+        if (_nodeReads.OnTime(now)) ScheduleFlush();
+        if (_router.MaySendToLeader(now) && _requests.Exists(request => request.MayGoToLeader(now))) ScheduleFlush();
 
-        _partial.Report(_table.HasInFlight);
-        Arm(now);
+        ReportBusy(_table.HasInFlight);
+        SetTimer(now);
+    }
+
+    void ReportBusy(bool isBusy)
+    {
+        if (isBusy != _isCountedBusy) _clients.AddBusy(isBusy ? 1 : -1);
+        _isCountedBusy = isBusy;
     }
 
     void AskWhoLeads(NodeAddress address)
     {
-        if (MisnamedSystems.Of(Context.System).NameAt(dialed => address.IsOf(dialed, _nodesSystem)) is { } other)
-            _foreign.Meet(address, other, _intake.Now);
-        Tell(address, new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId));
+        if (MisnamedSystems.Of(Context.System).NameAt(dialed => address.IsOf(dialed, NodesSystem)) is { } other)
+            _foreign.OnOtherSystem(address, other, _open.Now);
+        _router.Send(address, new WhoLeadsRequest(_settings.ClusterId, _settings.GroupId));
     }
 
     Exception Explained(Exception error, TimeSpan began) => error is not NotLeaderException none ? error
-        : _foreign.Explain(none, began, _intake.Members is [_, ..] known ? known.Count : _search.ContactPoints.Count);
+        : _foreign.Explain(none, began, _open.Members is [_, ..] known ? known.Count : Search.ContactPoints.Count);
 
-    Exception Late(Operation operation) => operation switch
+    Exception TimeoutError(Operation operation) => operation switch
     {
         CommandOrQuery { IsCommand: true, IsInSession: false } state when _session.Opening is { } opening =>
-            ClientErrors.NoSession(state, opening, _view),
-        { Node: { } node } when PlaceOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
-        CommandOrQuery state when state.From != ReadFrom.Leader => _nodeReads.Late(state),
-        CommandOrQuery state => ClientErrors.Late(state, _view, _settings),
-        _ => operation.Late(PlaceOf(operation))
-            ?? ClientErrors.NoLeader(operation.Timeout, _view, _settings, "Nothing was changed."),
+            ClientErrors.NoSession(state, opening, View),
+        { Node: { } node } when AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
+        CommandOrQuery state when state.From != ReadFrom.Leader => _nodeReads.TimeoutError(state, AddressOf(state)),
+        CommandOrQuery state => ClientErrors.TimedOut(state, View, _settings),
+        _ => operation.TimeoutError(AddressOf(operation))
+            ?? ClientErrors.NoLeader(operation.Timeout, View, _settings, "Nothing was changed."),
     };
 
     bool MustSearch(TimeSpan now) =>
-        _requests.Exists(request => request.AwaitsLeader) || (IsBusy && (_view.Leader is null || IsSilent(now)));
+        _requests.Exists(request => request.AwaitsLeader) || (IsBusy && !_router.MaySendToLeader(now));
 
-    // The leader may be dead. What is not sent to it can still go to the next one, surely not applied.
-    bool MayAskLeader(TimeSpan now) => _view.Leader is not null && !IsSilent(now);
-
-    bool IsSilent(TimeSpan now) => _view.Leader is not null && now >= _search.SilentAt;
+    string NodesSystem => _settings.SystemNameIn(Context.System);
 
     bool IsBusy => _table.HasWaiting || _table.HasInFlight || _requests.Exists(request => request.Node is null);
 
-    bool IsOwedMore =>
+    bool AwaitsLeaderReply =>
         _table.HasInFlight || _requests.Exists(request => request is { Attempt: not null, AwaitsLeader: false });
 
-    NodeAddress? PlaceOf(Operation operation) =>
-        operation.Address ?? (operation.Node is { } node ? PlaceOf(node) : null);
+    NodeAddress? AddressOf(Operation operation) =>
+        operation.Address ?? (operation.Node is { } node ? _router.AddressOf(node) : null);
 
-    NodeAddress? PlaceOf(NodeId node) => node == _view.Leader ? _view.Address : _search.AddressOf(node);
-
-    void Arm(TimeSpan now)
+    void SetTimer(TimeSpan now)
     {
-        var next = NextOfSession(_deadlines.Next() ?? TimeSpan.MaxValue);
-        if (MustSearch(now)) next = Earlier(next, _search.NextAskAt);
-        else if (IsBusy && _search.SilentAt is { } silentAt) next = Earlier(next, silentAt);
-        if (_nodeReads.NextAt is { } again) next = Earlier(next, again);
+        var next = _deadlines.Next().OrEarlier(_session.NextDue(now)).OrEarlier(_nodeReads.NextAt)
+            .OrEarlier(MustSearch(now) ? Search.NextAskAt : IsBusy ? Search.SilentAt : null);
         foreach (var request in _requests)
         {
-            if (request.SendAt > now) next = Earlier(next, request.SendAt);
+            if (request.SendAt > now) next = next.OrEarlier(request.SendAt);
         }
 
-        if (next == TimeSpan.MaxValue || _wakeAt <= next) return;
-
-        _wakeAt = next;
-        var delay = next - now;
+        if (next is not { } at || at == TimeSpan.MaxValue || _wakeAt <= at) return;
+        _wakeAt = at;
         // Rounded up: a timer that fires too early would only be set again.
-        var rounded = TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds));
-        Timers.StartSingleTimer(Wake.Instance, Wake.Instance, rounded < ShortestTimer ? ShortestTimer : rounded);
+        var delay = TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((at - now).TotalMilliseconds)));
+        Timers.StartSingleTimer(Wake.Instance, Wake.Instance, delay);
     }
-
-    static TimeSpan Earlier(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
     sealed class Flush : INoSerializationVerificationNeeded
     {

@@ -1,63 +1,92 @@
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// An operation with its own message, to one node or to the leader. Its class is all that the client knows of that kind
-/// of request. Commands and queries share messages instead.
+/// An operation with its own message, to one node or to the leader; commands and queries share batches instead. Each
+/// subclass holds all that the client knows about its kind of request.
 /// </summary>
-internal abstract class RequestOperation(TimeSpan timeout, TimeSpan deadline) : Operation<object>(timeout, deadline)
+internal abstract class RequestOperation : Operation<object>
 {
-    /// <summary>Each message to a leader has a new one.</summary>
+    /// <summary>New for each message to a leader.</summary>
     public long RequestId { get; set; }
 
-    /// <summary>The sending that a leader has not answered; null while the operation waits for a leader.</summary>
+    /// <summary>The attempt that a leader has not answered; null while the operation waits for a leader.</summary>
     public Attempt? Attempt { get; set; }
 
-    /// <summary>When the message may go to the leader, or goes to the node again.</summary>
+    /// <summary>When the message may be sent next.</summary>
     public TimeSpan SendAt { get; set; }
 
-    /// <summary>Null for the poll interval.</summary>
-    public virtual TimeSpan? AskAgainAfter => null;
+    /// <summary>For a request to one node; null for the poll interval.</summary>
+    public virtual TimeSpan? RetryInterval => null;
 
-    /// <summary>Nothing more is sent. The operation ends when a leader says that it leads.</summary>
-    public virtual bool AwaitsLeader { get; protected set; }
+    /// <summary>If true, nothing more is sent, and the operation ends when a node confirms that it leads.</summary>
+    public bool AwaitsLeader { get; protected set; }
 
-    /// <summary>A busy leader refuses the request, and the client repeats it. So others go first.</summary>
+    /// <summary>True if a busy leader refuses the request, which is then retried. Others are sent before it.</summary>
     public virtual bool GoesLast => false;
+
+    public override Exception ClosedError => ClientErrors.ClosedUnanswered();
 
     public bool MayGoToLeader(TimeSpan now) => Node is null && Attempt is null && !AwaitsLeader && SendAt <= now;
 
     public abstract IGroupRequest MessageTo(ClusterId cluster, GroupId group);
 
-    /// <summary>Gets each reply, also those to other operations.</summary>
+    /// <summary>Called for every reply, including those to other operations.</summary>
     public abstract void OnReply(INodeReply message, RaftClientActor client);
 
-    /// <summary>The leader is gone or replaced, and may have done what it was asked.</summary>
+    /// <summary>The leader is gone or deposed, and may have executed the request.</summary>
     public virtual void OnAttemptLost() => Attempt = null;
 
     public virtual void OnUndelivered() => Attempt = null;
+
+    protected bool IsAwaiting(long requestId) => Attempt is not null && requestId == RequestId;
+
+    /// <summary>No answer means that the node does not lead. The request then goes to the next leader.</summary>
+    protected void AnswerOrRetry(object? answer, RaftClientActor client)
+    {
+        if (answer is not null)
+        {
+            client.Answer(this, answer);
+            return;
+        }
+
+        client.OnNotLeader(Attempt!);
+        (Attempt, SendAt) = (null, client.NextPoll);
+    }
 }
 
-/// <summary><see cref="RaftClient"/> casts the answer to <typeparamref name="TAnswer"/>.</summary>
-internal abstract class RequestOperation<TAnswer>(TimeSpan timeout, TimeSpan deadline)
-    : RequestOperation(timeout, deadline);
+/// <summary><see cref="RequestChannel"/> casts the answer to <typeparamref name="TAnswer"/>.</summary>
+internal abstract class RequestOperation<TAnswer> : RequestOperation;
 
-/// <summary>Asks one node, whether it leads or not, until it answers.</summary>
-internal abstract class NodeOperation<TAnswer>(NodeId node, NodeAddress? address, TimeSpan timeout, TimeSpan deadline)
-    : RequestOperation<TAnswer>(timeout, deadline) where TAnswer : class
+/// <summary>A request to one node, leader or not, which is retried until the node answers.</summary>
+internal abstract class NodeOperation<TAnswer>(NodeId node, NodeAddress? address)
+    : RequestOperation<TAnswer> where TAnswer : class
 {
     public override NodeId? Node => node;
 
     public override NodeAddress? Address => address;
 
-    public override Exception Closed => ClientErrors.ClosedUnanswered();
-
-    public override Exception? Late(NodeAddress? at) => ClientErrors.NoAccount(node, Timeout, at!);
+    public override Exception? TimeoutError(NodeAddress? at) => Unreachable($"did not answer within "
+        + $"{ClientErrors.In(Timeout)}: it was asked at {at}. Check that it is running with this id and address.");
 
     public override void OnReply(INodeReply message, RaftClientActor client)
     {
         if (message.From == node && AnswerIn(message) is { } answer) client.Answer(this, answer);
     }
 
-    /// <summary>Null if the node's reply is to another operation, or no answer yet.</summary>
+    /// <summary>Null if the reply is to another operation, or is not final.</summary>
     protected abstract TAnswer? AnswerIn(INodeReply reply);
+
+    protected NodeUnreachableException Unreachable(string problem) => new($"Node \"{node}\" {problem}", node);
+}
+
+/// <summary>Waits until a node confirms that it leads. <see cref="LeaderSearch"/> chooses whom to ask.</summary>
+internal sealed class FindLeaderOperation : RequestOperation<LeaderInfo>
+{
+    public FindLeaderOperation() => AwaitsLeader = true;
+
+    public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) => new WhoLeadsRequest(cluster, group);
+
+    public override void OnReply(INodeReply message, RaftClientActor client)
+    {
+    }
 }

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The memory of an autopilot, since when each state holds. Each term begins with an empty one.</summary>
+/// <summary>Since when each member has been stable or dead, and when changes failed. It is reset in each
+/// term.</summary>
 internal sealed record AutopilotMemory(
     Term Term, ImmutableSortedDictionary<NodeId, TimeSpan> StableSince,
     ImmutableSortedDictionary<NodeId, TimeSpan> DeadSince, ImmutableDictionary<string, TimeSpan> FailedAt)
@@ -16,7 +17,7 @@ internal sealed record AutopilotMemory(
     public AutopilotMemory Failed(string what, TimeSpan now) =>
         this with { FailedAt = FailedAt.SetItem(what, now) };
 
-    /// <summary>Each node keeps its time from before; a new one gets <paramref name="now"/>.</summary>
+    /// <summary>Each node keeps its earlier time; a new one gets <paramref name="now"/>.</summary>
     public static ImmutableSortedDictionary<NodeId, TimeSpan> Since(ImmutableSortedDictionary<NodeId, TimeSpan> before,
         IEnumerable<NodeId> nodes, TimeSpan now) =>
         nodes.ToImmutableSortedDictionary(node => node, node => before.GetValueOrDefault(node, now));

@@ -2,12 +2,12 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// Decides the next membership change that needs no operator, from the claims of nodes: members of Akka.Cluster, or
-/// requests of auto-join. Pure. The leader makes the change only in the configuration seen here.
+/// requests of auto-join. Pure. The leader applies the change only if the configuration is still the one seen here.
 /// </summary>
 /// <remarks>An even number of voters survives no more failures than the odd one below it. So the autopilot promotes two
 /// learners at once where the number is odd, and replaces a dead voter in one change. Only a removal without
-/// replacement leaves an even number: 4 voters need a majority of 3, as 5 do. An operator's even number
-/// stays.</remarks>
+/// replacement leaves an even number: 4 voters need a majority of 3, as 5 do. An even number that an operator has set
+/// up is kept.</remarks>
 internal sealed class AutopilotPolicy
 {
     /// <summary>
@@ -20,7 +20,7 @@ internal sealed class AutopilotPolicy
     readonly AutopilotView _view;
     readonly AutopilotMemory _memory;
     readonly AutopilotRules _rules;
-    readonly RaftConfiguration _now;
+    readonly RaftConfiguration _current;
     readonly List<string> _waits = [];
 
     AutopilotPolicy(AutopilotView view, AutopilotMemory memory, AutopilotRules rules, RaftConfiguration now)
@@ -28,7 +28,7 @@ internal sealed class AutopilotPolicy
         _view = view;
         _memory = memory;
         _rules = rules;
-        _now = now;
+        _current = now;
     }
 
     public static (AutopilotDecision Decision, AutopilotMemory Memory) Decide(AutopilotView view,
@@ -47,48 +47,48 @@ internal sealed class AutopilotPolicy
         return before with
         {
             StableSince = AutopilotMemory.Since(before.StableSince,
-                now.Members.Where(member => IsWell(view, rules, member)).Select(member => member.Id), view.Now),
+                now.Members.Where(member => IsHealthy(view, rules, member)).Select(member => member.Id), view.Now),
             DeadSince = AutopilotMemory.Since(before.DeadSince,
                 now.Members.Where(member => IsDead(view, member)).Select(member => member.Id), view.Now),
             CatchingUpSince = AutopilotMemory.Since(before.CatchingUpSince,
                 now.Learners.Where(learner => learner.PromoteWhenCaughtUp).Select(learner => learner.Id), view.Now),
-            FailedAt =
-                before.FailedAt.RemoveRange(
-                    before.FailedAt.Where(failed => view.Now - failed.Value >= rules.RetryAfter)
-                        .Select(failed => failed.Key)),
+            FailedAt = before.FailedAt.RemoveRange(before.FailedAt
+                .Where(failed => view.Now - failed.Value >= rules.RetryAfter).Select(failed => failed.Key)),
         };
     }
 
-    /// <summary>Whether a learner could vote: cluster and Raft agree on it, and it has nearly the whole log.</summary>
-    static bool IsWell(AutopilotView view, AutopilotRules rules, RaftConfigurationMember member) =>
+    /// <summary>Whether a learner could vote: both its claim and Raft show it alive, and it has nearly the entire
+    /// log.</summary>
+    static bool IsHealthy(AutopilotView view, AutopilotRules rules, RaftConfigurationMember member) =>
         member is { Role: RaftMemberRole.Learner, Storage: not null, PromoteWhenCaughtUp: false }
-        && view.Claims.TryGetValue(member.Id, out var there)
-        && there is { IsUp: true, IsLearner: false, Storage: null } && there.Address == member.Address
-        && view.IsHeard(member.Id) && view.PeerOf(member.Id) is { State: RaftPeerState.Replicate } peer
+        && view.Claims.TryGetValue(member.Id, out var claim)
+        && claim is { IsUp: true, IsLearner: false, Storage: null } && claim.Address == member.Address
+        && view.IsResponsive(member.Id) && view.PeerOf(member.Id) is { State: RaftPeerState.Replicate } peer
         && peer.Lag <= rules.MaxLag;
 
-    /// <summary>Whether neither a claim nor Raft shows it. False for an id with several claims.</summary>
+    /// <summary>Whether neither a claim nor Raft shows the member alive. False for an id with several claims.</summary>
     static bool IsDead(AutopilotView view, RaftConfigurationMember member) =>
-        !view.IsHeard(member.Id) && !view.Disputed.Contains(member.Id)
+        !view.IsResponsive(member.Id) && !view.Disputed.Contains(member.Id)
         && view.Claims.GetValueOrDefault(member.Id) is not { IsReachable: true, Storage: null };
 
     AutopilotDecision Decide()
     {
         if (_view.IsLeaving) return Nothing($"node {_view.Self} leaves the cluster; the next leader decides");
-        if (_now.IsJoint || !_now.IsCommitted)
-            return Nothing($"the configuration of index {_now.Index} is {(_now.IsJoint ? "joint" : "not committed")} "
-                + "yet");
-        var (heard, voters) = (_now.Voters.Count(voter => _view.IsHeard(voter.Id)), _now.Voters.Count());
-        // A leader that is cut off could commit no change.
-        if (heard < MajorityOf(voters))
-            return Nothing($"only {heard} of {voters} voters are heard, and {MajorityOf(voters)} are needed to change "
-                + "anything");
+        if (_current.IsJoint || !_current.IsCommitted)
+            return Nothing($"the configuration of index {_current.Index} is "
+                + (_current.IsJoint ? "still joint" : "not committed yet"));
+        var voters = _current.Voters.Count();
+        var responsive = _current.Voters.Count(voter => _view.IsResponsive(voter.Id));
+        // A leader that is partitioned from the majority could commit no change.
+        if (responsive < MajorityOf(voters))
+            return Nothing($"only {responsive} of {voters} voters respond, and {MajorityOf(voters)} are needed to "
+                + "change anything");
 
         foreach (var (action, reason) in Candidates())
         {
-            if (WhyNot(action) is { } unsafely) Wait($"{action.What}: not done, {unsafely}");
+            if (WhyNot(action) is { } hazard) Wait($"{action.What}: not done, {hazard}");
             else if (_memory.FailedAt.TryGetValue(action.What, out var failed))
-                Wait($"{action.What}: it failed {Seconds(_view.Now - failed)} ago, and is tried again after "
+                Wait($"{action.What}: it failed {Seconds(_view.Now - failed)} ago, and is retried after "
                     + $"{Seconds(_rules.RetryAfter)}");
             else return new AutopilotDecision(action, reason);
         }
@@ -103,21 +103,21 @@ internal sealed class AutopilotPolicy
 
     IEnumerable<(AutopilotStep, string)> Moves()
     {
-        foreach (var member in _now.Members)
+        foreach (var member in _current.Members)
         {
-            if (_view.Claims.GetValueOrDefault(member.Id) is not { Storage: null } there
-                || there.Address == member.Address) continue;
-            // Roles can be wrong: the node itself must answer from there.
-            if (!there.IsServing || _view.SpeaksFrom(member.Id) != there.Address)
+            if (_view.Claims.GetValueOrDefault(member.Id) is not { Storage: null } claim
+                || claim.Address == member.Address) continue;
+            // Roles can be wrong: the node itself must answer from that address.
+            if (!claim.IsServing || _view.RespondingAddress(member.Id) != claim.Address)
             {
-                Wait($"node {member.Id} has not answered yet from {there.Address}, its address in the cluster");
+                Wait($"node {member.Id} has not answered yet from {claim.Address}, its address in the cluster");
                 continue;
             }
 
             var moved = Wanted().Select(wanted => wanted.Member.Id == member.Id
-                ? wanted with { Member = new RaftMember(member.Id, there.Address) }
+                ? wanted with { Member = new RaftMember(member.Id, claim.Address) }
                 : wanted);
-            var what = $"moves node {member.Id} from {member.Address} to {there.Address}";
+            var what = $"moves node {member.Id} from {member.Address} to {claim.Address}";
             yield return (Act(AutopilotStepKind.Move, what, moved),
                 "the cluster has it there, and it answers from there");
         }
@@ -125,69 +125,70 @@ internal sealed class AutopilotPolicy
 
     IEnumerable<(AutopilotStep, string)> Replacements()
     {
-        if (_now.Voters.Count() > _rules.MaxVoters || Promotable().FirstOrDefault() is not { } learner) yield break;
+        if (_current.Voters.Count() > _rules.MaxVoters || Promotable().FirstOrDefault() is not { } learner) yield break;
         foreach (var dead in LongDead(RaftMemberRole.Voter))
         {
             yield return (Act(AutopilotStepKind.Replace,
                 $"replaces the dead voter {dead.Id} by the learner {learner.Id}",
                 Without(dead.Id).Select(wanted => Voting(wanted, [learner.Id]))),
-                $"node {dead.Id} {WhyDead(dead.Id)}, node {learner.Id} {WhyWell(learner.Id)}");
+                $"node {dead.Id} {WhyDead(dead.Id)}, node {learner.Id} {WhyHealthy(learner.Id)}");
         }
     }
 
     IEnumerable<(AutopilotStep, string)> Promotions()
     {
-        var well = Promotable();
-        if (well.Count == 0) yield break;
-        var voters = _now.Voters.Count();
+        var ready = Promotable();
+        if (ready.Count == 0) yield break;
+        var voters = _current.Voters.Count();
         var needed = voters % 2 == 0 ? 1 : 2;
         if (voters + needed > _rules.MaxVoters)
         {
-            Wait($"node {well[0].Id} is ready to vote, but waits until a voter fails: there are {voters} voters, and "
+            Wait($"node {ready[0].Id} is ready to vote, but waits until a voter fails: there are {voters} voters, and "
                 + $"max-voters is {_rules.MaxVoters}");
             yield break;
         }
 
-        if (well.Count < needed)
+        if (ready.Count < needed)
         {
-            Wait($"node {well[0].Id} is ready to vote, but waits for a second node: {voters + 1} voters survive no "
+            Wait($"node {ready[0].Id} is ready to vote, but waits for a second node: {voters + 1} voters survive no "
                 + $"more failures than {voters}");
             yield break;
         }
 
-        var promoted = well.Take(needed).Select(learner => learner.Id).ToList();
+        var promoted = ready.Take(needed).Select(learner => learner.Id).ToList();
         var what = promoted.Count == 1 ? $"node {promoted[0]} a voter" : $"{Named(promoted)} voters";
         yield return (Act(AutopilotStepKind.Promote, $"makes {what}, {voters + needed} in all",
             Wanted().Select(wanted => Voting(wanted, promoted))),
-            string.Join(", ", promoted.Select(id => $"node {id} {WhyWell(id)}")));
+            string.Join(", ", promoted.Select(id => $"node {id} {WhyHealthy(id)}")));
     }
 
     IEnumerable<(AutopilotStep, string)> Additions()
     {
-        foreach (var (id, there) in _view.Claims)
+        foreach (var (id, claim) in _view.Claims)
         {
-            if (_now.Find(id) is not null) continue;
-            if (!there.IsUp)
+            if (_current.Find(id) is not null) continue;
+            if (!claim.IsUp)
             {
-                Wait($"node {id} at {there.Address} is {there.State} in the cluster");
+                Wait($"node {id} at {claim.Address} is {claim.State} in the cluster");
                 continue;
             }
 
-            var added = new RaftWantedMember(new RaftMember(id, there.Address), RaftMemberRole.Learner)
-                { PromoteWhenCaughtUp = there is { Storage: not null, IsLearner: false } };
+            var added = new RaftWantedMember(new RaftMember(id, claim.Address), RaftMemberRole.Learner)
+                { PromoteWhenCaughtUp = claim is { Storage: not null, IsLearner: false } };
             yield return (Act(AutopilotStepKind.Add, $"adds node {added.Member} as a learner", [.. Wanted(), added]),
-                there.Storage is null ? "it is Up and reachable in the cluster, and no member" : "it asks to join");
+                claim.Storage is null ? "it is Up and reachable in the cluster, and not a member" : "it asks to join");
         }
     }
 
     /// <summary>
-    /// A new storage answers under a member's name. The member goes first, as one name cannot stand for two storages;
-    /// the group is no weaker for that, since the member is silent anyway. One at a time, so that a group gets one
-    /// voter back before it gives up the next, unless that takes longer than <see cref="CatchUpWait"/>.
+    /// A node with a new storage claims a member's name. The member is removed first, because one name cannot stand for
+    /// two storages. That does not weaken the group, since the member is silent anyway. Members are replaced one at a
+    /// time, so that the group regains one voter before it gives up the next, unless that takes longer than
+    /// <see cref="CatchUpWait"/>.
     /// </summary>
     IEnumerable<(AutopilotStep, string)> LostDisks()
     {
-        foreach (var member in _now.Members)
+        foreach (var member in _current.Members)
         {
             if (_view.Claims.GetValueOrDefault(member.Id) is not { Storage: { } storage } claim
                 || member.Storage is null || member.Storage == storage) continue;
@@ -197,7 +198,7 @@ internal sealed class AutopilotPolicy
             else if (DeadFor(member.Id) < _rules.ReplaceAfter || claim.Age < _rules.ReplaceAfter)
                 Wait($"node {member.Id} has a new storage, which replaces the old one once that is unreachable for "
                     + Seconds(_rules.ReplaceAfter));
-            else if (Awaited().FirstOrDefault(learner => _view.IsHeard(learner.Id)) is { } before)
+            else if (Awaited().FirstOrDefault(learner => _view.IsResponsive(learner.Id)) is { } before)
                 Wait($"node {member.Id} is replaced when node {before.Id} has caught up, or after "
                     + Seconds(CatchUpWait));
             else
@@ -217,17 +218,17 @@ internal sealed class AutopilotPolicy
         }
     }
 
-    /// <summary>Null if the change leaves the group no worse off.</summary>
+    /// <summary>Why a change would weaken the group; null if it is safe.</summary>
     string? WhyNot(AutopilotStep step)
     {
         var change = step.Change;
         var voters = change.Members.Where(wanted => wanted.Role == RaftMemberRole.Voter)
             .Select(wanted => wanted.Member.Id).ToList();
-        if (voters.Count < _now.Voters.Count() && voters.Count < _rules.MinVoters)
+        if (voters.Count < _current.Voters.Count() && voters.Count < _rules.MinVoters)
             return $"fewer voters than min-voters = {_rules.MinVoters} would be left";
-        if (voters.Count(_view.IsHeard) is var heard && heard < MajorityOf(voters.Count))
-            return $"of the {voters.Count} voters after the change only {heard} {(heard == 1 ? "is" : "are")} heard";
-        if (change.Members.Count + _now.Voters.Count() > Configuration.MaxMembers)
+        if (voters.Count(_view.IsResponsive) is var responsive && responsive < MajorityOf(voters.Count))
+            return $"only {responsive} of the {voters.Count} voters after the change would respond";
+        if (change.Members.Count + _current.Voters.Count() > Configuration.MaxMembers)
             return $"a group has at most {Configuration.MaxMembers} members, the voters before the change included";
         return change.Members.GroupBy(wanted => wanted.Member.Address, StringComparer.Ordinal)
             .FirstOrDefault(same => same.Count() > 1) is { } shared
@@ -236,7 +237,7 @@ internal sealed class AutopilotPolicy
     }
 
     /// <summary>
-    /// Learners that were well for long enough, the longest first; none while the leader promotes one.
+    /// Learners that have been healthy for long enough, the longest first; none while the leader promotes one.
     /// </summary>
     List<RaftConfigurationMember> Promotable()
     {
@@ -250,26 +251,26 @@ internal sealed class AutopilotPolicy
         foreach (var (id, since) in _memory.StableSince.Where(
             stable => _view.Now - stable.Value < _rules.StableAfter))
             Wait($"node {id} is stable for {Seconds(_view.Now - since)} of {Seconds(_rules.StableAfter)}");
-        return [.. _now.Learners.Where(learner => _memory.StableSince.TryGetValue(learner.Id, out var since)
+        return [.. _current.Learners.Where(learner => _memory.StableSince.TryGetValue(learner.Id, out var since)
             && _view.Now - since >= _rules.StableAfter)
             .OrderBy(learner => _memory.StableSince[learner.Id]).ThenBy(learner => learner.Id)];
     }
 
-    IEnumerable<RaftConfigurationMember> Awaited() => _now.Learners.Where(learner =>
+    IEnumerable<RaftConfigurationMember> Awaited() => _current.Learners.Where(learner =>
         _memory.CatchingUpSince.TryGetValue(learner.Id, out var since) && _view.Now - since < CatchUpWait);
 
     /// <summary>The longest dead first.</summary>
     List<RaftConfigurationMember> LongDead(RaftMemberRole role)
     {
         if (!_rules.RemoveDead) return [];
-        var dead = _now.Members.Where(member => member.Role == role && _memory.DeadSince.ContainsKey(member.Id))
+        var dead = _current.Members.Where(member => member.Role == role && _memory.DeadSince.ContainsKey(member.Id))
             .OrderBy(member => _memory.DeadSince[member.Id]).ThenBy(member => member.Id).ToList();
         foreach (var member in dead.Where(member => DeadFor(member.Id) < _rules.RemoveDeadAfter))
             Wait($"node {member.Id} is dead for {Seconds(DeadFor(member.Id))} of {Seconds(_rules.RemoveDeadAfter)}");
         return [.. dead.Where(member => DeadFor(member.Id) >= _rules.RemoveDeadAfter)];
     }
 
-    // The leader may have heard it between two looks.
+    // The leader may have heard from it between two decisions.
     TimeSpan DeadFor(NodeId node) =>
         _view.Now - _memory.DeadSince[node] is var seen && _view.PeerOf(node)?.HeardAgo is { } silent && silent < seen
         ? silent
@@ -279,9 +280,9 @@ internal sealed class AutopilotPolicy
         $"is {(_view.Claims.ContainsKey(node) ? "unreachable in" : "not a member of")} the cluster, and has not "
         + $"responded in Raft for {Seconds(DeadFor(node))}";
 
-    string WhyWell(NodeId node) => $"is stable for {Seconds(_view.Now - _memory.StableSince[node])}";
+    string WhyHealthy(NodeId node) => $"is stable for {Seconds(_view.Now - _memory.StableSince[node])}";
 
-    IEnumerable<RaftWantedMember> Wanted() => _now.Members.Select(member =>
+    IEnumerable<RaftWantedMember> Wanted() => _current.Members.Select(member =>
         new RaftWantedMember(new RaftMember(member.Id, member.Address), member.Role)
             { PromoteWhenCaughtUp = member.PromoteWhenCaughtUp });
 
@@ -291,7 +292,7 @@ internal sealed class AutopilotPolicy
         promoted.Contains(wanted.Member.Id) ? wanted with { Role = RaftMemberRole.Voter } : wanted;
 
     AutopilotStep Act(AutopilotStepKind kind, string what, IEnumerable<RaftWantedMember> members) =>
-        new(kind, what, new RaftMembershipChange([.. members], _now.Index));
+        new(kind, what, new RaftMembershipChange([.. members], _current.Index));
 
     void Wait(string what)
     {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The limits of <see cref="AutopilotPolicy"/>. By default it only answers requests to join.</summary>
+/// <summary>The limits of <see cref="AutopilotPolicy"/>. By default it only handles requests to join.</summary>
 internal sealed record AutopilotRules
 {
     public int MinVoters { get; init; } = 1;

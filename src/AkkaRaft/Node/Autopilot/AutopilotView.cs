@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>What an autopilot sees when it looks.</summary>
+/// <summary>The input of one decision of <see cref="AutopilotPolicy"/>.</summary>
 internal sealed record AutopilotView
 {
     /// <summary>A leader's status has the health of its peers.</summary>
@@ -15,27 +15,27 @@ internal sealed record AutopilotView
     /// <summary>Monotonic.</summary>
     public required TimeSpan Now { get; init; }
 
-    /// <summary>The longest election timeout: until then a silent node counts as heard.</summary>
+    /// <summary>The longest election timeout: a node that has been silent for longer is unresponsive.</summary>
     public required TimeSpan SilentAfter { get; init; }
 
-    /// <summary>Then the next leader decides.</summary>
+    /// <summary>Whether this node is leaving the cluster. It then leaves all decisions to the next leader.</summary>
     public bool IsLeaving { get; init; }
 
     public NodeId Self => Status.Node;
 
-    public bool IsHeard(NodeId node) => node == Self || PeerOf(node)?.HeardAgo is { } ago && ago <= SilentAfter;
+    public bool IsResponsive(NodeId node) => node == Self || PeerOf(node)?.HeardAgo is { } ago && ago <= SilentAfter;
 
     public RaftPeerStatus? PeerOf(NodeId node) => Status.Peers.FirstOrDefault(peer => peer.Node == node);
 
-    /// <summary>Where the node itself answers.</summary>
-    public string? SpeaksFrom(NodeId node) =>
-        node == Self ? Status.Address : IsHeard(node) ? PeerOf(node)?.Address : null;
+    /// <summary>The address from which the node responds; null if it does not.</summary>
+    public string? RespondingAddress(NodeId node) =>
+        node == Self ? Status.Address : IsResponsive(node) ? PeerOf(node)?.Address : null;
 }
 
-/// <summary>A process says that it runs a node of the group at this address.</summary>
+/// <summary>A process's claim that it runs a node of the group at this address.</summary>
 internal sealed record NodeClaim(string Address)
 {
-    /// <summary>In words, for a node that is not <see cref="IsUp"/>.</summary>
+    /// <summary>A description, for a node that is not <see cref="IsUp"/>.</summary>
     public string State { get; init; } = "";
 
     public bool IsReachable { get; init; } = true;
@@ -46,12 +46,12 @@ internal sealed record NodeClaim(string Address)
     /// <summary>Whether it is reachable and may be moved there.</summary>
     public bool IsServing { get; init; } = true;
 
-    /// <summary>It is never to vote.</summary>
+    /// <summary>Whether it is a permanent learner.</summary>
     public bool IsLearner { get; init; }
 
     /// <summary>Set if the node itself asks to join, with a storage that no member has.</summary>
     public StorageId? Storage { get; init; }
 
-    /// <summary>How long it has asked without a break.</summary>
+    /// <summary>How long it has been asking to join, without interruption.</summary>
     public TimeSpan Age { get; init; }
 }

@@ -1,0 +1,50 @@
+namespace AkkaRaft.Client;
+
+/// <summary>Commands or queries in one message to the leader, with the request id of each.</summary>
+internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery Operation, long RequestId)> Operations)
+{
+    /// <summary>
+    /// Takes as many operations as fit, oldest first. The settings guarantee that one fits, but the batch is empty if
+    /// the session is full. An operation that is in flight is being retried, and keeps its request id.
+    /// </summary>
+    public static ClientBatch Take(IEnumerable<CommandOrQuery> candidates, bool commands, ClientSession? session,
+        OperationTable table, RaftClientSettings settings, int format)
+    {
+        var most = candidates.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, settings.MaxBatchRequests) : 0;
+        var operations = new List<(CommandOrQuery Operation, long RequestId)>(most);
+        var requests = new List<ClientRequest>(most);
+        var bytes = 0;
+        foreach (var operation in candidates)
+        {
+            if (requests.Count > 0 && operation.Terms != operations[0].Operation.Terms) break;
+            if (IsFull(requests.Count, bytes + operation.Size, settings) || session?.TryEnter(operation) == false)
+                break;
+
+            var id = operation.Attempt is null ? table.NextRequestId() : operation.RequestId;
+            operations.Add((operation, id));
+            requests.Add(new ClientRequest(id, operation.Body.For(format))
+            {
+                Sequence = operation.SessionSequence,
+                // A command of the maximum size is sent without its trace context, which would not fit.
+                Trace = operation is { IsCommand: true, Span: { Recorded: true } span }
+                    && operation.Size <= settings.MaxBatchBytes ? span.Context : default,
+            });
+            bytes += operation.Size;
+        }
+
+        // The session's header is read last, because the commands of this batch count as unanswered.
+        object message = commands
+            ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests)
+                { Session = session?.Header, HighestFormat = Formats.Newest }
+            : Queries(settings, requests, operations[0].Operation.Terms);
+        return new ClientBatch(message, operations);
+    }
+
+    /// <summary>Whether one more request, which would bring a batch to these bytes, must go into the next.</summary>
+    public static bool IsFull(int requests, int bytes, RaftClientSettings settings) =>
+        requests > 0 && (requests == settings.MaxBatchRequests || bytes > settings.MaxBatchBytes);
+
+    public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
+        QueryTerms terms) =>
+        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, HighestFormat = Formats.Newest };
+}

@@ -1,0 +1,140 @@
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.Client;
+
+/// <summary>The commands and queries of a <see cref="RaftClient"/>: serializes them, and their results.</summary>
+internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
+{
+    // The types that were registered last. Most calls use the same ones as the previous call.
+    Type? _lastSent;
+    Type? _lastRead;
+
+    RaftClientSettings Settings => channel.Settings;
+
+    public async Task<T> Propose<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
+        (await Read<T>(await SubmitCommand(command, timeout, cancellation).NoContext(), cancellation).NoContext())
+            .Value;
+
+    public async Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout,
+        CancellationToken cancellation) =>
+        await Read<T>(await SubmitCommand(command, timeout, cancellation).NoContext(), cancellation).NoContext();
+
+    public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        try
+        {
+            (await SubmitCommand(command, timeout, cancellation).NoContext()).Large?.Release(channel);
+        }
+        catch (ResultUnavailableException)
+        {
+            // The command was applied, and the caller does not want its result.
+        }
+    }
+
+    public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout,
+        CancellationToken cancellation) =>
+        (await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext())
+            .Value;
+
+    public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
+        CancellationToken cancellation) =>
+        await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext();
+
+    Task<StateAnswer> SubmitCommand(object command, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        cancellation.ThrowIfCancellationRequested();
+        return channel.Submit(new CommandOrQuery(true, Encode(isCommand: true, command), channel.LimitOf(timeout))
+            { Span = OperationMetrics.Trace(Settings, isCommand: true, command) }, cancellation);
+    }
+
+    Task<StateAnswer> SubmitQuery(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(options);
+        var isDefault = ReferenceEquals(options, ReadOptions.Default);
+        if (!isDefault) options.Check();
+        cancellation.ThrowIfCancellationRequested();
+        var (payload, limit) = (Encode(isCommand: false, query), channel.LimitOf(timeout));
+        return channel.Submit(new CommandOrQuery(false, payload, limit)
+        {
+            Terms = isDefault ? QueryTerms.AtLeader : options.ToTerms(limit.Timeout),
+            From = options.FromOrDefault,
+            Span = OperationMetrics.Trace(Settings, isCommand: false, query),
+        }, cancellation);
+    }
+
+    // Runs on the caller's thread: it is the most expensive step, and the caller may change the object afterwards.
+    EncodedRequest Encode(bool isCommand, object body)
+    {
+        EncodedRequest payload;
+        try
+        {
+            Admit(body.GetType(), ref _lastSent);
+            var (format, most) = (channel.Open.Format, Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
+            // A group in an older format accepts no fragments, but the request may fit in a shorter encoding.
+            payload = EncodedRequest.Of(codec, body, format, format < Formats.Tables ? Settings.MaxCommandSize : most);
+            if (format < Formats.Tables && payload.Size > Settings.MaxCommandSize && most > Settings.MaxCommandSize)
+                payload = EncodedRequest.Of(codec, body, Formats.Tables, most);
+        }
+        catch (Exception cause)
+        {
+            throw ClientErrors.NotSerializable(isCommand, body.GetType(), cause);
+        }
+
+        if (payload.Size <= Settings.MaxCommandSize) return payload;
+        if (payload.Newest.Bytes.Length > Settings.MaxPayloadSize)
+            throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings);
+        return new EncodedRequest(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
+    }
+
+    void Admit(Type type, ref Type? last)
+    {
+        if (type == last) return;
+        codec.Admit([type]);
+        last = type;
+    }
+
+    // A caller may ask for any base type of the result, including one that cannot be registered.
+    void AdmitResult(Type type)
+    {
+        try
+        {
+            if (type != typeof(object)) Admit(type, ref _lastRead);
+        }
+        catch (ArgumentException) when (type.IsAbstract)
+        {
+            _lastRead = type;
+        }
+    }
+
+    ValueTask<RaftResult<T>> Read<T>(StateAnswer answer, CancellationToken cancellation) =>
+        answer.Large is null ? new(Decode<T>(answer)) : ReadLarge<T>(answer, cancellation);
+
+    async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellation) =>
+        Decode<T>(answer with { Value = await answer.Large!.Fetch(answer, channel, cancellation).NoContext() });
+
+    RaftResult<T> Decode<T>(StateAnswer answer)
+    {
+        object? value = null;
+        if (answer.Value is { } payload)
+        {
+            try
+            {
+                AdmitResult(typeof(T));
+                value = codec.Decode(payload);
+            }
+            catch (Exception cause)
+            {
+                throw ClientErrors.Unreadable(answer, typeof(T), cause);
+            }
+        }
+
+        return value switch
+        {
+            T result => new RaftResult<T>(result, answer.Index, answer.Answerer),
+            null when default(T) is null => new RaftResult<T>(default!, answer.Index, answer.Answerer),
+            _ => throw ClientErrors.WrongType(answer, typeof(T), value?.GetType()),
+        };
+    }
+}

@@ -1,0 +1,193 @@
+namespace AkkaRaft.Client;
+
+/// <summary>
+/// Queries that need not go to the leader: to one named node, or to the contact points in turn. Queries change nothing,
+/// so they are retried until any copy is answered.
+/// </summary>
+internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router)
+{
+    /// <summary>Each attempt waits twice as long, so that a slow network gets an answer through.</summary>
+    const int MaxDoublings = 4;
+
+    /// <summary>Replies to older copies are ignored, so that a query without a timeout uses bounded memory.</summary>
+    const int MaxCopies = 32;
+
+    // Sorted: the order of messages must be the same in each simulated run.
+    readonly SortedDictionary<long, NodeRead> _open = [];
+    readonly SortedDictionary<long, NodeRead> _ready = [];
+    readonly Dictionary<long, NodeRead> _inFlight = [];
+    int _turn;
+
+    /// <summary>No retry is due before this time.</summary>
+    public TimeSpan? NextAt { get; private set; }
+
+    public bool IsBusy => _open.Count > 0;
+
+    IReadOnlyList<NodeAddress> ContactPoints => router.Search.ContactPoints;
+
+    public void Begin(CommandOrQuery operation)
+    {
+        var read = new NodeRead(operation);
+        _open.Add(operation.Sequence, read);
+        _ready.Add(operation.Sequence, read);
+    }
+
+    public void End(CommandOrQuery operation)
+    {
+        if (!_open.Remove(operation.Sequence, out var read)) return;
+        _ready.Remove(operation.Sequence);
+        foreach (var request in read.Requests) _inFlight.Remove(request);
+    }
+
+    /// <summary>Marks the queries whose retry is due as ready to be sent; true if any query is ready.</summary>
+    public bool OnTime(TimeSpan now)
+    {
+        if (NextAt is null || now < NextAt) return _ready.Count > 0;
+        NextAt = null;
+        foreach (var (sequence, read) in _open)
+        {
+            if (read.DueAt is not { } due) continue;
+            if (due <= now) Ready(sequence, read);
+            else NextAt = NextAt.OrEarlier(due);
+        }
+
+        return _ready.Count > 0;
+    }
+
+    public void Send(TimeSpan now, int format)
+    {
+        if (_ready.Count == 0) return;
+        var routed = new List<(NodeAddress To, QueryTerms Terms, NodeRead Read)>();
+        foreach (var read in _ready.Values)
+        {
+            if (NextAddress(read) is { } to) routed.Add((to, TermsOf(read.Operation, now), read));
+            else DueAt(read, now + settings.LeaderPollInterval);
+        }
+
+        _ready.Clear();
+        foreach (var group in routed.GroupBy(each => (each.To, each.Terms), each => each.Read))
+        {
+            var (to, terms) = group.Key;
+            var (requests, bytes) = (new List<ClientRequest>(), 0);
+            foreach (var read in group)
+            {
+                if (ClientBatch.IsFull(requests.Count, bytes + read.Operation.Size, settings))
+                {
+                    router.Send(to, ClientBatch.Queries(settings, requests, terms));
+                    (requests, bytes) = ([], 0);
+                }
+
+                requests.Add(new ClientRequest(MarkSent(read, to, terms, now), read.Operation.Body.For(format)));
+                bytes += read.Operation.Size;
+            }
+
+            router.Send(to, ClientBatch.Queries(settings, requests, terms));
+        }
+    }
+
+    public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId)?.Operation;
+
+    public bool HasUntriedNodes(long requestId) => HasUntriedNodes(_inFlight[requestId]);
+
+    public void OnRefused(long requestId, string why, TimeSpan now)
+    {
+        var read = _inFlight[requestId];
+        read.LastRefusal = why;
+        if (requestId == read.Requests[^1]) Retry(read, now);   // the answer to a later attempt may still come
+    }
+
+    public void OnNodeGone(Predicate<NodeAddress> isGone, TimeSpan now)
+    {
+        foreach (var read in _open.Values)
+        {
+            if (read.At is { } at && isGone(at)) Retry(read, now);
+        }
+    }
+
+    public void OnUndelivered(QueryBatch message, TimeSpan now)
+    {
+        foreach (var request in message.Requests)
+        {
+            if (_inFlight.TryGetValue(request.RequestId, out var read) && request.RequestId == read.Requests[^1])
+                Retry(read, now);
+        }
+    }
+
+    public RaftException TimeoutError(CommandOrQuery operation, NodeAddress? at) =>
+        ClientErrors.NodeQueryTimedOut(operation, _open.GetValueOrDefault(operation.Sequence)?.LastRefusal, at);
+
+    NodeAddress? NextAddress(NodeRead read)
+    {
+        if (read.Operation.From.Id is { } id) return router.AddressOf(id);
+        if (ContactPoints.Count == 0) return null;   // discovery has not answered yet
+        _turn = (_turn + 1) % ContactPoints.Count;
+        return ContactPoints[_turn];
+    }
+
+    // The node must answer before the client gives up.
+    static QueryTerms TermsOf(CommandOrQuery operation, TimeSpan now)
+    {
+        if (operation.Deadline == TimeSpan.MaxValue) return operation.Terms;
+        var left = operation.Deadline - now;
+        // A small excess is tolerated, so that queries keep equal terms and can share a batch.
+        return operation.Terms.MaxWait <= left - (ReadOptions.TimeForTheAnswer(left) / 2)
+            ? operation.Terms
+            : operation.Terms with { MaxWait = ReadOptions.WaitWithin(left) };
+    }
+
+    long MarkSent(NodeRead read, NodeAddress to, QueryTerms terms, TimeSpan now)
+    {
+        var id = table.NextRequestId();
+        read.Requests.Add(id);
+        read.Tries++;
+        if (read.Requests.Count > MaxCopies)
+        {
+            _inFlight.Remove(read.Requests[0]);
+            read.Requests.RemoveAt(0);
+        }
+
+        read.At = to;
+        _inFlight.Add(id, read);
+        var silence = settings.SilenceBeforeProbe * (1 << Math.Min(read.Tries - 1, MaxDoublings));
+        DueAt(read, now + terms.MaxWait + silence);
+        return id;
+    }
+
+    // Tries each contact point in turn, and pauses for a poll interval after each round.
+    void Retry(NodeRead read, TimeSpan now)
+    {
+        read.At = null;
+        if (HasUntriedNodes(read)) Ready(read.Operation.Sequence, read);
+        else DueAt(read, now + settings.LeaderPollInterval);
+    }
+
+    bool HasUntriedNodes(NodeRead read) => read.Operation.From.Id is null && read.Tries % ContactPoints.Count != 0;
+
+    void Ready(long sequence, NodeRead read)
+    {
+        read.DueAt = null;
+        _ready[sequence] = read;
+    }
+
+    void DueAt(NodeRead read, TimeSpan at)
+    {
+        read.DueAt = at;
+        NextAt = NextAt.OrEarlier(at);
+    }
+
+    sealed class NodeRead(CommandOrQuery operation)
+    {
+        public CommandOrQuery Operation => operation;
+
+        public List<long> Requests { get; } = [];
+
+        public int Tries { get; set; }
+
+        /// <summary>The node that has not answered; null while the query waits to be sent.</summary>
+        public NodeAddress? At { get; set; }
+
+        public TimeSpan? DueAt { get; set; }
+
+        public string? LastRefusal { get; set; }
+    }
+}

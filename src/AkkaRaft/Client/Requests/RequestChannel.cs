@@ -1,0 +1,149 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.Dispatch;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Client;
+
+/// <summary>
+/// The callers' side of a <see cref="RaftClientActor"/>: it submits operations from any thread, and computes their
+/// deadlines. A deadline is a time on the client's clock, <see cref="Now"/>; <see cref="TimeSpan.MaxValue"/> is none.
+/// </summary>
+/// <remarks>All awaits in the client stay on the caller's scheduler, so that a simulation is deterministic.</remarks>
+internal sealed class RequestChannel
+{
+    static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(1);
+
+    readonly IActorRef _actor;
+    long _lastId;
+    long _warnedAt;
+
+    /// <summary>A shared client is a system actor. Tests pass their own <paramref name="resolve"/>.</summary>
+    public RequestChannel(ActorSystem system, RaftClientSettings settings, bool isShared,
+        Func<NodeAddress, ICanTell>? resolve = null)
+    {
+        (System, Settings, Time) = (system, settings, RaftSetup.Of(system).TimeProvider);
+        Open = new OpenOperations(settings, Time);
+        var discovery = ContactDiscovery.Of(system, settings.Discovery, "akka.raft.client.discovery");
+        var nodes = resolve ?? Resolver(system, settings);
+        try
+        {
+            var props = RaftDispatcher.Run(Props.Create(() => new RaftClientActor(settings, Open, nodes, discovery)));
+            var name = SystemClients.Of(system).NextName();
+            _actor = isShared
+                ? ((ExtendedActorSystem)system).SystemActorOf(props, $"shared-{name}")
+                : system.ActorOf(props, name);
+        }
+        catch (InvalidOperationException terminating)
+        {
+            throw ClientErrors.SystemTerminating(system.Name, terminating);
+        }
+    }
+
+    public ActorSystem System { get; }
+
+    public RaftClientSettings Settings { get; }
+
+    public TimeProvider Time { get; }
+
+    public OpenOperations Open { get; }
+
+    public TimeSpan Now => Open.Now;
+
+    public ILoggingAdapter Log => Logging.GetLogger(System, typeof(RaftClient));
+
+    public bool IsOpen => !Open.WhenClosed.IsCompleted && !System.WhenTerminated.IsCompleted;
+
+    /// <summary>Observes the failure of a request that nobody will await.</summary>
+    public static void Abandon(Task request) => _ = request.ContinueWith(static task => task.Exception,
+        CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
+
+    /// <summary>An id for a request that keeps its id when it is retried.</summary>
+    public long NextId() => Interlocked.Increment(ref _lastId);
+
+    /// <summary>True at most once per interval, for a warning that many callers would repeat.</summary>
+    public bool MayWarn(TimeSpan interval)
+    {
+        var (now, last) = (Now.Ticks, Volatile.Read(ref _warnedAt));
+        return now - last >= interval.Ticks && Interlocked.CompareExchange(ref _warnedAt, now, last) == last;
+    }
+
+    public (TimeSpan Timeout, TimeSpan Deadline) LimitOf(TimeSpan? timeout)
+    {
+        var limit = timeout ?? Settings.RequestTimeout;
+        if (limit == Timeout.InfiniteTimeSpan) return (limit, TimeSpan.MaxValue);
+        if (limit > TimeSpan.Zero && limit <= RaftClient.MaxTimeout) return (limit, Now + limit);
+        throw new ArgumentOutOfRangeException(nameof(timeout), limit,
+            "A timeout must be above 0 and at most 1 day, or infinite. Nothing was sent.");
+    }
+
+    public TimeSpan DeadlineOf(TimeSpan? timeout) => LimitOf(timeout).Deadline;
+
+    /// <summary>The deadline of one step of a longer call: by default, one request timeout from now.</summary>
+    public TimeSpan StepDeadline(TimeSpan deadline, TimeSpan? longest = null) =>
+        Now + (longest ?? Settings.RequestTimeout) is var step && step < deadline ? step : deadline;
+
+    /// <summary>The timeout that ends at a deadline. At least 1 ms, because 0 is an invalid argument.</summary>
+    public TimeSpan Left(TimeSpan deadline) =>
+        deadline == TimeSpan.MaxValue ? Timeout.InfiniteTimeSpan
+        : deadline - Now is var left && left > ShortestTimeout ? left : ShortestTimeout;
+
+    public Task Pause(CancellationToken cancellation) => Task.Delay(Settings.LeaderPollInterval, Time, cancellation);
+
+    public Task<LeaderInfo> FindLeader(TimeSpan? timeout, CancellationToken cancellation) =>
+        Ask(new FindLeaderOperation(), timeout, cancellation);
+
+    /// <summary>Runs a request. Every error, including an invalid timeout, fails the task.</summary>
+    public async Task<TAnswer> Ask<TAnswer>(RequestOperation<TAnswer> request, TimeSpan? timeout,
+        CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        (request.Timeout, request.Deadline) = LimitOf(timeout);
+        return (TAnswer)await Submit(request, cancellation).NoContext();
+    }
+
+    /// <summary>Submits an operation that has its deadline. Throws if the client is closed or at its limits.</summary>
+    public Task<TAnswer> Submit<TAnswer>(Operation<TAnswer> operation, CancellationToken cancellation)
+    {
+        try
+        {
+            if (Open.Admit(operation)) AnswerBatch.NotifyOfArrival(_actor);
+        }
+        catch (Exception refused) when (refused is OverloadedException or ClientClosedException)
+        {
+            OperationMetrics.Refused(Settings, operation, refused);
+            throw;
+        }
+
+        return cancellation.CanBeCanceled ? UntilCanceled(operation, cancellation) : operation.Answer;
+    }
+
+    public Task Close()
+    {
+        System.Stop(_actor);
+        return Open.WhenClosed;
+    }
+
+    // Resolves the path for each message, so that an actor that has replaced another one is found. Akka would cache the
+    // result for a path given as text, and an ActorSelection copies each message twice more. Not thread-safe.
+    static Func<NodeAddress, ICanTell> Resolver(ActorSystem system, RaftClientSettings settings)
+    {
+        var provider = ((ExtendedActorSystem)system).Provider;
+        var (protocol, nodes) = (NodePath.ProtocolOf(system), settings.SystemNameIn(system));
+        (NodeAddress? Address, ActorPath? Path) last = default;
+        return address =>
+        {
+            if (address != last.Address)
+                last = (address, ActorPath.Parse(NodePath.Of(protocol, nodes, address.ToString(), settings.GroupId)));
+            return provider.ResolveActorRef(last.Path);
+        };
+    }
+
+    async Task<TAnswer> UntilCanceled<TAnswer>(Operation<TAnswer> operation, CancellationToken cancellation)
+    {
+        // Registered after admission, so the actor finds the operation when it handles the cancellation.
+        using var registration = cancellation.UnsafeRegister(
+            (_, token) => _actor.Tell(new CancelOperation(operation, token), ActorRefs.NoSender), null);
+        return await operation.Answer.NoContext();
+    }
+}

@@ -1,0 +1,26 @@
+namespace AkkaRaft.Client;
+
+/// <summary>Nodes of another cluster that answer at the addresses of the client's own, as after a restore.</summary>
+internal sealed class ForeignNodes
+{
+    // By NodeId, or by NodeAddress if no message reaches the node.
+    readonly Dictionary<object, TimeSpan> _seenAt = [];
+    string? _detail;
+
+    public void OnReply(LeaderReply reply, TimeSpan now) =>
+        (_seenAt[reply.From], _detail) = (now, ClientErrors.Quoted(reply.From, reply.WhyNone ?? ""));
+
+    /// <summary>The tool names a node's ActorSystem after its cluster, so a restore changes that name too.</summary>
+    public void OnOtherSystem(NodeAddress address, string system, TimeSpan now) =>
+        (_seenAt[address], _detail) = (now, $"The ActorSystem at {address} is named \"{QuotedError.Short(system)}\".");
+
+    /// <summary>
+    /// Adds to an error the foreign nodes seen since an operation began. Only a majority means that the cluster is
+    /// gone: another cluster may have taken over the address of a single node that is down.
+    /// </summary>
+    public NotLeaderException Explain(NotLeaderException error, TimeSpan since, int members) =>
+        _seenAt.Values.Count(at => at >= since) is > 0 and var count
+            ? new NotLeaderException($"{error.Message} Another cluster answers at {count} of its addresses. {_detail}",
+                error.Leader) { IsOtherCluster = 2 * count > members }
+            : error;
+}
