@@ -51,7 +51,7 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
         var cell = new string('a', 199) + "😀";
 
         var shown = await Watch(() => AsyncEnumerable.Range(0, int.MaxValue).Select(_ => new[] { cell }))
-            .GetView(s_patience);
+            .Poll(s_patience);
 
         (shown!.Rows.Count, shown.HasMore).ShouldBe((200, true));
         shown.Rows[0].ShouldBe([new string('a', 199) + "…"]);
@@ -67,25 +67,25 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
             throw new QueryFailedException("no handler");
         });
 
-        (await watch.GetView(s_patience), await watch.Look(s_patience), asked).ShouldBe((null, null, 1));
+        (await watch.Poll(s_patience), await watch.Poll(s_patience), asked).ShouldBe((null, null, 1));
     }
 
     [Fact]
     public async Task A_named_group_shows_its_error() =>
         (await Watch(() => throw new QueryFailedException("no handler"), one.Client.Settings.GroupId)
-            .GetView(s_patience))!
+            .Poll(s_patience))!
             .Trouble.ShouldBe("no handler");
 
     [Fact]
     public async Task A_row_of_the_wrong_length_is_reported() =>
-        (await Watch(() => AsyncEnumerable.Repeat<string[]>(["a", "b"], 1)).GetView(s_patience))!
+        (await Watch(() => AsyncEnumerable.Repeat<string[]>(["a", "b"], 1)).Poll(s_patience))!
             .Trouble.ShouldStartWith("A row has 2 cells for 1 columns.");
 
     [Fact]
     public async Task A_table_that_ignores_its_token_does_not_hold_up_the_page()
     {
         var time = new FakeTimeProvider();
-        var look = Watch(Never, one.Client.Settings.GroupId, time).GetView(TimeSpan.FromSeconds(1));
+        var look = Watch(Never, one.Client.Settings.GroupId, time).Poll(TimeSpan.FromSeconds(1));
 
         time.Advance(TimeSpan.FromSeconds(1));
 

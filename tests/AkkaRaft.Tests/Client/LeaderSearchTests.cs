@@ -222,6 +222,6 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
         Pass(TimeSpan.FromSeconds(1));
 
         FailureOf<NodeUnreachableException>(asked).Message.ShouldContain(AddressOf(3));
-        FailureOf<NodeUnreachableException>(unknown).Message.ShouldContain("no address");
+        FailureOf<NodeUnreachableException>(unknown).Message.ShouldContain("its address is not known");
     }
 }

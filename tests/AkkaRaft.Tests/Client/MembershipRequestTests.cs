@@ -58,7 +58,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
         var busy = FailureOf<MembershipChangeException>(Serve(change));
         busy.Failure.ShouldBe(MembershipChangeFailure.Busy);
         busy.Message.ShouldContain("another change is in progress. Nothing was changed. Retry when that has "
-            + "ended.");
+            + "finished.");
         busy.IsSurelyNotApplied.ShouldBeTrue();
     }
 
