@@ -5,8 +5,8 @@ import { byId, say } from './dom.js';
 let asked = null;
 
 /**
- * Asks {title, text, yes}, and does act() when the answer is yes. An error keeps the dialog open, and is shown in it; if
- * it was closed meanwhile, tell(text) gets it.
+ * Asks {title, text, yes}, and does act() when the answer is yes. An error keeps the dialog open, and is shown in it;
+ * if it was closed meanwhile, tell(text) gets it.
  */
 export function ask(question) {
   asked = question;

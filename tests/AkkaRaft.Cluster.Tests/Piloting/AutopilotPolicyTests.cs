@@ -237,7 +237,7 @@ public sealed class AutopilotPolicyTests
     }
 
     [Theory]
-    [InlineData("joint", "is joint yet")]
+    [InlineData("joint", "is still joint")]
     [InlineData("uncommitted", "is not committed yet")]
     [InlineData("leaving", "leaves the cluster; the next leader decides")]
     public void Nothing_is_begun_at_the_wrong_time(string when, string reason)
