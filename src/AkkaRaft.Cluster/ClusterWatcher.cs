@@ -11,11 +11,10 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace AkkaRaft.Cluster;
 
 /// <summary>Follows Akka.Cluster for one group: passes address hints to its node, and runs the autopilot.</summary>
-internal sealed class ClusterWatcher : UntypedActor, IWithTimers
+internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, IWithTimers
 {
-    readonly RaftClusterGroup _attached;
-    readonly RaftGroup _group;
-    readonly RaftClusterSettings _settings;
+    readonly RaftGroup _group = attached.Group;
+    readonly RaftClusterSettings _settings = attached.Settings;
     readonly TimeProvider _time = RaftSetup.Of(Context.System).TimeProvider;
     readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     readonly ILoggingAdapter _log = Context.GetLogger();
@@ -25,13 +24,6 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
     AutopilotMemory _memory = AutopilotMemory.Empty;
     RaftClusterStatus _status = RaftClusterStatus.Nothing;
     bool _isBusy;
-
-    public ClusterWatcher(RaftClusterGroup attached)
-    {
-        _attached = attached;
-        _group = attached.Group;
-        _settings = attached.Settings;
-    }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -197,7 +189,7 @@ internal sealed class ClusterWatcher : UntypedActor, IWithTimers
         Self.Tell(Tick.Instance);
     }
 
-    void SetStatus(RaftClusterStatus status) => _attached.SetStatus(_status = status);
+    void SetStatus(RaftClusterStatus status) => attached.SetStatus(_status = status);
 
     void Publish(RaftEvent raftEvent) => Context.System.EventStream.Publish(raftEvent with
     {

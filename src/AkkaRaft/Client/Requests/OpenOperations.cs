@@ -15,7 +15,6 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     long _bytes;
     long _largeBytes;
     bool _isClosed;
-    int _format = Formats.First;
 
     /// <summary>The members, as a node last reported them.</summary>
     public IReadOnlyList<RaftMember> Members
@@ -27,9 +26,9 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     /// <summary>The newest format that all members can read, as far as nodes have reported.</summary>
     public int Format
     {
-        get => Volatile.Read(ref _format);
-        set => Volatile.Write(ref _format, value);
-    }
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = Formats.First;
 
     /// <summary>Whether an operation with a large payload is open.</summary>
     public bool HasLarge => Volatile.Read(ref _largeBytes) > 0;

@@ -11,6 +11,8 @@ namespace AkkaRaft.Client;
 /// </summary>
 internal sealed class RaftClientActor : UntypedActor, IWithTimers
 {
+    static readonly Flush FlushMessage = new();
+    static readonly Wake WakeMessage = new();
     static readonly Type[] WatchedEvents = [typeof(DisassociatedEvent), typeof(AssociationErrorEvent),
         typeof(QuarantinedEvent), typeof(AllDeadLetters)];
 
@@ -169,7 +171,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         _deadlines.Add(operation);
         _metrics.Began(operation);
-        if (operation.Node is { } node && AddressOf(operation) is null)
+        if (operation.Node is { } node && _router.AddressOf(operation) is null)
         {
             Fail(operation, ClientErrors.UnknownNode(node, _settings));
             return;
@@ -222,7 +224,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         if (_flushing) return;
         _flushing = true;
-        Self.Tell(Flush.Instance);
+        Self.Tell(FlushMessage);
     }
 
     void Send()
@@ -272,7 +274,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     void SendToNode(RequestOperation request)
     {
         request.SendAt = _open.Now + (request.RetryInterval ?? _settings.LeaderPollInterval);
-        if (AddressOf(request) is { } node)
+        if (_router.AddressOf(request) is { } node)
             _router.Send(node, request.MessageTo(_settings.ClusterId, _settings.GroupId));
     }
 
@@ -466,10 +468,11 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         CommandOrQuery { IsCommand: true, IsInSession: false } state when _session.Opening is { } opening =>
             ClientErrors.NoSession(state, opening, View),
-        { Node: { } node } when AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
-        CommandOrQuery state when state.From != ReadFrom.Leader => _nodeReads.TimeoutError(state, AddressOf(state)),
+        { Node: { } node } when _router.AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
+        CommandOrQuery state when state.From != ReadFrom.Leader =>
+            _nodeReads.TimeoutError(state, _router.AddressOf(state)),
         CommandOrQuery state => ClientErrors.TimedOut(state, View, _settings),
-        _ => operation.TimeoutError(AddressOf(operation))
+        _ => operation.TimeoutError(_router.AddressOf(operation))
             ?? ClientErrors.NoLeader(operation.Timeout, View, _settings, "Nothing was changed."),
     };
 
@@ -482,9 +485,6 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     bool AwaitsLeaderReply =>
         _table.HasInFlight || _requests.Exists(request => request is { Attempt: not null, AwaitsLeader: false });
-
-    NodeAddress? AddressOf(Operation operation) =>
-        operation.Address ?? (operation.Node is { } node ? _router.AddressOf(node) : null);
 
     void SetTimer(TimeSpan now)
     {
@@ -499,16 +499,10 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _wakeAt = at;
         // Rounded up: a timer that fires too early would only be set again.
         var delay = TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((at - now).TotalMilliseconds)));
-        Timers.StartSingleTimer(Wake.Instance, Wake.Instance, delay);
+        Timers.StartSingleTimer(WakeMessage, WakeMessage, delay);
     }
 
-    sealed class Flush : INoSerializationVerificationNeeded
-    {
-        public static readonly Flush Instance = new();
-    }
+    sealed class Flush : INoSerializationVerificationNeeded;
 
-    sealed class Wake : INoSerializationVerificationNeeded
-    {
-        public static readonly Wake Instance = new();
-    }
+    sealed class Wake : INoSerializationVerificationNeeded;
 }

@@ -13,10 +13,12 @@ internal sealed class ClientRouter(RaftClientSettings settings, OpenOperations o
 
     public NodeAddress? AddressOf(NodeId node) => node == View.Leader ? View.Address : Search.AddressOf(node);
 
-    public bool IsLeaderSilent(TimeSpan now) => View.Leader is not null && now >= Search.SilentAt;
+    /// <summary>Null unless the operation is for one node, whose address is known.</summary>
+    public NodeAddress? AddressOf(Operation operation) =>
+        operation.Address ?? (operation.Node is { } node ? AddressOf(node) : null);
 
     // A silent leader may be dead. A request that is held back is certainly not applied, and can go to the next one.
-    public bool MaySendToLeader(TimeSpan now) => View.Leader is not null && !IsLeaderSilent(now);
+    public bool MaySendToLeader(TimeSpan now) => View.Leader is not null && (Search.SilentAt is not { } at || now < at);
 
     /// <summary>An attempt at the current leader, which must be known.</summary>
     public Attempt NewAttempt(object message, TimeSpan now) =>
