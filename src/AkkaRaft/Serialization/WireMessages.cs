@@ -138,7 +138,8 @@ internal static class WireMessages
     static WireMessage OfBatch<T>(string manifest, Func<T, byte[]> write, Func<byte[], IRaftWireMessage> read) =>
         new(manifest, typeof(T), message => write((T)message), read);
 
-    static TProto Parse<TProto>(byte[] bytes) where TProto : IMessage<TProto>, Proto.IVersioned, new()
+    public static TProto Parse<TProto>(ReadOnlySpan<byte> bytes)
+        where TProto : IMessage<TProto>, Proto.IVersioned, new()
     {
         var parsed = Parser<TProto>.Read(bytes);
         WireChecks.Version(parsed.Version);

@@ -20,7 +20,7 @@ internal static class BackupMessageFormat
 
     public static Proto.BackupChunkRequest Write(BackupChunkRequest m)
     {
-        CheckRange(m.Snapshot.Length, m.Offset, Bytes(m.Bytes));
+        SnapshotFormat.CheckRange(m.Snapshot.Length, m.Offset, Bytes(m.Bytes));
         return new Proto.BackupChunkRequest
         {
             Cluster = WireChecks.Cluster(m.Cluster.Value).Value,
@@ -39,7 +39,7 @@ internal static class BackupMessageFormat
         From = WireChecks.Node(m.From.Value).Value,
         RequestId = m.RequestId,
         IsGone = m.IsGone,
-        Offset = Offset(m.Offset),
+        Offset = SnapshotFormat.Offset(m.Offset),
         // No copy: the store does not change these bytes.
         Data = UnsafeByteOperations.UnsafeWrap(m.Bytes),
         Crc32 = Crc32.HashToUInt32(m.Bytes.Span),
@@ -60,7 +60,7 @@ internal static class BackupMessageFormat
 
     public static BackupChunkRequest Read(Proto.BackupChunkRequest m)
     {
-        CheckRange(m.Length, m.Offset, Bytes(m.Bytes));
+        SnapshotFormat.CheckRange(m.Length, m.Offset, Bytes(m.Bytes));
         return new BackupChunkRequest(
             WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), m.RequestId,
             new SnapshotName(EntryFormat.Read(m.Last, "last entry"), m.Length, m.Checksum), m.Offset, m.Bytes);
@@ -70,18 +70,11 @@ internal static class BackupMessageFormat
     {
         if (Crc32.HashToUInt32(m.Data.Span) != m.Crc32)
             throw WireChecks.Bad($"its {m.Data.Length} bytes do not match their checksum");
-        return new BackupChunk(WireChecks.Node(m.From), m.RequestId, m.IsGone, Offset(m.Offset), m.Data.Memory);
+        return new BackupChunk(
+            WireChecks.Node(m.From), m.RequestId, m.IsGone, SnapshotFormat.Offset(m.Offset), m.Data.Memory);
     }
 
     static int Bytes(int bytes) => bytes > 0 ? bytes : throw WireChecks.Bad($"its piece has {bytes} bytes");
-
-    static long Offset(long offset) => offset >= 0 ? offset : throw WireChecks.Bad($"its offset {offset} is negative");
-
-    static void CheckRange(long length, long offset, int bytes)
-    {
-        if (Offset(offset) > length - bytes)
-            throw WireChecks.Bad($"its {bytes} bytes from {offset} exceed a snapshot of {length}");
-    }
 
     static Proto.BackupOutcome Write(BackupOutcome outcome) =>
         WireEnum<BackupOutcome, Proto.BackupOutcome>.Write(outcome, "backup outcome");

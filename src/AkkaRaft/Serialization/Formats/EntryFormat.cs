@@ -150,7 +150,7 @@ internal static class EntryFormat
         new(WireChecks.Node(member.Id), WireChecks.Address(member.Address))
             { Storage = Storage(member.Storage), PromoteWhenCaughtUp = member.Promote };
 
-    /// <summary>Empty if unknown.</summary>
+    /// <summary>An unknown storage is written as the empty string.</summary>
     public static string Storage(StorageId? storage) =>
         storage is { } known ? WireChecks.Storage(known.Value).Value : "";
 

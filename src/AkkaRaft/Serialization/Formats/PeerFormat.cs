@@ -12,15 +12,10 @@ internal static class PeerFormat
         if (message.Message.From != message.Header.From)
             throw WireChecks.Bad($"a message of node \"{message.Message.From}\" cannot be sent under the name of node "
                 + $"\"{message.Header.From}\"");
-        var header = Write(message.Header);
-        var term = WireChecks.Term(message.Message.Term.Value).Value;
-        return message.Message switch
+        Proto.IRaftProto written = message.Message switch
         {
             VoteRequest m => new Proto.VoteRequest
             {
-                Version = WireChecks.FormatVersion,
-                Header = header,
-                Term = term,
                 Kind = Write(m.Kind),
                 Round = WireChecks.Round(m.Round),
                 LastEntry = EntryFormat.Write(m.LastEntry),
@@ -29,21 +24,15 @@ internal static class PeerFormat
             },
             VoteReply m => new Proto.VoteReply
             {
-                Version = WireChecks.FormatVersion,
-                Header = header,
-                Term = term,
                 Kind = Write(m.Kind),
                 Round = WireChecks.Round(m.Round),
-                Refusal = Write(m.Refusal),
+                Refusal = WireEnum<VoteRefusal, Proto.VoteRefusal>.Write(m.Refusal, "vote refusal"),
                 CandidateIsRemoved = m.CandidateIsRemoved,
             },
-            AppendEntries m => Write(m, header, term),
+            AppendEntries m => Write(m),
             AppendEntriesReply m => new Proto.AppendEntriesReply
             {
-                Version = WireChecks.FormatVersion,
-                Header = header,
-                Term = term,
-                Outcome = Write(m.Outcome),
+                Outcome = WireEnum<AppendOutcome, Proto.AppendOutcome>.Write(m.Outcome, "append outcome"),
                 Round = WireChecks.Round(m.Round),
                 Match = WireChecks.Index(m.Match.Value, "match index").Value,
                 Verified = WireChecks.Index(m.Verified.Value, "verified index").Value,
@@ -54,19 +43,17 @@ internal static class PeerFormat
                 Machine = WireEnum<RaftMachineCondition, Proto.MachineCondition>.Write(m.Machine, "machine condition"),
                 IsFull = m.IsFull,
             },
-            InstallSnapshot m => SnapshotFormat.Write(m, header),
-            InstallSnapshotReply m => SnapshotFormat.Write(m, header),
-            ReadIndexRequest m => ReadFormat.Write(m, header),
-            ReadIndexReply m => ReadFormat.Write(m, header),
-            TimeoutNow m => new Proto.TimeoutNow
-            {
-                Version = WireChecks.FormatVersion,
-                Header = header,
-                Term = term,
-                LastEntry = EntryFormat.Write(m.Last),
-            },
+            InstallSnapshot m => SnapshotFormat.Write(m),
+            InstallSnapshotReply m => SnapshotFormat.Write(m),
+            ReadIndexRequest m => ReadFormat.Write(m),
+            ReadIndexReply m => ReadFormat.Write(m),
+            TimeoutNow m => new Proto.TimeoutNow { LastEntry = EntryFormat.Write(m.Last) },
             _ => throw WireChecks.Bad($"raft.proto has no message for a {message.Message.GetType().Name}"),
         };
+        if (written.Version == 0) written.Version = WireChecks.FormatVersion;
+        written.Header = Write(message.Header);
+        written.Term = WireChecks.Term(message.Message.Term.Value).Value;
+        return written;
     }
 
     public static Proto.CoalescedHeartbeat Write(CoalescedHeartbeat heartbeat) => new()
@@ -92,8 +79,7 @@ internal static class PeerFormat
     public static PeerMessage ReadAppendEntries(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.AppendEntries.EntriesFieldNumber);
-        var m = Parser<Proto.AppendEntries>.Read(parts.Head.Span);
-        WireChecks.Version(m.Version);
+        var m = WireMessages.Parse<Proto.AppendEntries>(parts.Head.Span);
         var header = Read(m.Header);
         var previous = EntryFormat.Read(m.Previous, "previous entry");
         var read = new AppendEntries(
@@ -123,8 +109,7 @@ internal static class PeerFormat
     public static PeerMessage ReadInstallSnapshot(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.InstallSnapshot.DataFieldNumber);
-        var m = Parser<Proto.InstallSnapshot>.Read(parts.Head.Span);
-        WireChecks.Version(m.Version);
+        var m = WireMessages.Parse<Proto.InstallSnapshot>(parts.Head.Span);
         var header = Read(m.Header);
         return new PeerMessage(header, SnapshotFormat.Read(m, parts.Last, header.From));
     }
@@ -136,14 +121,12 @@ internal static class PeerFormat
         new(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Quiescent);
 
     // Without the entries: ElementsWriter adds them.
-    static Proto.AppendEntries Write(AppendEntries m, Proto.PeerHeader header, long term)
+    static Proto.AppendEntries Write(AppendEntries m)
     {
         CheckTerm(m);
         return new Proto.AppendEntries
         {
             Version = EntryFormat.VersionOf(m.Entries),
-            Header = header,
-            Term = term,
             Round = WireChecks.Round(m.Round),
             Previous = EntryFormat.Write(m.Previous),
             CommitIndex = WireChecks.Index(m.CommitIndex.Value, "commit index").Value,
@@ -202,14 +185,8 @@ internal static class PeerFormat
     static ElectionKind Read(Proto.ElectionKind kind) =>
         WireEnum<ElectionKind, Proto.ElectionKind>.Read(kind, "election kind");
 
-    static Proto.VoteRefusal Write(VoteRefusal refusal) =>
-        WireEnum<VoteRefusal, Proto.VoteRefusal>.Write(refusal, "vote refusal");
-
     static VoteRefusal Read(Proto.VoteRefusal refusal) =>
         WireEnum<VoteRefusal, Proto.VoteRefusal>.Read(refusal, "vote refusal");
-
-    static Proto.AppendOutcome Write(AppendOutcome outcome) =>
-        WireEnum<AppendOutcome, Proto.AppendOutcome>.Write(outcome, "append outcome");
 
     static AppendOutcome Read(Proto.AppendOutcome outcome) =>
         WireEnum<AppendOutcome, Proto.AppendOutcome>.Read(outcome, "append outcome");

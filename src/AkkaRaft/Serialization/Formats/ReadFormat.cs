@@ -3,23 +3,11 @@ namespace AkkaRaft.Serialization;
 /// <summary>Maps read-index messages and the consistency options of queries to and from Protobuf.</summary>
 internal static class ReadFormat
 {
-    public static Proto.ReadIndexRequest Write(ReadIndexRequest m, Proto.PeerHeader header) => new()
-    {
-        Version = WireChecks.FormatVersion,
-        Header = header,
-        Term = WireChecks.Term(m.Term.Value).Value,
-        Request = WireChecks.Round(m.Request),
-        ByLease = m.ByLease,
-    };
+    public static Proto.ReadIndexRequest Write(ReadIndexRequest m) =>
+        new() { Request = WireChecks.Round(m.Request), ByLease = m.ByLease };
 
-    public static Proto.ReadIndexReply Write(ReadIndexReply m, Proto.PeerHeader header) => new()
-    {
-        Version = WireChecks.FormatVersion,
-        Header = header,
-        Term = WireChecks.Term(m.Term.Value).Value,
-        Request = WireChecks.Round(m.Request),
-        Index = WireChecks.Index(m.Index.Value, "index").Value,
-    };
+    public static Proto.ReadIndexReply Write(ReadIndexReply m) =>
+        new() { Request = WireChecks.Round(m.Request), Index = WireChecks.Index(m.Index.Value, "index").Value };
 
     public static ReadIndexRequest Read(Proto.ReadIndexRequest m, NodeId from) =>
         new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), m.ByLease);

@@ -6,15 +6,13 @@ namespace AkkaRaft.Serialization;
 /// <summary>Maps snapshot messages and the rows of the snapshot store to and from Protobuf.</summary>
 internal static class SnapshotFormat
 {
-    public static Proto.InstallSnapshot Write(InstallSnapshot m, Proto.PeerHeader header)
+    public static Proto.InstallSnapshot Write(InstallSnapshot m)
     {
         if (m.Transfer.Term != m.Term) throw WireChecks.Bad($"its transfer {m.Transfer} is not of its term {m.Term}");
-        CheckRange(m.Snapshot, m.Offset, m.Bytes.Length);
+        CheckRange(m.Snapshot.Length, m.Offset, m.Bytes.Length);
         return new Proto.InstallSnapshot
         {
             Version = VersionOf(m.Snapshot),
-            Header = header,
-            Term = WireChecks.Term(m.Term.Value).Value,
             Transfer = Transfer(m.Transfer.Number),
             Snapshot = Write(m.Snapshot),
             Offset = m.Offset,
@@ -28,7 +26,7 @@ internal static class SnapshotFormat
     public static InstallSnapshot Read(Proto.InstallSnapshot m, ReadOnlyMemory<byte> data, NodeId from)
     {
         var snapshot = Read(m.Snapshot);
-        CheckRange(snapshot, m.Offset, data.Length);
+        CheckRange(snapshot.Length, m.Offset, data.Length);
         if (Crc32.HashToUInt32(data.Span) != m.Crc32)
             throw WireChecks.Bad($"its {data.Length} bytes do not match their checksum");
         var term = WireChecks.Term(m.Term);
@@ -36,14 +34,11 @@ internal static class SnapshotFormat
             { ReportEvery = Math.Max(0, m.ReportEvery) };
     }
 
-    public static Proto.InstallSnapshotReply Write(InstallSnapshotReply m, Proto.PeerHeader header) => new()
+    public static Proto.InstallSnapshotReply Write(InstallSnapshotReply m) => new()
     {
-        Version = WireChecks.FormatVersion,
-        Header = header,
-        Term = WireChecks.Term(m.Term.Value).Value,
         TransferTerm = WireChecks.Term(m.Transfer.Term.Value, "transfer's term").Value,
         Transfer = Transfer(m.Transfer.Number),
-        Outcome = Write(m.Outcome),
+        Outcome = WireEnum<InstallOutcome, Proto.InstallOutcome>.Write(m.Outcome, "install outcome"),
         Next = Offset(m.Next),
         Match = WireChecks.Index(m.Match.Value, "match index").Value,
     };
@@ -158,22 +153,19 @@ internal static class SnapshotFormat
 
     static int Row(int number) => number > 0 ? number : throw WireChecks.Bad($"there is no row {number}");
 
-    static void CheckRange(StoredSnapshot snapshot, long offset, int bytes)
+    public static void CheckRange(long length, long offset, int bytes)
     {
-        if (offset < 0 || offset > snapshot.Length - bytes)
-            throw WireChecks.Bad($"its {bytes} bytes from {offset} exceed a snapshot of {snapshot.Length}");
+        if (offset < 0 || offset > length - bytes)
+            throw WireChecks.Bad($"its {bytes} bytes from {offset} exceed a snapshot of {length}");
     }
 
     static long Transfer(long number) =>
         number >= 0 ? number : throw WireChecks.Bad($"its transfer {number} is negative");
 
-    static long Offset(long value) =>
+    public static long Offset(long value) =>
         value >= 0 ? value : throw WireChecks.Bad($"its offset {value} in a snapshot is negative");
 
     static long Length(long value) => value > 0 ? value : throw WireChecks.Bad($"its snapshot has {value} bytes");
-
-    static Proto.InstallOutcome Write(InstallOutcome outcome) =>
-        WireEnum<InstallOutcome, Proto.InstallOutcome>.Write(outcome, "install outcome");
 
     static InstallOutcome Read(Proto.InstallOutcome outcome) =>
         WireEnum<InstallOutcome, Proto.InstallOutcome>.Read(outcome, "install outcome");

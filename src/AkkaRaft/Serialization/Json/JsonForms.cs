@@ -48,8 +48,7 @@ internal sealed class JsonForms
         _exact.TryGetValue(type, out var form) ? form : _exact.GetOrAdd(type, NewExact(type));
 
     /// <summary>For a member or element that is declared as this type.</summary>
-    public JsonForm<T> Declared<T>() => (JsonForm<T>)(
-        _declared.TryGetValue(typeof(T), out var form) ? form : _declared.GetOrAdd(typeof(T), NewDeclared(typeof(T))));
+    public JsonForm<T> Declared<T>() => (JsonForm<T>)Declared(typeof(T));
 
     JsonForm NewDeclared(Type type) =>
         type.IsValueType || type == typeof(string) ? Exact(type) : New(typeof(PolymorphicForm<>), [type], this);

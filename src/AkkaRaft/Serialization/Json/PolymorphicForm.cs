@@ -8,24 +8,18 @@ namespace AkkaRaft.Serialization;
 /// <summary>The JSON of a member or element whose declared type is a class or an interface.</summary>
 /// <remarks>A value of other than the default run-time type is wrapped with its type name: {"Shop.Circle, Shop":[...]}
 /// or {"Stack":[...]}.</remarks>
-internal sealed class PolymorphicForm<T> : JsonForm<T?> where T : class
+internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T : class
 {
-    readonly JsonForms _forms;
-    readonly Type? _default;
+    readonly Type? _default =
+        forms.Contracts.Converters.Find(typeof(T)) is null ? CollectionNames.DefaultFor(typeof(T)) : typeof(T);
+
     readonly bool _isCollection = PlainTypes.IsPlain(typeof(T));
     readonly ConcurrentDictionary<Type, (JsonEncodedText Name, JsonForm Form)> _others = new();
 
     // Lazy, because a type may have members of its own type.
     JsonForm? _defaultForm;
 
-    public PolymorphicForm(JsonForms forms)
-    {
-        _forms = forms;
-        _default = forms.Contracts.Converters.Find(typeof(T)) is null
-            ? CollectionNames.DefaultFor(typeof(T)) : typeof(T);
-    }
-
-    JsonForm DefaultForm => _defaultForm ??= _forms.Exact(_default!);
+    JsonForm DefaultForm => _defaultForm ??= forms.Exact(_default!);
 
     public override void Write(JsonOutput output, T? value)
     {
@@ -43,7 +37,7 @@ internal sealed class PolymorphicForm<T> : JsonForm<T?> where T : class
             if (TypeNamed(ref inside, input) is { } type)
             {
                 reader = inside;
-                var value = input.ReadExact(ref reader, _forms.Exact(type), type);
+                var value = input.ReadExact(ref reader, forms.Exact(type), type);
                 Wrapped.End(ref reader, typeof(T));
                 return (T?)value;
             }
@@ -96,8 +90,8 @@ internal sealed class PolymorphicForm<T> : JsonForm<T?> where T : class
 
     (JsonEncodedText, JsonForm) Other(Type type)
     {
-        var name = CollectionNames.Of(type, typeof(T)) ?? _forms.Contracts.NameOf(type);
-        return (JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping), _forms.Exact(type));
+        var name = CollectionNames.Of(type, typeof(T)) ?? forms.Contracts.NameOf(type);
+        return (JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping), forms.Exact(type));
     }
 
     // Returns null if the name is not a type name, or names a collection that the member held in another version.

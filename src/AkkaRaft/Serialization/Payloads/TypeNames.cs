@@ -18,12 +18,8 @@ internal static class TypeNames
 
     static readonly ConditionalWeakTable<Type, string> Written = [];
 
-    public static string Of(Type type) => Written.GetValue(type, static type =>
-    {
-        var name = new StringBuilder();
-        Append(name, type, t => t.Assembly.GetName().Name!);
-        return name.ToString();
-    });
+    public static string Of(Type type) =>
+        Written.GetValue(type, static type => Format(type, t => t.Assembly.GetName().Name!));
 
     /// <summary>Appends the type's former names, for readers with an older version of the application.</summary>
     public static string WithFormer(Type type, TypeChanges changes) => type.IsConstructedGenericType
@@ -34,12 +30,7 @@ internal static class TypeNames
     /// <summary>The name for error messages.</summary>
     public static string Readable(Type type) => type.IsGenericParameter ? type.Name : type.ToString();
 
-    public static string Comparable(Type type)
-    {
-        var name = new StringBuilder();
-        Append(name, type, t => ComparableAssembly(t.Assembly.GetName().Name));
-        return name.ToString();
-    }
+    public static string Comparable(Type type) => Format(type, t => ComparableAssembly(t.Assembly.GetName().Name));
 
     /// <summary>Parses names of .NET and Hyperion, with or without versions.</summary>
     public static TypeName? Parse(string name)
@@ -52,8 +43,8 @@ internal static class TypeNames
     public static string Comparable(TypeName type)
     {
         var name = new StringBuilder();
-        Append(name, type);
-        return name.ToString();
+        AppendWithoutAssembly(name, type);
+        return name.Append(", ").Append(ComparableAssembly(type.AssemblyName?.Name)).ToString();
     }
 
     /// <summary>A name without an assembly means the given one.</summary>
@@ -64,10 +55,11 @@ internal static class TypeNames
         return Comparable(complete ?? parsed);
     }
 
-    static void Append(StringBuilder name, Type type, Func<Type, string> assemblyOf)
+    static string Format(Type type, Func<Type, string> assemblyOf)
     {
+        var name = new StringBuilder();
         AppendWithoutAssembly(name, type, assemblyOf);
-        name.Append(", ").Append(assemblyOf(type));
+        return name.Append(", ").Append(assemblyOf(type)).ToString();
     }
 
     static void AppendWithoutAssembly(StringBuilder name, Type type, Func<Type, string> assemblyOf)
@@ -88,19 +80,8 @@ internal static class TypeNames
         name.Append(type.GetGenericTypeDefinition().FullName).Append('[');
         var arguments = type.GetGenericArguments();
         for (var i = 0; i < arguments.Length; i++)
-        {
-            name.Append(i == 0 ? "[" : ",[");
-            Append(name, arguments[i], assemblyOf);
-            name.Append(']');
-        }
-
+            name.Append(i == 0 ? "[" : ",[").Append(Format(arguments[i], assemblyOf)).Append(']');
         name.Append(']');
-    }
-
-    static void Append(StringBuilder name, TypeName type)
-    {
-        AppendWithoutAssembly(name, type);
-        name.Append(", ").Append(ComparableAssembly(type.AssemblyName?.Name));
     }
 
     static void AppendWithoutAssembly(StringBuilder name, TypeName type)
@@ -121,12 +102,7 @@ internal static class TypeNames
         name.Append(type.GetGenericTypeDefinition().FullName).Append('[');
         var arguments = type.GetGenericArguments();
         for (var i = 0; i < arguments.Length; i++)
-        {
-            name.Append(i == 0 ? "[" : ",[");
-            Append(name, arguments[i]);
-            name.Append(']');
-        }
-
+            name.Append(i == 0 ? "[" : ",[").Append(Comparable(arguments[i])).Append(']');
         name.Append(']');
     }
 

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+
 namespace AkkaRaft.Serialization.Proto;
 
 /// <summary>A top-level message of raft.proto. <see cref="WireMessages"/> sets and checks its format version.</summary>
@@ -7,14 +9,17 @@ internal interface IVersioned
 }
 
 /// <summary>A message of the Raft protocol. Its header names the sender.</summary>
-internal interface IRaftProto : IVersioned
+internal interface IRaftProto : IMessage, IVersioned
 {
-    PeerHeader Header { get; }
+    PeerHeader Header { get; set; }
+
+    long Term { get; set; }
 }
 
 partial class ActionsReply : IVersioned;
 partial class ActionsRequest : IVersioned;
 partial class ActivityReply : IVersioned;
+partial class AppendEntries : IRaftProto;
 partial class AppendEntriesReply : IRaftProto;
 partial class AttemptSurvived : IVersioned;
 partial class BackupChunk : IVersioned;
@@ -31,6 +36,7 @@ partial class ExplainReply : IVersioned;
 partial class GroupRequest : IVersioned;
 partial class Handshake : IVersioned;
 partial class IdentityRefused : IVersioned;
+partial class InstallSnapshot : IRaftProto;
 partial class InstallSnapshotReply : IRaftProto;
 partial class JoinProbe : IVersioned;
 partial class LeaderReply : IVersioned;
