@@ -67,32 +67,27 @@ internal sealed class MachineDriver(NodeContext context)
         }
         catch (ArgumentException refused)
         {
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has a type that "
+            throw Refusal($"its state machine has a type that "
                 + $"cannot be sent or stored: {QuotedError.WithoutOutcome(refused.Message)} Nothing was changed.",
                 refused);
         }
 
         if (machine.Actions.Outboxes.FirstOrDefault(type => !context.Options.Outbox.Handles(type)) is { } unhandled)
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has an outbox of {unhandled}, and there is "
+            throw Refusal($"its state machine has an outbox of {unhandled}, and there is "
                 + $"no handler for it. Nothing was changed. Register an IOutboxHandler<{unhandled.Name}> as a service, "
                 + "or without a host pass it to Raft.Start in OutboxHandlers.");
         if ((machine.TablesSince is not null || machine.Actions.Types.Any())
             && context.Settings.MaxFormat < Formats.Tables)
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: its state machine has tables, an outbox or a feed, which "
+            throw Refusal($"its state machine has tables, an outbox or a feed, which "
                 + $"need format {Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
                 + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.TablesSince is not null && context.Settings.TableStore == RaftTableStore.Disk
             && !context.Options.HasSnapshotFiles)
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: {context.Settings.PathOf(Settings.SettingKeys.TableStore)} = "
+            throw Refusal($"{context.Settings.PathOf(Settings.SettingKeys.TableStore)} = "
                 + "disk needs a data folder with the write-ahead log, and this node keeps its snapshots in a database "
                 + "or plug-in. Nothing was changed. Use memory, or a node with the default storage.");
         if (machine.WhyNoSnapshots is { } why)
-            throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
-                $"Node \"{context.Id}\" refuses to start: the state of its state machine cannot be stored in "
+            throw Refusal($"the state of its state machine cannot be stored in "
                 + $"snapshots: {QuotedError.WithoutOutcome(why)} Nothing was changed.");
     }
 
@@ -137,6 +132,9 @@ internal sealed class MachineDriver(NodeContext context)
         context.Children.StopMachine();
         Start();
     }
+
+    RaftNodeException Refusal(string why, Exception? cause = null) =>
+        new(RaftNodeFailure.RefusedToStart, $"Node \"{context.Id}\" refuses to start: {why}", cause);
 
     void Send(object work)
     {

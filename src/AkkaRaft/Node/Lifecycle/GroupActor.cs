@@ -9,31 +9,14 @@ namespace AkkaRaft.Node;
 /// Supervises the node of one group, and replaces it by a <see cref="StoppedNode"/> when it ends. A failed node is not
 /// restarted: an operator must examine its data or code.
 /// </summary>
-internal sealed class GroupActor : UntypedActor
+internal sealed class GroupActor(RaftSettings settings, Props props, NodeActivity activity, IDisposable? storage,
+    TaskCompletionSource<RaftNodeReady> ready, TaskCompletionSource<RaftNodeStopped> stopped) : UntypedActor
 {
-    readonly RaftSettings _settings;
-    readonly Props _props;
-    readonly NodeActivity _activity;
-    readonly IDisposable? _storage;
-    readonly TaskCompletionSource<RaftNodeReady> _ready;
-    readonly TaskCompletionSource<RaftNodeStopped> _stopped;
     readonly ILoggingAdapter _log = Context.GetLogger();
     readonly StopStrategy _strategy = new();
 
     IActorRef _child = ActorRefs.Nobody;
     Exception? _cause;
-
-    public GroupActor(
-        RaftSettings settings, Props props, NodeActivity activity, IDisposable? storage,
-        TaskCompletionSource<RaftNodeReady> ready, TaskCompletionSource<RaftNodeStopped> stopped)
-    {
-        _settings = settings;
-        _props = props;
-        _activity = activity;
-        _storage = storage;
-        _ready = ready;
-        _stopped = stopped;
-    }
 
     public static Props Props(
         RaftSettings settings, Props props, NodeActivity activity, IDisposable? storage,
@@ -42,7 +25,7 @@ internal sealed class GroupActor : UntypedActor
 
     protected override SupervisorStrategy SupervisorStrategy() => _strategy;
 
-    protected override void PreStart() => _child = Context.Watch(Context.ActorOf(_props, NodePath.NodeName));
+    protected override void PreStart() => _child = Context.Watch(Context.ActorOf(props, NodePath.NodeName));
 
     protected override void PostStop() => Ended(null);
 
@@ -53,8 +36,8 @@ internal sealed class GroupActor : UntypedActor
     {
         switch (message)
         {
-            case NodeIsReady { Ready: var ready }:
-                _ready.TrySetResult(ready);
+            case NodeIsReady { Ready: var found }:
+                ready.TrySetResult(found);
                 break;
             case NodeFailed { Cause: var cause }:
                 _cause = cause;
@@ -64,7 +47,7 @@ internal sealed class GroupActor : UntypedActor
                 break;
             case Terminated gone when gone.ActorRef.Equals(_child):
                 Ended(_strategy.TakeCause(_child) ?? _cause);
-                _child = Context.ActorOf(StoppedNode.Props(_settings, _cause, _activity), NodePath.NodeName);
+                _child = Context.ActorOf(StoppedNode.Props(settings, _cause, activity), NodePath.NodeName);
                 break;
             default:
                 Unhandled(message);
@@ -75,39 +58,29 @@ internal sealed class GroupActor : UntypedActor
     void Ended(Exception? cause)
     {
         _cause ??= cause;
-        _storage?.Dispose();
-        if (!_stopped.Task.IsCompleted)
+        storage?.Dispose();
+        if (!stopped.Task.IsCompleted)
         {
-            if (cause is not null) _log.Error(cause, "node {0} has stopped: {1}", _settings.NodeId, cause.Message);
-            var stopped = new Events.NodeStopped(cause)
+            if (cause is not null) _log.Error(cause, "node {0} has stopped: {1}", settings.NodeId, cause.Message);
+            var nodeStopped = new Events.NodeStopped(cause)
             {
-                Cluster = _settings.ClusterId, Group = _settings.GroupId, Node = _settings.NodeId,
+                Cluster = settings.ClusterId, Group = settings.GroupId, Node = settings.NodeId,
                 At = RaftSetup.Of(Context.System).TimeProvider.GetUtcNow(),
             };
-            _activity.Note(stopped);
-            Context.System.EventStream.Publish(stopped);
+            activity.Note(nodeStopped);
+            Context.System.EventStream.Publish(nodeStopped);
         }
 
-        _stopped.TrySetResult(new RaftNodeStopped(_settings.NodeId, cause));
-        if (cause is not null) _ready.TrySetException(cause);
-        else _ready.TrySetCanceled();
+        stopped.TrySetResult(new RaftNodeStopped(settings.NodeId, cause));
+        if (cause is not null) ready.TrySetException(cause);
+        else ready.TrySetCanceled();
     }
 }
 
 /// <summary>Refuses requests for a stopped node, so that clients fail over at once. It ignores peers.</summary>
-internal sealed class StoppedNode : UntypedActor
+internal sealed class StoppedNode(RaftSettings settings, string why, NodeActivity activity) : UntypedActor
 {
-    readonly RaftSettings _settings;
-    readonly string _stopped;
-    readonly NodeActivity _activity;
     readonly TimeProvider _time = RaftSetup.Of(Context.System).TimeProvider;
-
-    public StoppedNode(RaftSettings settings, string stopped, NodeActivity activity)
-    {
-        _settings = settings;
-        _stopped = stopped;
-        _activity = activity;
-    }
 
     public static Props Props(RaftSettings settings, Exception? cause, NodeActivity activity) =>
         Akka.Actor.Props.Create(typeof(StoppedNode), settings,
@@ -122,11 +95,11 @@ internal sealed class StoppedNode : UntypedActor
         {
             // Such a dead letter does not name its recipient, but a remote sender can only have meant this node.
             case AllDeadLetters { Message: IGroupRequest request, Sender.Path.Address.HasGlobalScope: true } lost
-                when !StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId):
+                when !StrayRequest.Is(request, settings.ClusterId, settings.GroupId):
                 Self.Tell(request, lost.Sender);
                 break;
-            case IGroupRequest stray when StrayRequest.Is(stray, _settings.ClusterId, _settings.GroupId):
-                if (StrayRequest.Answer(stray, _settings.NodeId, _settings.ClusterId, _settings.GroupId) is { } answer)
+            case IGroupRequest stray when StrayRequest.Is(stray, settings.ClusterId, settings.GroupId):
+                if (StrayRequest.Answer(stray, settings.NodeId, settings.ClusterId, settings.GroupId) is { } answer)
                     Sender.Tell(answer);
                 break;
             case ExplainRequest:
@@ -136,11 +109,11 @@ internal sealed class StoppedNode : UntypedActor
                 Sender.Tell(new StatusReply(Explanation.Status));
                 break;
             case ActivityRequest:
-                Sender.Tell(new ActivityReply(_activity.Report(_settings.NodeId,
+                Sender.Tell(new ActivityReply(activity.Report(settings.NodeId,
                     new Instant(_time.GetElapsedTime(0), _time.GetUtcNow()))));
                 break;
             case IRefusable request:
-                Sender.Tell(request.Refuse(_settings.NodeId, LeaderHint.Nobody(), _stopped));
+                Sender.Tell(request.Refuse(settings.NodeId, LeaderHint.Nobody(), why));
                 break;
             case TellProgress progress:
                 progress.Answer.TrySetResult(new NodeProgress(Explanation.Status, null, null));
@@ -152,15 +125,15 @@ internal sealed class StoppedNode : UntypedActor
     }
 
     RaftExplanation Explanation => new(
-        new RaftStatus(_settings.NodeId, RaftRole.Stopping, Term.Zero, null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero,
+        new RaftStatus(settings.NodeId, RaftRole.Stopping, Term.Zero, null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero,
             LogIndex.Zero)
         {
-            Cluster = _settings.ClusterId, Group = _settings.GroupId,
+            Cluster = settings.ClusterId, Group = settings.GroupId,
             Release = new RaftReleaseStatus(RaftReleaseStatus.Current, Formats.Newest, 0),
         })
     {
-        ElectionTimeoutMin = _settings.ElectionTimeoutMin,
-        ElectionTimeoutMax = _settings.ElectionTimeoutMax,
-        WhyStopped = QuotedError.Short(_stopped),
+        ElectionTimeoutMin = settings.ElectionTimeoutMin,
+        ElectionTimeoutMax = settings.ElectionTimeoutMax,
+        WhyStopped = QuotedError.Short(why),
     };
 }

@@ -293,16 +293,11 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         }
 
         if (_logStorage is not { } storage)
-        {
-            if (_marking) return StartupStep.Wait.Instance;
-            _marking = true;
-            return new StartupStep.MarkLog(new StorageId($"{entropy():x16}{entropy():x16}"));
-        }
-
-        if (_storing) return StartupStep.Wait.Instance;
-        _storing = true;
-        return new StartupStep.Store(new NodeIdentity(settings.ClusterId, settings.GroupId, settings.NodeId, storage,
-            settings.AutoJoin ? Configuration.Empty : settings.ToFirstConfiguration()));
+            return _marking
+                ? StartupStep.Wait.Instance
+                : Once(ref _marking, new StartupStep.MarkLog(new StorageId($"{entropy():x16}{entropy():x16}")));
+        return Once(ref _storing, new StartupStep.Store(new NodeIdentity(settings.ClusterId, settings.GroupId,
+            settings.NodeId, storage, settings.AutoJoin ? Configuration.Empty : settings.ToFirstConfiguration())));
     }
 
     void Check(NodeIdentity stored)

@@ -14,8 +14,6 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
 
     const int RowOverhead = 8;
 
-    public static readonly TimeSpan LongestWait = FeedProtocol.LongestWait;
-
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
     (Term Term, TimeSpan At) _notified;
 

@@ -6,7 +6,8 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Node;
 
 /// <summary>Sends messages to peers, and watches for silent ones.</summary>
-internal sealed class PeerLinks
+internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string ownAddress, ulong incarnation,
+    RaftSettings settings, Func<string, ICanTell> nodeAt, ILoggingAdapter log, Action<RaftEvent> publish)
 {
     /// <summary>Far more than a group has members.</summary>
     const int MaxReplyAddresses = 256;
@@ -25,34 +26,12 @@ internal sealed class PeerLinks
     /// <summary>The prefix of a probe's message id.</summary>
     const string ProbePrefix = "peer-";
 
-    readonly NodeIdentity _me;
-    readonly PeerAdmission _admission;
-    readonly RaftSettings _settings;
-    readonly string _address;
-    readonly ulong _incarnation;
-    readonly ILoggingAdapter _log;
-    readonly Func<string, ICanTell> _nodeAt;
-    readonly Action<RaftEvent> _publish;
     readonly SortedDictionary<NodeId, Peer> _peers = [];
     readonly Dictionary<NodeId, string> _former = [];
     readonly Dictionary<string, ICanTell> _nodes = [];
     readonly Dictionary<NodeId, (string Address, StorageId Storage)> _repliesTo = [];
     readonly Dictionary<NodeId, TimeSpan> _refusedAt = [];
     readonly Dictionary<string, long> _dropped = [];
-
-    public PeerLinks(
-        NodeIdentity me, PeerAdmission admission, string address, ulong incarnation, RaftSettings settings,
-        Func<string, ICanTell> nodeAt, ILoggingAdapter log, Action<RaftEvent> publish)
-    {
-        _me = me;
-        _admission = admission;
-        _address = address;
-        _incarnation = incarnation;
-        _settings = settings;
-        _nodeAt = nodeAt;
-        _log = log;
-        _publish = publish;
-    }
 
     public required Bundler Bundler { get; init; }
 
@@ -89,7 +68,7 @@ internal sealed class PeerLinks
 
         foreach (var member in configuration.Members)
         {
-            if (member.Id == _me.Node) continue;
+            if (member.Id == me.Node) continue;
             if (_peers.TryGetValue(member.Id, out var known))
             {
                 if (known.Address != member.Address)
@@ -100,7 +79,7 @@ internal sealed class PeerLinks
     }
 
     public string? AddressOf(NodeId node) =>
-        node == _me.Node ? _address : _peers.TryGetValue(node, out var peer) ? RouteTo(node, peer) : null;
+        node == me.Node ? ownAddress : _peers.TryGetValue(node, out var peer) ? RouteTo(node, peer) : null;
 
     /// <summary>The address for clients: that of an operator's move until the member is heard.</summary>
     public string? HostAndPortOf(NodeId node) =>
@@ -132,7 +111,7 @@ internal sealed class PeerLinks
     bool MayTrySend(Peer peer, TimeSpan now)
     {
         var silence = now - peer.SilentSince;
-        if (silence > _settings.ElectionTimeoutMax && now - peer.LastTryAt < BackoffAfter(silence)) return false;
+        if (silence > settings.ElectionTimeoutMax && now - peer.LastTryAt < BackoffAfter(silence)) return false;
         peer.LastTryAt = now;
         return true;
     }
@@ -152,7 +131,7 @@ internal sealed class PeerLinks
 
     public void RequestHandshake(NodeId id, TimeSpan now, IActorRef self)
     {
-        if (_peers.TryGetValue(id, out var peer) && now - peer.LastHandshake >= _settings.GreetingInterval)
+        if (_peers.TryGetValue(id, out var peer) && now - peer.LastHandshake >= settings.GreetingInterval)
             SendHandshake(id, peer, now, self);
     }
 
@@ -179,12 +158,12 @@ internal sealed class PeerLinks
     // The storage proves who the sender is. A message from the former address is only late.
     bool HasMoved(PeerHeader header, Peer peer) =>
         header.FromAddress != peer.Address && header.FromAddress != peer.FormerAddress
-        && _admission.StorageOf(header.From) == header.FromStorage;
+        && admission.StorageOf(header.From) == header.FromStorage;
 
     /// <summary>Sends a handshake to a node of another history or cluster, which then logs the reason.</summary>
     public void SendOwnHistory(PeerHeader header, TimeSpan now, IActorRef self)
     {
-        if (_admission.NeedsOwnHistory(header) && MayRefuse(header.From, now))
+        if (admission.NeedsOwnHistory(header) && MayRefuse(header.From, now))
             NodeAt(header.FromAddress).Tell(new Handshake(HeaderTo(header.From, header.FromStorage), IsReply: true),
                 self);
     }
@@ -211,7 +190,7 @@ internal sealed class PeerLinks
 
     bool MayRefuse(NodeId node, TimeSpan now)
     {
-        if (_refusedAt.TryGetValue(node, out var last) && now - last < _settings.GreetingInterval) return false;
+        if (_refusedAt.TryGetValue(node, out var last) && now - last < settings.GreetingInterval) return false;
         if (_refusedAt.Count >= MaxReplyAddresses) _refusedAt.Clear();
         _refusedAt[node] = now;
         return true;
@@ -245,7 +224,7 @@ internal sealed class PeerLinks
         if (_dropped.Count >= MaxDroppedKinds && !_dropped.ContainsKey(kind)) kind = "of further kinds";
         _dropped[kind] = _dropped.GetValueOrDefault(kind) + 1;
         if (_dropped[kind] == 1 && IsFirstNotice(message))
-            _log.Warning("{0} This is logged once; further ones are counted.", message);
+            log.Warning("{0} This is logged once; further ones are counted.", message);
     }
 
     public void OnTick(TimeSpan now, bool leading, IActorRef self)
@@ -253,8 +232,8 @@ internal sealed class PeerLinks
         foreach (var (id, peer) in _peers)
         {
             var hinted = UnprovenHint(id, peer) is not null;
-            var pause = hinted || BackoffAfter(now - peer.SilentSince) < _settings.GreetingInterval
-                ? _settings.GreetingInterval
+            var pause = hinted || BackoffAfter(now - peer.SilentSince) < settings.GreetingInterval
+                ? settings.GreetingInterval
                 : BackoffAfter(now - peer.SilentSince);
             if ((!peer.EverHeard || hinted) && now - peer.LastHandshake >= pause) SendHandshake(id, peer, now, self);
 
@@ -267,32 +246,32 @@ internal sealed class PeerLinks
             }
 
             var silence = now - peer.SilentSince;
-            if (!peer.IsLost && peer.EverHeard && silence > _settings.ElectionTimeoutMax)
+            if (!peer.IsLost && peer.EverHeard && silence > settings.ElectionTimeoutMax)
             {
                 peer.IsLost = true;
-                _log.Info("peer {0} lost: nothing was heard from {1} for {2} ms", id, peer.Address,
+                log.Info("peer {0} lost: nothing was heard from {1} for {2} ms", id, peer.Address,
                     (long)silence.TotalMilliseconds);
-                _publish(new PeerUnreachable(id, peer.Address, silence));
+                publish(new PeerUnreachable(id, peer.Address, silence));
             }
 
             if (silence >= ProbeInterval && now - peer.ProbedAt >= ProbeInterval)
                 ProbeConnection(id, peer, now, self);
 
-            if (!peer.IsWarned && silence > _settings.PeerUnreachableWarningAfter)
+            if (!peer.IsWarned && silence > settings.PeerUnreachableWarningAfter)
             {
                 (peer.IsWarned, peer.WarnedAt) = (true, now);
-                _log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
+                log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
                     + "partitioned, or its canonical address is different: Akka.Remote drops messages whose host:port "
                     + "is not exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a "
                     + "refused certificate, looks the same: then both logs say so.",
-                    _me.Node, id, peer.Address, (long)silence.TotalSeconds);
-                if (!peer.IsLost) _publish(new PeerUnreachable(id, peer.Address, silence));
+                    me.Node, id, peer.Address, (long)silence.TotalSeconds);
+                if (!peer.IsLost) publish(new PeerUnreachable(id, peer.Address, silence));
             }
             else if (peer.IsWarned && now - peer.WarnedAt >= ReminderInterval)
             {
                 peer.WarnedAt = now;
-                _log.Warning("Node {0} still cannot reach node {1} at {2}, after {3} min. Restart or remove that node.",
-                    _me.Node, id, peer.Address, (long)silence.TotalMinutes);
+                log.Warning("Node {0} still cannot reach node {1} at {2}, after {3} min. Restart or remove that node.",
+                    me.Node, id, peer.Address, (long)silence.TotalMinutes);
             }
         }
     }
@@ -338,8 +317,8 @@ internal sealed class PeerLinks
     {
         if (!peer.EverHeard || peer.IsLost)
         {
-            _log.Info("peer {0} found at {1}", id, RouteTo(id, peer));
-            _publish(new PeerReachable(id, RouteTo(id, peer)));
+            log.Info("peer {0} found at {1}", id, RouteTo(id, peer));
+            publish(new PeerReachable(id, RouteTo(id, peer)));
             // Earlier refusals were about other data.
             _dropped.Remove(RaftDroppedMessages.OfOtherHistory(id));
         }
@@ -375,17 +354,17 @@ internal sealed class PeerLinks
     {
         if (_nodes.TryGetValue(address, out var node)) return node;
         if (_nodes.Count >= MaxReplyAddresses) _nodes.Clear();
-        return _nodes[address] = _nodeAt(address);
+        return _nodes[address] = nodeAt(address);
     }
 
     public PeerHeader HeaderTo(NodeId to, StorageId? storage = null) =>
-        new(_me.Cluster, _me.Group, to, _me.Node, _me.Storage, _address, _incarnation, _admission.InitialMembers)
+        new(me.Cluster, me.Group, to, me.Node, me.Storage, ownAddress, incarnation, admission.InitialMembers)
         {
-            ToStorage = storage ?? _admission.StorageOf(to),
-            Configuration = _admission.NamedBy,
-            RecoveryEpoch = _admission.OwnHistory ?? 0,
+            ToStorage = storage ?? admission.StorageOf(to),
+            Configuration = admission.NamedBy,
+            RecoveryEpoch = admission.OwnHistory ?? 0,
             HighestFormat = HighestFormat,
-            HasData = _admission.HasData,
+            HasData = admission.HasData,
         };
 
     sealed class Peer

@@ -7,29 +7,20 @@ namespace AkkaRaft.Node;
 /// Sends and receives the coalesced heartbeats of this process, and ticks its quiescent nodes: one timer, and one
 /// message per remote process, for all groups.
 /// </summary>
-internal sealed class HeartbeatActor : UntypedActor, IWithTimers
+internal sealed class HeartbeatActor(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt)
+    : UntypedActor, IWithTimers
 {
     /// <summary>No group's actor has such a name (<see cref="NodePath.GroupName"/>).</summary>
     public const string Name = "akkaraft-pulses";
 
-    readonly HeartbeatCoalescer _coalescer;
-    readonly TimeProvider _time;
-    readonly Func<string, ICanTell> _processAt;
     readonly Dictionary<string, ICanTell> _processes = [];
-
-    public HeartbeatActor(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt)
-    {
-        _coalescer = coalescer;
-        _time = time;
-        _processAt = processAt;
-    }
 
     public static Props Props(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt) =>
         Akka.Actor.Props.Create(typeof(HeartbeatActor), coalescer, time, processAt);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    TimeSpan Now => _time.GetElapsedTime(0);
+    TimeSpan Now => time.GetElapsedTime(0);
 
     protected override void PreStart() => ScheduleBeat();
 
@@ -38,11 +29,11 @@ internal sealed class HeartbeatActor : UntypedActor, IWithTimers
         switch (message)
         {
             case Beat:
-                Execute(_coalescer.OnTick(Now));
+                Execute(coalescer.OnTick(Now));
                 ScheduleBeat();
                 break;
             case CoalescedHeartbeat heartbeat:
-                Execute(_coalescer.OnHeartbeat(heartbeat, Now));
+                Execute(coalescer.OnHeartbeat(heartbeat, Now));
                 break;
             default:
                 Unhandled(message);
@@ -50,7 +41,7 @@ internal sealed class HeartbeatActor : UntypedActor, IWithTimers
         }
     }
 
-    void ScheduleBeat() => Timers.StartSingleTimer(nameof(Beat), Beat.Instance, _coalescer.Interval);
+    void ScheduleBeat() => Timers.StartSingleTimer(nameof(Beat), Beat.Instance, coalescer.Interval);
 
     void Execute(HeartbeatWork work)
     {
@@ -60,7 +51,7 @@ internal sealed class HeartbeatActor : UntypedActor, IWithTimers
 
     ICanTell ProcessAt(string address)
     {
-        if (!_processes.TryGetValue(address, out var process)) _processes[address] = process = _processAt(address);
+        if (!_processes.TryGetValue(address, out var process)) _processes[address] = process = processAt(address);
         return process;
     }
 
