@@ -23,7 +23,7 @@ public enum SweepOutcome
 /// <param name="IsAlone">The third node lags and the leader is down: no other running node has the last writes.</param>
 public sealed record SweepCase(string Folder, string File, int Block, Corruption How, bool IsAlone);
 
-/// <summary>Damages each block of each file of one node of three in turn, in a cluster of its own each time.</summary>
+/// <summary>Corrupts each block of each file of one node of three in turn, in a cluster of its own each time.</summary>
 public static class CorruptionSweep
 {
     const int Writes = 50;

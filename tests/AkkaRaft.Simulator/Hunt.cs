@@ -34,7 +34,9 @@ public sealed class Hunt
         });
     }
 
-    /// <summary>The start of a range of a million new seeds, by the clock.</summary>
+    /// <summary>
+    /// The start of a range of a million new seeds, from the clock. Tests use the commit's seeds instead.
+    /// </summary>
     public static ulong FreshSeed() => (ulong)(DateTime.UtcNow - new DateTime(2026, 1, 1)).TotalSeconds * 1_000_000;
 
     public static string ReplayCommand(
@@ -51,7 +53,8 @@ public sealed class Hunt
         try
         {
             using var files = new RunFiles(Title, html, trace);
-            result = new SeedRunner(_scenario, "hunt") { ReplayCommand = Replay, WatchThreads = true, Files = files }.RunOne(seed);
+            result = new SeedRunner(_scenario, "hunt")
+                { ReplayCommand = Replay, WatchThreads = true, Files = files }.RunOne(seed);
         }
         catch (IOException refused)
         {
@@ -68,7 +71,7 @@ public sealed class Hunt
         return 1;
     }
 
-    /// <summary>The hunts share seeds and time alike. Returns the exit code.</summary>
+    /// <summary>Divides the seeds and the time evenly among the hunts. Returns the exit code.</summary>
     public static int RunAll(
         IReadOnlyList<Hunt> hunts, ulong first, long count, TimeSpan? time, int threads, string failures)
     {
@@ -89,11 +92,13 @@ public sealed class Hunt
 
     static string Verdict(long passed, long failed) => $"{passed} seeds passed, {failed} failed";
 
-    /// <summary>Goes on after failures and keeps each as a file, the first ones as pages too.</summary>
+    /// <summary>Continues after failures and keeps each as a file, the first ones as pages too.</summary>
     public (long Passed, long Failed) RunMany(ulong first, long count, TimeSpan? time, int threads, string failures)
     {
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"machine {_machine}, faults {_faults}, {(_nodes is { } nodes ? $"{nodes} nodes, " : "")}seeds from {first}, {(time is { } limit ? $"for {limit.TotalMinutes:0.#} minutes" : $"{count} of them")}, {threads} at once"));
+            $"machine {_machine}, faults {_faults}, {(_nodes is { } nodes ? $"{nodes} nodes, " : "")}seeds from "
+                + $"{first}, {(time is { } limit ? $"for {limit.TotalMinutes:0.#} minutes" : $"{count} of them")}, "
+                + $"{threads} at once"));
         var watch = Stopwatch.StartNew();
         var failed = 0;
         var sum = new RunCounters();
@@ -115,14 +120,16 @@ public sealed class Hunt
 
                 if (watch.Elapsed - told < Progress) return;
                 told = watch.Elapsed;
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{watch.Elapsed:hh\\:mm\\:ss} {failed} failed; {sum}"));
+                Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                    $"{watch.Elapsed:hh\\:mm\\:ss} {failed} failed; {sum}"));
             },
         }.Run(first, count);
 
         var cpu = Process.GetCurrentProcess().TotalProcessorTime;
         Console.WriteLine(sum);
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{sum.Messages / cpu.TotalSeconds:0} messages and {sum.VirtualTime / cpu:0.0} virtual s per CPU s; {cpu.TotalSeconds:0} CPU s"));
+            $"{sum.Messages / cpu.TotalSeconds:0} messages and {sum.VirtualTime / cpu:0.0} virtual s per CPU s; "
+                + $"{cpu.TotalSeconds:0} CPU s"));
         Console.WriteLine(Verdict(sum.Runs - failed, failed));
         return (sum.Runs - failed, failed);
     }
@@ -134,7 +141,9 @@ public sealed class Hunt
     void Keep(RunResult result, string folder, bool withPage)
     {
         var report = FailureReport.Of(_scenario, result, _machine, folder, Shrinking);
-        Console.WriteLine($"seed {result.Plan.Seed} FAILED: {result.Failure!.Problem}; repeat it: {Replay(result.Plan.Seed)}; see {folder}");
+        Console.WriteLine(
+            $"seed {result.Plan.Seed} FAILED: {result.Failure!.Problem}; repeat it: {Replay(result.Plan.Seed)}; see "
+            + $"{folder}");
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path.Combine(folder, $"{_machine}-{result.Plan.Seed}-report.txt"), report.Message);
         if (!withPage) return;
@@ -143,5 +152,6 @@ public sealed class Hunt
         new SeedRunner(_scenario, "hunt") { ReplayCommand = Replay, Files = files }.RunOne(result.Plan.Seed);
     }
 
-    static ShrinkBudget? Shrinking => Environment.GetEnvironmentVariable("AKKARAFT_SHRINK") == "0" ? null : new ShrinkBudget();
+    static ShrinkBudget? Shrinking => Environment.GetEnvironmentVariable("AKKARAFT_SHRINK") == "0" ? null
+        : new ShrinkBudget();
 }

@@ -2,7 +2,9 @@ using AkkaRaft.TestKit;
 
 namespace AkkaRaft.Simulator;
 
-/// <summary>Few keys, so that clients meet; unique values, so that each read tells its writer.</summary>
+/// <summary>
+/// The scenarios of the simulator. Few keys make clients conflict, and unique values identify each read's writer.
+/// </summary>
 public static class Hunts
 {
     /// <summary>Users of the TestKit opt in to these; every hunt with faults has them.</summary>
@@ -22,7 +24,8 @@ public static class Hunts
         $"coordination{OnDisk}",
     ];
 
-    public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(StringComparer.OrdinalIgnoreCase)
+    public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(
+        StringComparer.OrdinalIgnoreCase)
     {
         [nameof(Faults.Calm)] = Faults.Calm,
         [nameof(Faults.Members)] = WithOptIns(Faults.Members),
@@ -45,9 +48,11 @@ public static class Hunts
         _ => new KeyValueInput.Get(((Get)input).Key),
     });
 
-    static readonly SequentialModel Register = new RegisterModel(input => input is Set set ? new RegisterInput.Set(set.Value) : new RegisterInput.Get());
+    static readonly SequentialModel Register = new RegisterModel(input => input is Set set
+        ? new RegisterInput.Set(set.Value) : new RegisterInput.Get());
 
-    static readonly SequentialModel Counter = new CounterModel(input => input is Increase more ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
+    static readonly SequentialModel Counter = new CounterModel(input => input is Increase more
+        ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
 
     public static Action<Scenario> Of(string machine, Faults faults) =>
         machine.EndsWith(OnDisk, StringComparison.Ordinal)
@@ -77,7 +82,8 @@ public static class Hunts
             .StateMachine(() => new MapMachine()).NextStateMachine(() => new MapInCents()).Faults(faults)
             .Fingerprint(of => ((MapMachine)of).State).Clients(5, MapInputsOfBothReleases).LocalReads()
             .Check(history => Linearizability.Of(MapUpgrade.In(history), MapUpgrade.Model)),
-        "map" => cluster => cluster.StateMachine(() => new MapMachine()).Faults(faults).Fingerprint(of => ((MapMachine)of).State)
+        "map" => cluster => cluster.StateMachine(() => new MapMachine()).Faults(faults)
+            .Fingerprint(of => ((MapMachine)of).State)
             .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map)),
         "register" => cluster => cluster
             .StateMachine(() => new RegisterMachine()).NextStateMachine(() => new RegisterMachine()).Faults(faults)
@@ -101,7 +107,8 @@ public static class Hunts
             .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
             .Clients(3, Reminders.Input),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
-        _ => throw new ArgumentOutOfRangeException(nameof(machine), machine, $"There is no such machine. There are: {string.Join(", ", Machines)}."),
+        _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
+            $"There is no such machine. There are: {string.Join(", ", Machines)}."),
     };
 
     static object MapInput(SimulationRandom random)
@@ -142,5 +149,6 @@ public static class Hunts
         ? new Read()
         : new Set(random.Between(0, 1_000_000));
 
-    static object CounterInputs(SimulationRandom random) => random.Chance(0.3) ? new Read() : new Increase(random.Between(1, 9));
+    static object CounterInputs(SimulationRandom random) => random.Chance(0.3) ? new Read()
+        : new Increase(random.Between(1, 9));
 }

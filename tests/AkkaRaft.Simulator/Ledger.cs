@@ -8,7 +8,7 @@ public sealed record Withdraw(string Key, int Amount) : IRaftCommand<bool>;
 /// <summary>Throws for an odd or missing value. From version 2 on it rounds down.</summary>
 public sealed record Halve(string Key) : IRaftCommand<int>;
 
-/// <summary>As <see cref="Put"/>, in fragments. Answers whether it arrived whole.</summary>
+/// <summary>As <see cref="Put"/>, in fragments. Answers whether it arrived intact.</summary>
 public sealed record PutLarge(string Key, int Value, string Padding) : IRaftCommand<bool>
 {
     public override string ToString() => $"PutLarge {{ Key = {Key}, Value = {Value} }}";

@@ -59,7 +59,8 @@ public class MapMachine : RaftStateMachine
         var all = new ArrayBufferWriter<byte>();
         await foreach (var piece in pieces) all.Write(piece.Span);
         _map.Clear();
-        foreach (var line in Encoding.UTF8.GetString(all.WrittenSpan).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in Encoding.UTF8.GetString(all.WrittenSpan)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             var end = line.LastIndexOf('=');
             _map.Add(line[..end], int.Parse(line[(end + 1)..], CultureInfo.InvariantCulture));
@@ -101,7 +102,8 @@ public sealed class RegisterMachine : RaftStateMachine
             return null;
         });
         Query<Read>(_ => Value);
-        Snapshot(() => $"{Value}", text => Value = text.Length > 0 ? int.Parse(text, CultureInfo.InvariantCulture) : null);
+        Snapshot(() => $"{Value}", text => Value = text.Length > 0 ? int.Parse(text, CultureInfo.InvariantCulture)
+            : null);
     }
 
     public int? Value { get; private set; }

@@ -10,9 +10,11 @@ public static class MapUpgrade
     /// <summary>Adds one operation per key, the switch, which may have come at any time or not yet.</summary>
     public static History In(History history)
     {
-        var keys = history.Operations.Select(operation => KeyOf(operation.Input)).Distinct().Order(StringComparer.Ordinal);
+        var keys = history.Operations.Select(operation => KeyOf(operation.Input)).Distinct()
+            .Order(StringComparer.Ordinal);
         return new History(history.Operations.Concat(keys.Select((key, i) =>
-            new Operation(-i, -i, new GoOver(key), IsQuery: false, TimeSpan.Zero, null, OperationOutcome.Unknown, null))));
+            new Operation(-i, -i, new GoOver(key), IsQuery: false, TimeSpan.Zero, null, OperationOutcome.Unknown,
+                null))));
     }
 
     static string KeyOf(object input) => input switch

@@ -16,12 +16,14 @@ public sealed class PowerCuts
     const int Streams = 4;
     const int LivesOfALog = 60;
 
-    static readonly SegmentLogOptions Sizes = new() { FirstSegment = 16 * 1024, LargestSegment = 64 * 1024, MovedAtOnce = 8 * 1024 };
+    static readonly SegmentLogOptions Sizes = new()
+        { FirstSegment = 16 * 1024, LargestSegment = 64 * 1024, MovedAtOnce = 8 * 1024 };
 
     readonly SimulationRandom _random;
     readonly SimulatedFolder _folder;
     readonly List<Action> _waiting = [];
-    readonly Book[] _books = [.. Enumerable.Range(0, Streams).Select(number => new Book((ulong)(number / 2) + 1, number % 2 == 0 ? "log" : "term"))];
+    readonly Book[] _books = [.. Enumerable.Range(0, Streams)
+        .Select(number => new Book((ulong)(number / 2) + 1, number % 2 == 0 ? "log" : "term"))];
 
     long _texts;
 
@@ -45,7 +47,9 @@ public sealed class PowerCuts
                 Interlocked.Add(ref events, read);
                 var all = Interlocked.Add(ref done, made);
                 if (all / 100_000 != (all - made) / 100_000)
-                    tell(string.Create(CultureInfo.InvariantCulture, $"{watch.Elapsed:mm\\:ss} {all} power cuts, {Interlocked.Read(ref events)} acknowledged events read"));
+                    tell(string.Create(CultureInfo.InvariantCulture,
+                        $"{watch.Elapsed:mm\\:ss} {all} power cuts, {Interlocked.Read(ref events)} acknowledged events "
+                        + $"read"));
             }
         });
         return (done, events);
@@ -113,7 +117,8 @@ public sealed class PowerCuts
         }
 
         var needed = log.Contents.Streams.Sum(stream => stream.Events.ToArray().Sum(place => (long)place.Length));
-        Expect(_folder.Bytes <= (2 * needed) + (4 * Sizes.LargestSegment), () => $"the log takes {_folder.Bytes} bytes for {needed}");
+        Expect(_folder.Bytes <= (2 * needed) + (4 * Sizes.LargestSegment),
+            () => $"the log takes {_folder.Bytes} bytes for {needed}");
     }
 
     void Ask(SegmentLog log)
@@ -199,26 +204,32 @@ public sealed class PowerCuts
 
         public void Deleted(long to) => _deleted = Math.Max(_deleted, to);
 
-        /// <summary>What is found counts from now on.</summary>
+        /// <summary>The events found after the cut become the expected state.</summary>
         public long Verify(EventStream stream)
         {
             Expect(stream.Damage is null, () => stream.Damage!);
-            Expect(stream.Highest >= _stored, () => $"{name}: event {_stored} was acknowledged, and {stream.Highest} is the last one");
-            Expect(stream.DeletedTo >= _deleted && stream.DeletedTo <= Math.Max(_deleting, _deleted), () => $"{name}: deleted to {stream.DeletedTo}, was told {_deleted}, asked {_deleting}");
-            Expect(stream.Events.Length == stream.Highest - stream.DeletedTo, () => $"{name}: {stream.Events.Length} events from {stream.DeletedTo} to {stream.Highest}");
+            Expect(stream.Highest >= _stored,
+                () => $"{name}: event {_stored} was acknowledged, and {stream.Highest} is the last one");
+            Expect(stream.DeletedTo >= _deleted && stream.DeletedTo <= Math.Max(_deleting, _deleted),
+                () => $"{name}: deleted to {stream.DeletedTo}, was told {_deleted}, asked {_deleting}");
+            Expect(stream.Events.Length == stream.Highest - stream.DeletedTo,
+                () => $"{name}: {stream.Events.Length} events from {stream.DeletedTo} to {stream.Highest}");
             foreach (var place in stream.Events)
             {
                 var bytes = new byte[place.Length];
                 place.Segment.File.Read(bytes, place.Offset);
-                Expect(LogRecord.TryRead(bytes, out var record), () => $"{name}: event {place.Sequence} cannot be read");
+                Expect(LogRecord.TryRead(bytes, out var record),
+                    () => $"{name}: event {place.Sequence} cannot be read");
                 var read = EventRecord.Read(record);
-                Expect(read.Sequence == place.Sequence && _written.TryGetValue(place.Sequence, out var text) && read.Payload.SequenceEqual(text),
+                Expect(read.Sequence == place.Sequence && _written.TryGetValue(place.Sequence, out var text)
+                    && read.Payload.SequenceEqual(text),
                     () => $"{name}: event {place.Sequence} is another one");
             }
 
             _stored = stream.Highest;
             (_deleted, _deleting) = (stream.DeletedTo, stream.DeletedTo);
-            foreach (var gone in _written.Keys.Where(sequence => sequence > _stored || sequence <= _deleted).ToList()) _written.Remove(gone);
+            foreach (var gone in _written.Keys.Where(sequence => sequence > _stored || sequence <= _deleted).ToList())
+                _written.Remove(gone);
             return stream.Events.Length;
         }
     }

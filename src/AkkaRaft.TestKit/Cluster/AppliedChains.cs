@@ -1,6 +1,8 @@
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>The first machine's chained results at each index, for a machine that continues after a snapshot.</summary>
+/// <summary>
+/// The hash of all results up to each index, so that a machine restored from a snapshot can continue the hash.
+/// </summary>
 internal sealed class AppliedChains
 {
     readonly List<ulong> _chains = [];
@@ -18,7 +20,7 @@ internal sealed class AppliedChains
         return shared;
     }
 
-    /// <summary>0 if no machine was there.</summary>
+    /// <summary>0 if no machine has applied this index.</summary>
     public ulong At(LogIndex index) =>
         index.Value > 0 && index.Value <= _chains.Count ? _chains[(int)index.Value - 1] : 0;
 }

@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Kernel;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>A host with several clients.</summary>
+/// <summary>A process that several simulated clients share.</summary>
 internal sealed class ClientHost(SimulationKernel kernel, SimulatedHost host, RaftSettings cluster)
 {
     int _made;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit;
 
-/// <summary>The parts of a simulated cluster.</summary>
+/// <summary>Configures a simulated cluster.</summary>
 public sealed record ClusterOptions
 {
     /// <summary>Makes a state machine at each start of a node.</summary>
@@ -63,7 +63,9 @@ public sealed record ClusterOptions
     /// </summary>
     public Func<RaftStateMachine, object?>? Fingerprint { get; init; }
 
-    /// <summary>Whether a node that its disk stopped restarts after 0.2 to 5 virtual seconds. Default false.</summary>
+    /// <summary>
+    /// Whether a node that a disk fault stopped restarts after 0.2 to 5 virtual seconds. Default false.
+    /// </summary>
     public bool RestartStoppedNodes { get; init; }
 
     /// <summary>

@@ -41,7 +41,7 @@ public static class Conditions
             cluster => cluster.StatusOf(node) is { } status && status.AppliedIndex >= index);
 }
 
-/// <summary>Times for scripts.</summary>
+/// <summary>Concise durations for scripts.</summary>
 public static class Durations
 {
     /// <summary>A time in seconds.</summary>

@@ -56,7 +56,7 @@ internal static class Convergence
         if (leader.Configuration is { IsJoint: true, StaysJoint: false }) return "The joint configuration is not left.";
         if (leader.Configuration.Learners.FirstOrDefault(learner => learner.PromoteWhenCaughtUp) is { } waiting)
             return $"Learner {waiting.Id} is not promoted.";
-        return leader.Quorum.Contains(leader.Self) ? null : $"Node {leader.Self} leads, and is no voter.";
+        return leader.Quorum.Contains(leader.Self) ? null : $"Node {leader.Self} leads, and is not a voter.";
     }
 
     static IEnumerable<object> SessionsOf(SimulatedNode node, bool comparesResults) =>

@@ -57,7 +57,7 @@ internal sealed class DiskMonitor(SimulatedWorld world, SimulatedNode node)
         var (data, snapshots) = (node.Disk.Data, node.View.Disk.Snapshots);
         if (folder != data.Snapshots(world.GroupId)) return;
         if (name != SnapshotNames.Directory) snapshots.FileDeleted();
-        else snapshots.Replace(SnapshotNames.ReadDirectory(folder)!, slot => data.WhyNotWhole(world.GroupId, slot));
+        else snapshots.Replace(SnapshotNames.ReadDirectory(folder)!, slot => data.WhyNotIntact(world.GroupId, slot));
         CheckInvariants();
     }
 

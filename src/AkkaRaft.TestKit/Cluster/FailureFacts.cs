@@ -7,11 +7,11 @@ internal sealed record FailureFacts(string What, TimeSpan At, string ReplayComma
     public string Heading(ulong seed, string problem) => string.Create(CultureInfo.InvariantCulture,
         $"Seed {seed}: {problem} at {At.TotalSeconds:0.000000} virtual seconds: {What}\nRepeat it: {ReplayCommand}\n");
 
-    public string Story(int lines)
+    public string Details(int lines)
     {
-        var story = new StringBuilder().AppendLine("The nodes:").Append(Nodes);
-        story.Append("What happened last (virtual seconds, host, role, term, commit, actor <- message):");
-        foreach (var line in LastTrace(lines)) story.AppendLine().Append("  ").Append(line);
-        return story.ToString();
+        var details = new StringBuilder().AppendLine("The nodes:").Append(Nodes);
+        details.Append("What happened last (virtual seconds, host, role, term, commit, actor <- message):");
+        foreach (var line in LastTrace(lines)) details.AppendLine().Append("  ").Append(line);
+        return details.ToString();
     }
 }

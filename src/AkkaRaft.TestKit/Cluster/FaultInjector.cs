@@ -187,7 +187,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
     {
         if (rate is not (>= 0.01 and <= 100))
             throw new ArgumentOutOfRangeException(nameof(rate), rate,
-                "A clock's rate is between 0.01 and 100; 1 is right.");
+                "A clock's rate is between 0.01 and 100; 1 is an accurate clock.");
         world.NodeAt(node).Clock.SetRate(rate);
         world.History.View.SlowestClockRate = Math.Min(world.History.View.SlowestClockRate, rate);
         world.Note($"n{node}", $"clock rate {rate}");
@@ -251,13 +251,13 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
     {
         world.RequireUsable();
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(chunk);
-        var damaged = world.NodeAt(node);
-        var rows = damaged.View.Disk.Snapshots;
+        var corrupted = world.NodeAt(node);
+        var rows = corrupted.View.Disk.Snapshots;
         foreach (var slot in rows.Slots)
         {
-            if (slot.Snapshot != rows.Newest || !TryCorruptChunk(damaged, slot, chunk)) continue;
-            damaged.IsDamaged = true;
-            world.Note($"n{node}", $"chunk {chunk} of its snapshot of {slot.Snapshot.Last} is damaged on disk");
+            if (slot.Snapshot != rows.Newest || !TryCorruptChunk(corrupted, slot, chunk)) continue;
+            corrupted.HasCorruptSnapshot = true;
+            world.Note($"n{node}", $"chunk {chunk} of its snapshot of {slot.Snapshot.Last} is corrupt on disk");
             return;
         }
 
@@ -337,7 +337,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
 
     bool TryCorruptChunk(SimulatedNode node, SnapshotSlot slot, int chunk)
     {
-        if (!world.HasDataFolders) return node.Disk.Contents.Damage($"{node.SnapshotsId}/{slot.Number}", chunk);
+        if (!world.HasDataFolders) return node.Disk.Contents.Corrupt($"{node.SnapshotsId}/{slot.Number}", chunk);
         if (slot.Tables is not null) return node.Corruption.TryTables(Corruption.FlippedBit, chunk - 1) is not null;
         var offset = (chunk - 1L) * world.Settings.SnapshotStoreChunkBytes;
         if (offset >= slot.Snapshot.Length) return false;

@@ -13,7 +13,7 @@ internal readonly record struct Fingerprint(string State, ulong Contracts = 0)
     public override string ToString() => State;
 }
 
-/// <summary>What the simulation compares the nodes' state machines by.</summary>
+/// <summary>Computes the values by which the simulation compares state machines.</summary>
 internal static class Fingerprints
 {
     /// <summary>The user's text, or the checksum that a real group compares; null if there is neither.</summary>
@@ -26,7 +26,7 @@ internal static class Fingerprints
         catch (Exception unreadable) when (unreadable is IOException or InvalidDataException
             && node.Machine?.Replica.Disk is not null)
         {
-            // Its file is corrupt or closed, so the node starts over.
+            // Its file is corrupt or closed, so the node is about to restart.
             return null;
         }
     }

@@ -3,15 +3,15 @@ using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Must change nothing, and draw no random numbers.</summary>
+/// <summary>Observes a run for a report. It must not change the run or draw random numbers.</summary>
 internal interface IClusterObserver
 {
-    void Sent(Parcel parcel);
+    void Sent(Packet packet);
 
     /// <summary><see cref="Ended"/> follows for each copy.</summary>
-    void Doubled(Parcel parcel);
+    void Duplicated(Packet packet);
 
-    void Ended(Parcel parcel, MessageFate fate);
+    void Ended(Packet packet, MessageFate fate);
 
     void Stepped(SimulatedNode node);
 

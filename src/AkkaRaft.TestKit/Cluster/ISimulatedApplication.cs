@@ -3,12 +3,12 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>Code that runs in a cluster's processes beside the operations, and checks its own guarantees.</summary>
 internal interface ISimulatedApplication
 {
-    /// <summary>Before time passes: starts in processes that are new.</summary>
+    /// <summary>Called before time advances, to start the application in new processes.</summary>
     void KeepRunning();
 
-    /// <summary>Whether a committed command of this type is its own, and so of no operation.</summary>
+    /// <summary>Whether commands of this type come from the application, and not from a client's operation.</summary>
     bool Proposes(string manifest);
 
-    /// <summary>After the faults: runs the cluster until the application has what it must get.</summary>
-    void Settle(TimeSpan until);
+    /// <summary>After the faults: runs the cluster until the application's liveness conditions hold.</summary>
+    void RunUntilLive(TimeSpan until);
 }

@@ -1,9 +1,11 @@
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Judges how a cluster with auto-join ends up once its faults are over.</summary>
+/// <summary>
+/// Determines how a cluster with auto-join ends after its faults: all joined, or waiting for a recovery.
+/// </summary>
 internal sealed class JoinOutcome(SimulatedWorld world)
 {
-    /// <summary>Long enough for several elections, and for each node to hear all others.</summary>
+    /// <summary>Long enough for several elections, and for each node to contact all others.</summary>
     static readonly TimeSpan LeaderlessFor = TimeSpan.FromSeconds(20);
 
     TimeSpan _ledAt = world.Now;
@@ -26,7 +28,7 @@ internal sealed class JoinOutcome(SimulatedWorld world)
 
     IEnumerable<NodeState> States => world.Nodes.Select(node => node.View.State).OfType<NodeState>();
 
-    // By the latest log; without any, by a bootstrap that a node has accepted.
+    // Uses the configuration of the newest log, or an accepted bootstrap if all logs are empty.
     bool IsMajorityLost => States.Where(state => state.Log.Last != EntryId.Zero)
         .MaxBy(state => (state.Log.Last.Term, state.Log.Last.Index)) is { } latest
             ? LacksMajority(latest.Configuration)
@@ -36,7 +38,7 @@ internal sealed class JoinOutcome(SimulatedWorld world)
     public string? WhyNotExplained() => $"{Diagnose(world, 1).NoLeader}" is var answer
         && !answer.Contains("recover ", StringComparison.Ordinal) ? answer : null;
 
-    /// <summary>By the client in a running node's process.</summary>
+    /// <summary>Runs the diagnosis through the client in a running node's process.</summary>
     public static RaftDiagnosis Diagnose(SimulatedWorld world, int node)
     {
         var asker = world.Nodes[node - 1];

@@ -71,7 +71,7 @@ internal sealed class MembershipOperator(SimulatedWorld world, NodeProcesses pro
         world.Note($"n{node}", "disk wiped");
         world.Counters.DisksWiped++;
         ReplaceDisk(wiped);
-        // The only founder would found the cluster again.
+        // The only initial member would bootstrap a second cluster.
         if (world.Options.Nodes == 1) wiped.Joins = true;
     }
 
@@ -87,7 +87,7 @@ internal sealed class MembershipOperator(SimulatedWorld world, NodeProcesses pro
         var empty = world.NodeAt(node);
         if (!empty.IsWiped || empty.IsLeftBehind || !IsRemoved(empty.Id)) return;
         processes.Crash(node);
-        // The data since the wipe must not mix with the next life's.
+        // Data written since the wipe must not survive into the new membership.
         ReplaceDisk(empty);
         (empty.Joins, empty.IsWiped) = (true, false);
         processes.Restart(node);
@@ -156,7 +156,9 @@ internal sealed class MembershipOperator(SimulatedWorld world, NodeProcesses pro
             .All(request => request.Target.Quorum.Holds(holders.Contains));
     }
 
-    /// <summary>The present quorum, and that after promotions by a leader that does not miss a node yet.</summary>
+    /// <summary>
+    /// The present quorum, and that after promotions by a leader that has not yet noticed a lost disk.
+    /// </summary>
     static IEnumerable<Quorum> MayBecome(Configuration configuration)
     {
         if (configuration.Members.IsEmpty) yield break;
@@ -184,7 +186,7 @@ internal sealed class MembershipOperator(SimulatedWorld world, NodeProcesses pro
         world.RequireUsable();
         if (world.Leader is not { } leading || world.NodeAt(leading) is not { View.State: { } state } leader) return;
         if (state.Configuration.IsJoint || change(state.Configuration) is not var (voters, learners)) return;
-        // An operator does not rely on a lost disk, even if the leader does not miss the node yet.
+        // An operator does not rely on a lost disk, even if the leader has not noticed the loss yet.
         if (world.Nodes.Any(node => node.IsWiped) && !new Configuration(voters).Quorum.Holds(Holders(null).Contains))
             return;
         world.Note("", what);

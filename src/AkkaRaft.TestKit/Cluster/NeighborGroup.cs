@@ -7,8 +7,8 @@ using AkkaRaft.TestKit.Storage;
 namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>
-/// The journal of another group in a node's process: it shares batches and segments with the node, and must find all
-/// that it was told is stored, or be told what is missing.
+/// The journal of another group in a node's process: it shares batches and segments with the node, and must replay
+/// every acknowledged event, or get a report of the missing ones.
 /// </summary>
 internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random, Action<string> fail)
 {
@@ -25,7 +25,8 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
     {
         var files = node.Disk.Data.Group(Id);
         var owner = LogMarker.OwnerOf(new ClusterId("simulation"), Id, node.Id);
-        LogStorage.Open(system, node.Disk.Data, LogMarker.Read(files) ?? LogMarker.Begin(files, owner, random.Bits), null);
+        LogStorage.Open(system, node.Disk.Data, LogMarker.Read(files) ?? LogMarker.Begin(files, owner, random.Bits),
+            null);
         system.ActorOf(Props.Create(() => new Writer(this, NodeJournal.PersistenceIdsOf(owner) + "log")), "neighbor");
     }
 
@@ -44,7 +45,7 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
 
     TimeSpan Pause() => random.Between(5, 300).Milliseconds();
 
-    bool MayMiss => node.Corruption.HasHurtLog;
+    bool MayMiss => node.Corruption.HasCorruptLog;
 
     sealed class Writer(NeighborGroup group, string id) : UntypedPersistentActor, IWithTimers
     {

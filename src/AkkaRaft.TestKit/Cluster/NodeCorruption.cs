@@ -9,33 +9,33 @@ namespace AkkaRaft.TestKit.Cluster;
 /// </summary>
 internal sealed class NodeCorruption(SimulatedNode node, GroupId group, SimulationRandom random)
 {
-    readonly HashSet<NodeFile> _hurt = [];
+    readonly HashSet<NodeFile> _corrupted = [];
 
-    public bool HasHappened => _hurt.Count > 0;
+    public bool HasHappened => _corrupted.Count > 0;
 
-    public bool HasHurtLog => _hurt.Contains(NodeFile.Log);
+    public bool HasCorruptLog => _corrupted.Contains(NodeFile.Log);
 
     SimulatedDataFolder Data => node.Disk.Data;
 
     /// <summary>Returns the file and the block; null if nothing was done.</summary>
-    public string? Try(NodeFile what, Corruption how, int place)
+    public string? Try(NodeFile what, Corruption how, int position)
     {
         if (node.View.Disk.Basis is not { IsOnlyVoter: false } || !IsWithinLimits(what, how)) return null;
-        if (what == NodeFile.Snapshot && TryTables(how, place) is { } row) return row;
+        if (what == NodeFile.Snapshot && TryTables(how, position) is { } row) return row;
         var (folder, blocks) = BlocksOf(what);
         if (blocks.Count == 0) return null;
-        var (name, block) = blocks[^(1 + (place % blocks.Count))];
+        var (name, block) = blocks[^(1 + (position % blocks.Count))];
         // What is corrupt before it is synced was never stored.
         if (!folder.Find(name)!.IsDurable) return null;
         Do(folder, name, block, how);
         return $"block {block} of {folder.Path}/{name}";
     }
 
-    /// <summary>Without regard to the limits.</summary>
+    /// <summary>Corrupts a block even beyond the limits.</summary>
     public void Do(SimulatedFolder folder, string name, int block, Corruption how)
     {
         Data.Corrupt(folder, name, block, how, random);
-        _hurt.Add(folder == Data.Log ? NodeFile.Log : name switch
+        _corrupted.Add(folder == Data.Log ? NodeFile.Log : name switch
         {
             VoteFile.FileName => NodeFile.Vote,
             LogMarker.FileName => NodeFile.LogGroup,
@@ -47,22 +47,22 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
     }
 
     /// <summary>Null unless the newest snapshot is in a file of tables.</summary>
-    public string? TryTables(Corruption how, int place)
+    public string? TryTables(Corruption how, int position)
     {
         if (SnapshotDirectory.NewestOf(node.View.Disk.Snapshots.Slots)?.Tables is not { File: var number }) return null;
         var (folder, name) = (Data.Snapshots(group), SnapshotNames.OfTables(number));
-        folder.FindRows(name)?.Corrupt(place, how);
+        folder.FindRows(name)?.Corrupt(position, how);
         if (how == Corruption.Deletion)
         {
             folder.Lose(name);
             Data.Lost.Add(name);
         }
 
-        _hurt.Add(NodeFile.Snapshot);
+        _corrupted.Add(NodeFile.Snapshot);
         return $"a row of {folder.Path}/{name}";
     }
 
-    public void Forget() => _hurt.Clear();
+    public void Forget() => _corrupted.Clear();
 
     bool IsWithinLimits(NodeFile what, Corruption how)
     {
@@ -71,9 +71,9 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
         if (erases && node.Host is not null) return false;
         return what switch
         {
-            NodeFile.Vote => !HasHurtLog && !_hurt.Contains(NodeFile.LogGroup),
+            NodeFile.Vote => !HasCorruptLog && !_corrupted.Contains(NodeFile.LogGroup),
             NodeFile.LogGroup => HasVoteFile,
-            NodeFile.Log => HasVoteFile && (!erases || (!HasHurtLog && IsLogClosed())),
+            NodeFile.Log => HasVoteFile && (!erases || (!HasCorruptLog && IsLogClosed())),
             NodeFile.SnapshotDirectory => how != Corruption.Deletion || !node.View.Disk.IsLogVoid,
             _ => true,
         };
@@ -90,7 +90,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
             && BatchNote.Of(first) is { IsClosing: true };
     }
 
-    /// <summary>Those in use, oldest first.</summary>
+    /// <summary>The blocks in use, oldest first.</summary>
     (SimulatedFolder Folder, List<(string Name, int Block)> Blocks) BlocksOf(NodeFile what)
     {
         var snapshots = node.View.Disk.Snapshots;

@@ -44,7 +44,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         if (world.Options.NextStateMachine is null)
         {
             throw new InvalidOperationException("The cluster has no next release. Nothing was changed. "
-                + "Say NextStateMachine = () => new ...() in ClusterOptions.");
+                + "Set NextStateMachine = () => new ...() in ClusterOptions.");
         }
 
         var node = world.NodeAt(number);
@@ -85,7 +85,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         return null;
     }
 
-    /// <summary>A failing disk, a damaged snapshot or an old release may stop a node; all else is an error.</summary>
+    /// <summary>A failing disk, a corrupt snapshot or an old release may stop a node; all else is an error.</summary>
     void OnStopped(SimulatedNode node, Exception? cause)
     {
         var diskFailed = node.Disk.Counters.Failed + node.Disk.Counters.Rejected + node.Disk.Counters.ReadErrors
@@ -98,7 +98,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         node.IsBeyondRepair |= node.Corruption.HasHappened && cause is RaftNodeException
             && VoteFile.TryRead(node.Disk.Data.Group(world.GroupId)) is { State.Basis.IsOnlyVoter: true };
         var mayStop = isRefused || isLeftBehind || isTooOld || node.IsBeyondRepair
-            || (node.IsDamaged && cause is RaftNodeException { Reason: RaftNodeFailure.SnapshotUnreadable });
+            || (node.HasCorruptSnapshot && cause is RaftNodeException { Reason: RaftNodeFailure.SnapshotUnreadable });
         if (isRefused) world.Counters.WipedRefused++;
         if (isTooOld) world.Counters.TooOld++;
         if (cause is not null && !mayStop && (!diskFailed || IsNotFromDisk(cause)))

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Whether corruption has taken more than a group can repair by itself.</summary>
+/// <summary>Decides whether corruption has destroyed more than a group can repair by itself.</summary>
 internal static class RepairLimits
 {
     /// <summary>Call it when all faults have ended, and all nodes have had time to start.</summary>
@@ -9,7 +9,7 @@ internal static class RepairLimits
         if (nodes.Any(node => node.IsBeyondRepair)) return true;
         List<NodeState> states = [.. nodes.Where(node => !node.IsWiped && !node.IsLeftBehind)
             .Select(node => node.View.State).OfType<NodeState>()];
-        // Judged by the floors on the disks, and not by the rules under test.
+        // Uses the floors on the disks, and not the rules under test.
         var floors = nodes.Where(node => node.View.Disk.Floor is not null)
             .ToDictionary(node => node.Id, node => node.View.Disk.Floor!.Value);
         return floors.Count > 0 && !states.Exists(CouldWin);
@@ -19,7 +19,7 @@ internal static class RepairLimits
             && Grants(candidate.Self, candidate.Log.Last)
             && candidate.Quorum.Holds(voter => Grants(voter, candidate.Log.Last) && !IsUnmet(voter, candidate));
 
-        // An initial member that no leader has met looks like one with a wiped disk, and cannot stand in (B71).
+        // An initial member that no leader has met looks like one with a wiped disk, so its vote does not count (B71).
         bool IsUnmet(NodeId voter, NodeState candidate) => candidate.Log.Last != EntryId.Zero
             && candidate.Configuration.Find(voter)?.Storage is null
             && states.Exists(state => state.Self == voter && state.Log.Last == EntryId.Zero);

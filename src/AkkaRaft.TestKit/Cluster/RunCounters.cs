@@ -54,7 +54,7 @@ public sealed record RunCounters
     /// <summary>Restarts of clients.</summary>
     public long ClientRestarts { get; set; }
 
-    /// <summary>Requested leadership transfers.</summary>
+    /// <summary>Leadership transfers that clients requested.</summary>
     public long TransfersAsked { get; set; }
 
     /// <summary>Transfers whose target leads.</summary>
@@ -238,8 +238,8 @@ public sealed record RunCounters
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Cuts} cuts, {ClockChanges} clock changes, "
-        + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} pieces sent {SnapshotGaps} "
+        + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "
-        + $"{MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} held up {MessagesDuplicated} doubled, disk "
+        + $"{MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} delayed {MessagesDuplicated} duplicated, disk "
         + $"{Writes} writes {WritesLost} lost {WritesKept} kept {WritesFailed} failed {ReadErrors} read errors");
 }

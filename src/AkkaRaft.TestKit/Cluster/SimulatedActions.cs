@@ -6,8 +6,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>
-/// The world around a machine that acts: an unreliable receiver of its outbox, a reader of each of its feeds, and an
-/// operator who resumes what is held when the faults have ended.
+/// The environment of a machine with timers, an outbox or feeds: an unreliable receiver of its outbox, a reader of each
+/// of its feeds, and an operator who resumes what is held when the faults have ended.
 /// </summary>
 internal sealed class SimulatedActions(SimulatedWorld world)
 {
@@ -45,7 +45,7 @@ internal sealed class SimulatedActions(SimulatedWorld world)
     }
 
     /// <summary>After the faults: all that is due must fire, all messages arrive, and all readers catch up.</summary>
-    public void Settle(TimeSpan until)
+    public void RunUntilDrained(TimeSpan until)
     {
         // After a restart of all nodes, a full outbox looks empty until the log is replayed.
         if (world.Nodes.Any(node => node.Machine?.Definition.Actions.Outboxes.Count > 0))
@@ -108,7 +108,7 @@ internal sealed class SimulatedActions(SimulatedWorld world)
             catch (ChangesUnavailableException error)
             {
                 OnRead(feed, _readers[feed].At, null, error);
-                // As if it had read the state of the node that is furthest.
+                // Continue as if the reader had queried the state of the most advanced node.
                 var state = world.Nodes.Where(node => node.Machine is not null).MaxBy(node =>
                     (node.View.State?.Term ?? Term.Zero, node.Machine!.Replicated.Applied))?.Machine!.Replicated;
                 if (state is null || _readers[feed].Client != client) return;
@@ -147,7 +147,7 @@ internal sealed class SimulatedActions(SimulatedWorld world)
 
         var fate = _isReliable ? 99 : _random.Between(0, 99);
         var delay = _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(fate < 90 ? 30 : 400));
-        // It hangs.
+        // The attempt hangs.
         if (fate < 3) return;
         world.Kernel.After(delay, ++_attempts, node.Host, () =>
         {

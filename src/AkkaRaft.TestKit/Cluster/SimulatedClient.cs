@@ -6,14 +6,14 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>A real RaftClient with one operation at a time.</summary>
 internal sealed class SimulatedClient
 {
-    static readonly SimulatedRead Plainly = new(ReadConsistency.Linearizable);
+    static readonly SimulatedRead DefaultRead = new(ReadConsistency.Linearizable);
 
     readonly SimulatedWorld _world;
     readonly ClientHost _host;
     readonly Queue<SimulatedOperation> _waiting = [];
 
     bool _isBusy;
-    LogIndex _told;
+    LogIndex _highestIndex;
 
     public SimulatedClient(SimulatedWorld world, int number, ClientHost host)
     {
@@ -27,13 +27,13 @@ internal sealed class SimulatedClient
 
     public SimulatedHost Host => _host.Host;
 
-    /// <summary>Each restart makes another.</summary>
+    /// <summary>Each restart creates a new one.</summary>
     public RaftClient Client { get; private set; }
 
     /// <summary>The node in whose process its next operations run while that node is up; null for none.</summary>
     public SimulatedNode? Node { get; set; }
 
-    /// <summary>One actor per start.</summary>
+    /// <summary>The names of its actors, one per start.</summary>
     public HashSet<string> ActorNames { get; } = [];
 
     /// <summary>Operations that have not ended.</summary>
@@ -61,7 +61,7 @@ internal sealed class SimulatedClient
     }
 
     /// <summary>A recovery may have lost the indexes that the client knows.</summary>
-    public void BeginHistory() => _told = LogIndex.Zero;
+    public void BeginHistory() => _highestIndex = LogIndex.Zero;
 
     /// <summary>Runs beside the client's operations.</summary>
     public void TransferLeadership(NodeId? to, Action done) =>
@@ -76,7 +76,7 @@ internal sealed class SimulatedClient
         }
         catch (Exception ended) when (ended is RaftException or ObjectDisposedException)
         {
-            // Impossible at that time, or the client restarted.
+            // The transfer was refused, or the client restarted.
         }
         catch (Exception broken)
         {
@@ -101,20 +101,20 @@ internal sealed class SimulatedClient
 
     async Task Perform(SimulatedOperation operation)
     {
-        var options = (operation.Read ?? Plainly).ToOptions(_told);
+        var options = (operation.Read ?? DefaultRead).ToOptions(_highestIndex);
         var started = new Operation(_world.Operations.Count + 1, Number, operation.Input, operation.IsQuery, _world.Now,
             null, OperationOutcome.Unknown, null);
         _world.Operations.Add(started);
         started = started with { Read = operation.Read, MinIndex = options.MinIndex };
         var command = operation.IsQuery ? null : Encoded(operation.Input);
-        var doubled = DuplicatesOf(command);
+        var duplicates = DuplicatesOf(command);
         Book.Begin(started.Number, command);
         Operation ended;
         try
         {
             var result = await Call(operation, options);
             ended = started with { Outcome = OperationOutcome.Done, Output = result.Value, Index = result.Index };
-            if (!MayBeOfAnotherHistory(started)) _told = LogIndex.Max(_told, result.Index);
+            if (!MayBeOfAnotherHistory(started)) _highestIndex = LogIndex.Max(_highestIndex, result.Index);
         }
         catch (RaftException refused)
         {
@@ -123,19 +123,19 @@ internal sealed class SimulatedClient
             var isOfNext = _world.HasNextRelease && refused.Message.Contains(ofNext, StringComparison.Ordinal);
             if (!isOfNext && refused.Message.Contains(PayloadTypes.HowToRegister("it"), StringComparison.Ordinal))
                 _world.FailForType($"Client {Number} and {operation.Input}: {refused.Message}");
-            // Not sure if only the result could not be sent, or if the network duplicated the message, which a real one
-            // never does.
-            var isSure = refused.Outcome == RaftOutcome.NotApplied && DuplicatesOf(command) == doubled;
+            // The outcome is unknown if only the result was lost, or if the network duplicated the request, which
+            // Akka.Remote never does.
+            var isDefinite = refused.Outcome == RaftOutcome.NotApplied && DuplicatesOf(command) == duplicates;
             // A recovery may have lost the record of a failure, and kept the command.
             var failedAt = (refused as CommandFailedException)?.Index;
-            isSure &= failedAt is null || !MayBeOfAnotherHistory(started);
-            var outcome = isSure ? OperationOutcome.NotDone : OperationOutcome.Unknown;
+            isDefinite &= failedAt is null || !MayBeOfAnotherHistory(started);
+            var outcome = isDefinite ? OperationOutcome.NotDone : OperationOutcome.Unknown;
             ended = started with
             {
                 Outcome = outcome,
                 Error = refused.Message,
                 IsRejected = refused is CommandRejectedException or QueryFailedException or CommandFailedException,
-                FailedAt = isSure ? failedAt : null,
+                FailedAt = isDefinite ? failedAt : null,
             };
         }
         catch (Exception broken)
@@ -173,7 +173,7 @@ internal sealed class SimulatedClient
         || (operation.IsLocal && (_world.LeftBehindUntil >= operation.Invoked
             || _world.Nodes.Any(node => node.IsLeftBehind && node.Host is not null)));
 
-    int DuplicatesOf(Payload? command) => command is null ? 0 : Book.SentOf(command).Doubled;
+    int DuplicatesOf(Payload? command) => command is null ? 0 : Book.SentOf(command).Duplicated;
 
     Task<RaftResult<object?>> Call(SimulatedOperation operation, ReadOptions options)
     {

@@ -108,7 +108,7 @@ public sealed class SimulatedCluster : IDisposable
         SimulatedRead? read = null) =>
         Begin(query, client, isQuery: true, timeout, read);
 
-    /// <summary>Does <see cref="Propose"/> or <see cref="Query"/>, as the state machine's handler says.</summary>
+    /// <summary>Does <see cref="Propose"/> or <see cref="Query"/>, depending on the input's handler.</summary>
     /// <param name="input">The command or query.</param>
     /// <param name="client">Its number, from 1. It has one operation at a time; others wait.</param>
     /// <param name="timeout">How long the client tries; null for 5 s.</param>
@@ -122,8 +122,8 @@ public sealed class SimulatedCluster : IDisposable
     /// <summary>Retries an input, each time as a new operation, until it succeeds or is permanently rejected.</summary>
     /// <param name="input">The command or query.</param>
     /// <param name="client">Its number, from 1.</param>
-    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
-    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    /// <param name="patience">The limit in virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">The time limit passed, or the run failed.</exception>
     public SimulatedOperation SendUntilDone(object input, int client = 1, TimeSpan? patience = null)
     {
         var until = Now + (patience ?? DefaultPatience);
@@ -153,15 +153,15 @@ public sealed class SimulatedCluster : IDisposable
         World.ThrowIfFailed();
     }
 
-    /// <summary>Lets virtual time pass. The next call subtracts what the last step took too long.</summary>
+    /// <summary>Lets virtual time pass. If the last step overshoots, the next call is shorter by that much.</summary>
     /// <param name="duration">How long.</param>
     /// <exception cref="SimulationFailedException">The run failed.</exception>
     public void RunFor(TimeSpan duration) => World.RunFor(duration);
 
     /// <summary>Lets virtual time pass until a condition holds.</summary>
     /// <param name="condition">Checked after every step.</param>
-    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
-    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    /// <param name="patience">The limit in virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">The time limit passed, or the run failed.</exception>
     public void RunUntil(Condition condition, TimeSpan? patience = null)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -175,7 +175,7 @@ public sealed class SimulatedCluster : IDisposable
     /// <summary>Ends the simulation.</summary>
     public void Dispose() => World.Dispose();
 
-    /// <summary>Changes the network. Messages in flight are affected only by partitions.</summary>
+    /// <summary>The faults of the network. Messages in flight are affected only by partitions.</summary>
     public NetworkFaults NetworkFaults
     {
         get => World.Network.Faults;
@@ -201,7 +201,7 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>
     /// Delays all messages between a node and the others, and keeps their order. Clients still reach the node. Neither
-    /// <see cref="Heal"/> nor a restart ends it, but <see cref="EndFaults"/> does. Of two stalls the later end counts.
+    /// <see cref="Heal"/> nor a restart ends it, but <see cref="EndFaults"/> does. Of two stalls, the later end counts.
     /// </summary>
     /// <param name="node">Its number.</param>
     /// <param name="duration">How long.</param>
@@ -234,12 +234,12 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>Crashes a node in the middle of its work. No effect if it is down.</summary>
     /// <param name="node">Its number.</param>
-    /// <param name="messages">The messages that its actors handle before; at least 1.</param>
+    /// <param name="messages">The messages that its actors handle first; at least 1.</param>
     public void CrashAfter(int node, int messages) => _faults.CrashAfter(node, messages);
 
     /// <summary>Crashes a node during the next snapshot that it gets. It may be down now.</summary>
     /// <param name="node">Its number.</param>
-    /// <param name="messages">The messages that its actors handle after the begin; at least 1.</param>
+    /// <param name="messages">The messages that its actors handle after the transfer starts; at least 1.</param>
     public void CrashInInstall(int node, int messages) => _faults.CrashInInstall(node, messages);
 
     /// <summary>
@@ -300,7 +300,7 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>
     /// Blocks a node's state machine until its process ends. After <see cref="EndFaults"/> an operator restarts the
-    /// process, but not while it leads other voters: it must hand over by itself.
+    /// process, but not while it leads other voters: it must transfer leadership by itself.
     /// </summary>
     /// <param name="node">Its number.</param>
     public void HangStateMachine(int node) => _faults.HangStateMachine(node);
@@ -322,12 +322,12 @@ public sealed class SimulatedCluster : IDisposable
     /// <param name="rate">Its seconds per true second, 0.01 to 100.</param>
     public void SetClockRate(int node, double rate) => _faults.SetClockRate(node, rate);
 
-    /// <summary>Sets a node's wall clock wrong.</summary>
+    /// <summary>Skews a node's wall clock.</summary>
     /// <param name="node">Its number.</param>
     /// <param name="skew">Positive for ahead; at most a year.</param>
     public void SetClockSkew(int node, TimeSpan skew) => _faults.SetClockSkew(node, skew);
 
-    /// <summary>Changes a node's disk.</summary>
+    /// <summary>Sets the faults of a node's disk.</summary>
     /// <param name="node">Its number.</param>
     /// <param name="faults">Its faults from now on.</param>
     public void SetDiskFaults(int node, DiskFaults faults) => _faults.SetDiskFaults(node, faults);
@@ -425,16 +425,19 @@ public sealed class SimulatedCluster : IDisposable
     public void StartEmpty(int node) => _membership.StartEmpty(node);
 
     /// <summary>Removes each node with a wiped disk, and starts it empty.</summary>
-    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
-    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    /// <param name="patience">The limit in virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">The time limit passed, or the run failed.</exception>
     public void MendWipedDisks(TimeSpan? patience = null) => _membership.MendWipedDisks(patience);
 
     /// <summary>
     /// With <see cref="ClusterOptions.AutoJoin"/>: lets virtual time pass until every node votes, unless it was
     /// removed.
     /// </summary>
-    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
-    /// <returns>False if a majority of the voters has lost its disks: then all wait, and say to run recover.</returns>
+    /// <param name="patience">The limit in virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <returns>
+    /// False if a majority of the voters has lost its disks: then all nodes wait, and the diagnosis suggests a
+    /// recovery.
+    /// </returns>
     /// <exception cref="SimulationFailedException">Neither happened in time, or the run failed.</exception>
     public bool RunUntilJoined(TimeSpan? patience = null) => _membership.RunUntilJoined(patience);
 
@@ -442,21 +445,21 @@ public sealed class SimulatedCluster : IDisposable
     /// Loses a majority permanently: all nodes crash, and the survivor becomes the only voter with its own data
     /// (<see cref="RaftOfflineNode.Recover"/>). The others are left behind: one at a time may <see cref="Restart"/>
     /// with old data, if it cannot serve clients alone. <see cref="StartAnew"/> and a membership change bring them
-    /// back. No effect if the survivor was left behind, wiped or corrupted, has no data, or is no member.
+    /// back. No effect if the survivor was left behind, wiped or corrupted, has no data, or is not a member.
     /// </summary>
     /// <param name="survivor">Its number.</param>
     /// <param name="others">Numbers of nodes that stay members, if the survivor knows them, and only need
     /// <see cref="StartAnew"/>.</param>
-    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    /// <exception cref="SimulationFailedException">The time limit passed, or the run failed.</exception>
     public void RecoverFrom(int survivor, params int[] others) => _recovery.RecoverFrom(survivor, others);
 
     /// <summary>Empties a node that a recovery left behind, and starts it for <see cref="AddMember"/>.</summary>
     /// <param name="node">Its number.</param>
     public void StartAnew(int node) => _recovery.StartAnew(node);
 
-    /// <summary>Starts all nodes that recoveries left behind anew, and adds them.</summary>
-    /// <param name="patience">The most virtual time; null for <see cref="DefaultPatience"/>.</param>
-    /// <exception cref="SimulationFailedException">Not in time, or the run failed.</exception>
+    /// <summary>Empties and restarts all nodes that recoveries left behind, and adds them.</summary>
+    /// <param name="patience">The limit in virtual time; null for <see cref="DefaultPatience"/>.</param>
+    /// <exception cref="SimulationFailedException">The time limit passed, or the run failed.</exception>
     public void MendRecoveries(TimeSpan? patience = null) => _recovery.MendRecoveries(patience);
 
     /// <summary>
@@ -472,7 +475,7 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>
     /// Restarts a node with the older release, unless it has it. If the group uses more than that has, the node stops,
-    /// which is no failure: <see cref="Upgrade"/> it, or set <see cref="ClusterOptions.RestartStoppedNodes"/>.
+    /// which does not fail the run: <see cref="Upgrade"/> it, or set <see cref="ClusterOptions.RestartStoppedNodes"/>.
     /// </summary>
     /// <param name="node">Its number.</param>
     /// <exception cref="InvalidOperationException">There is no next release.</exception>

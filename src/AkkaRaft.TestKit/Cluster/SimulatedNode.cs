@@ -10,7 +10,10 @@ using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>The clock and disk of its machine stay; its process comes and goes.</summary>
+/// <summary>
+/// A node's clock and disk, which survive crashes, and its current process. Reports the node's events to the
+/// invariants.
+/// </summary>
 internal sealed class SimulatedNode : INodeObserver
 {
     readonly SimulatedWorld _world;
@@ -53,15 +56,15 @@ internal sealed class SimulatedNode : INodeObserver
 
     public NodeView View { get; private set; }
 
-    public JudgedHistory History { get; set; } = null!;
+    public CheckedHistory History { get; set; } = null!;
 
-    /// <summary>Now or at its next start.</summary>
+    /// <summary>Whether it runs the application's next release, now or from its next start.</summary>
     public bool RunsNext { get; set; }
 
     /// <summary>Whether it starts without a configuration, to be added.</summary>
     public bool Joins { get; set; }
 
-    /// <summary>Until it joins again; the others may refuse it.</summary>
+    /// <summary>True from a disk wipe until it joins again. The others may refuse it meanwhile.</summary>
     public bool IsWiped { get; set; }
 
     /// <summary>Whether it has never lost its disk.</summary>
@@ -89,7 +92,7 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Null from the moment that the node gives the machine up until the next one is made.</summary>
     public IActorRef? MachineActor { get; private set; }
 
-    /// <summary>Chained results: equal on nodes that applied the same.</summary>
+    /// <summary>A running hash of the results: equal on nodes that applied the same entries.</summary>
     public ulong AppliedHash { get; private set; }
 
     /// <summary>
@@ -99,14 +102,16 @@ internal sealed class SimulatedNode : INodeObserver
 
     public InjectedFailure Failure { get; } = new();
 
-    /// <summary>Until a planned crash.</summary>
+    /// <summary>The messages that it handles before a planned crash.</summary>
     public int? MessagesToCrash { get; set; }
 
-    /// <summary>The same from the begin of the next snapshot that it gets; survives a crash.</summary>
+    /// <summary>
+    /// Like <see cref="MessagesToCrash"/>, counted from the start of the next snapshot transfer. It survives a crash.
+    /// </summary>
     public int? MessagesToCrashInInstall { get; set; }
 
-    /// <summary>A snapshot was damaged: the node may stop.</summary>
-    public bool IsDamaged { get; set; }
+    /// <summary>Its snapshot was corrupted on purpose, so the node may stop.</summary>
+    public bool HasCorruptSnapshot { get; set; }
 
     public NodeCorruption Corruption => field ??=
         new NodeCorruption(this, _world.GroupId, _world.Random.For($"corruption of node {Number}"));
@@ -117,7 +122,7 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>If set, runs at the last chunk of a snapshot that the machine restores as it arrives.</summary>
     public Action? FailInstall { get; set; }
 
-    /// <summary>It has refused to start, as its only voter with corrupt data.</summary>
+    /// <summary>It has refused to start because it is the only voter and its data is corrupt.</summary>
     public bool IsBeyondRepair { get; set; }
 
     /// <summary>The persistence id of its snapshot directory.</summary>
@@ -195,7 +200,7 @@ internal sealed class SimulatedNode : INodeObserver
     {
         Disk.Wipe();
         SnapshotsId = null;
-        IsDamaged = IsBeyondRepair = false;
+        HasCorruptSnapshot = IsBeyondRepair = false;
         Corruption.Forget();
         Neighbor?.Forget();
         (IsWiped, HasFirstDisk, Attempts) = (true, false, []);

@@ -10,11 +10,11 @@ public sealed record SimulatedRead(ReadConsistency Consistency, int Node = 0, bo
 {
     internal bool IsLocal => Consistency == ReadConsistency.Local;
 
-    internal ReadOptions ToOptions(LogIndex told) => new()
+    internal ReadOptions ToOptions(LogIndex highestIndex) => new()
     {
         Consistency = Consistency,
         From = Node > 0 ? ReadFrom.Node(new NodeId($"{Node}")) : null,
-        MinIndex = IsLocal && SeesOwn ? told : LogIndex.Zero,
+        MinIndex = IsLocal && SeesOwn ? highestIndex : LogIndex.Zero,
         MaxStaleness = IsLocal ? MaxStaleness : null,
     };
 }

@@ -36,10 +36,10 @@ internal sealed class SimulatedWorld : IDisposable
         Random = new SimulationRandom(seed, "cluster");
         Kernel = new SimulationKernel(seed) { WatchesThreads = options.WatchThreads };
         Nodes = [.. Enumerable.Range(1, options.Nodes + options.Spares).Select(MakeNode)];
-        History = JudgedHistory.Of(Nodes.Select(node => node.View));
+        History = CheckedHistory.Of(Nodes.Select(node => node.View));
         History.View.Clock = () => Now;
         Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
-            { OnOversize = OnOversize, OnDoubled = OnDoubled, Arrivals = History.View.Arrivals };
+            { OnOversize = OnOversize, OnDuplicated = OnDuplicated, Arrivals = History.View.Arrivals };
         Settings = options.Settings(BaseSettings());
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
@@ -69,7 +69,7 @@ internal sealed class SimulatedWorld : IDisposable
     public RunCounters Counters { get; } = new() { Runs = 1 };
 
     /// <summary>The current history. A recovery begins another.</summary>
-    public JudgedHistory History { get; set; }
+    public CheckedHistory History { get; set; }
 
     public Lineage Lineage { get; } = new();
 
@@ -232,18 +232,18 @@ internal sealed class SimulatedWorld : IDisposable
         Committed = state.CommitIndex;
     }
 
-    /// <summary>Ends the run after the step.</summary>
+    /// <summary>Records the first failure, which ends the run after the current step.</summary>
     public void Fail(string problem, string what)
     {
         if (Failure is not null) return;
         Note("", $"*** {problem}: {what.Split('\n')[0]}");
         Observer?.Failed(problem, what);
         var facts = new FailureFacts(what, Now, ReplayCommand, NodesText(), _trace.Last);
-        var report = $"{facts.Heading(Kernel.Seed, problem)}{facts.Story(200)}\n";
+        var report = $"{facts.Heading(Kernel.Seed, problem)}{facts.Details(200)}\n";
         Failure = new SimulationFailedException(Kernel.Seed, problem, report) { Facts = facts };
     }
 
-    /// <summary>Waiting cannot help.</summary>
+    /// <summary>Fails the run at once for an unregistered payload type: waiting cannot help.</summary>
     public void FailForType(string what) => Fail("unknown type",
         $"{what} In a simulation it is known if the handler is registered with it, as in Command<Reserve, "
         + "Receipt>(...) or Query<Find, Receipt>(...), or if it is named: PayloadTypes = [typeof(Receipt)] in "
@@ -258,8 +258,8 @@ internal sealed class SimulatedWorld : IDisposable
     }
 
     /// <summary>
-    /// Forgets the failure if the run only waited in vain because corruption has left no majority with its data. Such
-    /// a group must wait, and lose nothing.
+    /// Clears the failure if the run only timed out because corruption has left no majority with its data. Such a group
+    /// must wait, and lose nothing.
     /// </summary>
     public bool TryAcceptWaiting()
     {
@@ -269,14 +269,14 @@ internal sealed class SimulatedWorld : IDisposable
         return true;
     }
 
-    /// <summary>Of the last failed operation, as a sentence.</summary>
+    /// <summary>The error of the last failed operation as a sentence; empty if there is none.</summary>
     public string LastError() =>
         Operations.LastOrDefault(operation => operation.Error is not null) is { } refused
-        ? $" The last operation that was not carried out, {refused.Input} of client {refused.Client}, got this error: "
+        ? $" The last operation that was not applied, {refused.Input} of client {refused.Client}, got this error: "
         + $"{refused.Error}"
         : "";
 
-    /// <summary>On another thread the actors would wait for ever.</summary>
+    /// <summary>Refuses a disposed cluster, and another thread, on which the actors would never run.</summary>
     public void RequireUsable()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -314,9 +314,9 @@ internal sealed class SimulatedWorld : IDisposable
         return false;
     }
 
-    void OnDoubled(ProposeBatch batch)
+    void OnDuplicated(ProposeBatch batch)
     {
-        foreach (var request in batch.Requests) History.View.Clients.Double(request.Body);
+        foreach (var request in batch.Requests) History.View.Clients.AddDuplicate(request.Body);
     }
 
     void OnOversize(SimulatedHost from, object message, int bytes) =>

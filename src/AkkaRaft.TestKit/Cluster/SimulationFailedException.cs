@@ -3,13 +3,14 @@ using AkkaRaft.TestKit.Cluster;
 namespace AkkaRaft.TestKit;
 
 /// <summary>
-/// An invariant broke, a check failed, or the cluster did not heal. The message has the command that repeats the run.
+/// An invariant was violated, a check failed, or the cluster did not heal. The message has the command that repeats the
+/// run.
 /// </summary>
 public sealed class SimulationFailedException : Exception
 {
     /// <summary>Makes the exception.</summary>
     /// <param name="seed">The seed of the run.</param>
-    /// <param name="problem">In short; equal for equal failures.</param>
+    /// <param name="problem">A short description that is equal for equal failures.</param>
     /// <param name="message">The full report.</param>
     /// <param name="cause">The exception behind it.</param>
     public SimulationFailedException(ulong seed, string problem, string message, Exception? cause = null)

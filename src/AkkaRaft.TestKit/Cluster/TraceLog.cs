@@ -5,7 +5,7 @@ using AkkaRaft.TestKit.Kernel;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>The newest messages of all actors. It makes text only on demand.</summary>
+/// <summary>A ring buffer of the latest messages of all actors, formatted only on demand.</summary>
 internal sealed class TraceLog(int capacity)
 {
     readonly Entry[] _lines = new Entry[capacity];
@@ -53,7 +53,7 @@ internal sealed class TraceLog(int capacity)
     readonly record struct Entry(TraceLine Line, RaftRole? Role, Term Term, LogIndex Commit);
 }
 
-/// <summary>Messages in short, with the important numbers.</summary>
+/// <summary>Formats messages as one line with their important numbers.</summary>
 internal static class MessageText
 {
     public static string Of(object message) => message switch
@@ -62,7 +62,7 @@ internal static class MessageText
         LogEvent line => $"{line.LogLevel()}: {line.Message}",
         PeerMessage peer => Of(peer.Message),
         MessageBundle bundle => $"Bundle [{string.Join("; ", bundle.Messages.Select(one => Of(one.Message)))}]",
-        Handshake handshake => handshake.IsReply ? "Greeting (reply)" : "Greeting",
+        Handshake handshake => handshake.IsReply ? "Handshake (reply)" : "Handshake",
         AppendEntries m => string.Create(CultureInfo.InvariantCulture,
             $"AppendEntries t{m.Term} of {m.From} round {m.Round} prev {m.Previous} +{m.Entries.Count}{Ends(m)} "
             + $"commit {m.CommitIndex}"),
@@ -80,7 +80,7 @@ internal static class MessageText
         InstallSnapshotReply m => string.Create(CultureInfo.InvariantCulture,
             $"InstallSnapshotReply t{m.Term} of {m.From} transfer {m.Transfer} {m.Outcome} next {m.Next} match "
             + $"{m.Match}"),
-        Write { Effect: RestartLog restart } => $"write #{restart.WriteId} begin anew behind {restart.Base}",
+        Write { Effect: RestartLog restart } => $"write #{restart.WriteId} reset log to {restart.Base}",
         Write { Effect: CompactLog compact } => $"write compacted up to {compact.UpTo}",
         TimeoutNow m => $"TimeoutNow t{m.Term} of {m.From} last {m.Last}",
         TransferRequest m => $"TransferRequest #{m.RequestId} to {m.To?.ToString() ?? "any"}",

@@ -31,7 +31,7 @@ public enum NodeFile
     /// <summary>The newest snapshot.</summary>
     Snapshot,
 
-    /// <summary>The file that says which snapshots count.</summary>
+    /// <summary>The file that lists the valid snapshots.</summary>
     SnapshotDirectory,
 
     /// <summary>The second copy of term and vote.</summary>

@@ -125,7 +125,7 @@ public enum FaultKinds
     /// <summary>Wall clocks are wrong.</summary>
     ClockSkew = 1 << 13,
 
-    /// <summary>Clients restart without their memory.</summary>
+    /// <summary>Clients restart and lose their state.</summary>
     ClientRestart = 1 << 14,
 
     /// <summary>All faults of processes and clocks.</summary>

@@ -3,13 +3,13 @@ namespace AkkaRaft.TestKit;
 /// <summary>What a client knows of an operation at its end.</summary>
 public enum OperationOutcome
 {
-    /// <summary>Carried out, with a known result.</summary>
+    /// <summary>Applied, with a known result.</summary>
     Done,
 
     /// <summary>Definitely not applied, now or later.</summary>
     NotDone,
 
-    /// <summary>Perhaps carried out, or still to be.</summary>
+    /// <summary>Possibly applied, now or later.</summary>
     Unknown,
 }
 
@@ -38,9 +38,9 @@ public sealed record Operation(
 
     internal bool IsLocal => Read is { IsLocal: true };
 
-    /// <summary>The index of a command that was committed, and that its client heard was rolled back.</summary>
+    /// <summary>The index of a command that was committed, and that its client was told was rolled back.</summary>
     internal LogIndex? FailedAt { get; init; }
 
-    /// <summary>Refused for good, such as for its size.</summary>
+    /// <summary>Permanently rejected, such as for its size.</summary>
     internal bool IsRejected { get; init; }
 }

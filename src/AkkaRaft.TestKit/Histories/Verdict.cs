@@ -28,7 +28,7 @@ public sealed class Verdict
     /// <summary>Whether the history is definitely correct.</summary>
     public bool IsPassed => Failure is null;
 
-    /// <summary>The check gave up; that is no pass.</summary>
+    /// <summary>The check gave up; that does not count as a pass.</summary>
     public bool IsUndecided { get; private init; }
 
     /// <summary>What is wrong, or why the check gave up; null if it passed.</summary>

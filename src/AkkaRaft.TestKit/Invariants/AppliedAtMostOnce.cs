@@ -1,8 +1,7 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// All nodes carry out a session's command at one index only, whatever copies, crashes and replays there are (thesis
-/// 6.3).
+/// All nodes apply a session's command at one index only, whatever copies, crashes and replays there are (thesis 6.3).
 /// </summary>
 internal sealed class AppliedAtMostOnce : ClusterInvariant
 {
@@ -17,7 +16,7 @@ internal sealed class AppliedAtMostOnce : ClusterInvariant
         if (entry.Stamp is not { } stamp || _ran.TryAdd((stamp.Session, stamp.Sequence), (entry.Index, node))) return;
         var first = _ran[(stamp.Session, stamp.Sequence)];
         Holds(first.Index == entry.Index, cluster,
-            $"the machine of {node} carries out command {stamp.Sequence} of session {stamp.Session} at index "
-            + $"{entry.Index}; that of node {first.Node.Id} carried it out at index {first.Index}");
+            $"the machine of {node} applies command {stamp.Sequence} of session {stamp.Session} at index "
+            + $"{entry.Index}; that of node {first.Node.Id} applied it at index {first.Index}");
     }
 }

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>An operation begins here before it is sent.</summary>
+/// <summary>
+/// Records the clients' operations and counts their commands. An operation is recorded before it is sent.
+/// </summary>
 internal sealed class ClientBook
 {
     readonly List<Operation> _ended = [];
@@ -23,7 +25,7 @@ internal sealed class ClientBook
     /// <summary>In the order of their ends.</summary>
     public IReadOnlyList<Operation> Ended => _ended;
 
-    /// <summary>A query has no command. Equal commands are counted, not recognized.</summary>
+    /// <summary>A query has no command. Equal commands cannot be told apart, so they are counted.</summary>
     public void Begin(int number, Payload? command)
     {
         _begun.Add(number, new BegunOperation(command, _highest) { History = _history });
@@ -56,7 +58,7 @@ internal sealed class ClientBook
     /// <summary>False if the operation never began.</summary>
     public bool TryGetBegun(int number, out BegunOperation begun) => _begun.TryGetValue(number, out begun);
 
-    public void Double(Payload command) => Of(AsCounted(command)).Doubled++;
+    public void AddDuplicate(Payload command) => Of(AsCounted(command)).Duplicated++;
 
     public SentCommands SentOf(Payload command) => _commands.GetValueOrDefault(AsCounted(command));
 
@@ -75,12 +77,12 @@ internal record struct SentCommands
 {
     public int Begun { get; set; }
 
-    /// <summary>Those that surely were not carried out.</summary>
+    /// <summary>Those that were definitely not applied.</summary>
     public int NotDone { get; set; }
 
     /// <summary>Messages with it that the network duplicated.</summary>
-    public int Doubled { get; set; }
+    public int Duplicated { get; set; }
 
     /// <summary>Copies within a session count once.</summary>
-    public readonly int MayBeCommitted => Doubled > 0 ? Begun : Begun - NotDone;
+    public readonly int MayBeCommitted => Duplicated > 0 ? Begun : Begun - NotDone;
 }

@@ -45,13 +45,13 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         switch (operation.Outcome)
         {
             case OperationOutcome.Done when operation.IsQuery:
-                JudgeAnswer(operation, begun, cluster);
+                CheckAnswer(operation, begun, cluster);
                 break;
             case OperationOutcome.Done:
-                JudgeAcknowledgement(operation, begun, cluster);
+                CheckAcknowledgement(operation, begun, cluster);
                 break;
             case OperationOutcome.NotDone when operation.FailedAt is null && begun.Command is { } command:
-                JudgeRefusal(operation, command, cluster);
+                CheckRefusal(operation, command, cluster);
                 break;
         }
     }
@@ -76,7 +76,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             + $"of them were reported as definitely not applied");
     }
 
-    void JudgeAcknowledgement(Operation operation, BegunOperation begun, ClusterView cluster)
+    void CheckAcknowledgement(Operation operation, BegunOperation begun, ClusterView cluster)
     {
         var index = operation.Index;
         if (index <= LogIndex.Zero || index > committed.Last)
@@ -109,9 +109,9 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
                 + $"on {lacking.Voters.Count(holders.Contains)} disks of {lacking.Voters.Length} voters");
     }
 
-    void JudgeAnswer(Operation operation, BegunOperation begun, ClusterView cluster)
+    void CheckAnswer(Operation operation, BegunOperation begun, ClusterView cluster)
     {
-        JudgeSameness(operation, cluster);
+        CheckSameness(operation, cluster);
         if (operation.IsLocal)
         {
             Holds(operation.Index >= operation.MinIndex, cluster,
@@ -128,7 +128,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
     }
 
     /// <summary>At one index all nodes have the same state, and so the same answers.</summary>
-    void JudgeSameness(Operation operation, ClusterView cluster)
+    void CheckSameness(Operation operation, ClusterView cluster)
     {
         var output = CodeText.Of(operation.Output);
         if (!_answers.TryGetValue((operation.Input, operation.Index), out var before))
@@ -141,7 +141,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         }
     }
 
-    void JudgeRefusal(Operation operation, Payload command, ClusterView cluster)
+    void CheckRefusal(Operation operation, Payload command, ClusterView cluster)
     {
         var found = _commands.GetValueOrDefault(command);
         var sent = cluster.Clients.SentOf(command);

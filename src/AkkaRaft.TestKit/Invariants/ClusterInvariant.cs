@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>A rule for every step of one run. It looks only at changes, as it runs after every message.</summary>
+/// <summary>A rule for every step of one run. It examines only changes, as it runs after every message.</summary>
 internal abstract class ClusterInvariant
 {
     /// <summary>The name in the Raft paper.</summary>
@@ -20,7 +20,7 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>Before the node carries out an effect.</summary>
+    /// <summary>Before the node executes an effect.</summary>
     public virtual void OnEffect(NodeView node, Effect effect, ClusterView cluster)
     {
     }
@@ -40,7 +40,7 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>The machine begins anew from a snapshot: before the node joins, or after an installation.</summary>
+    /// <summary>The machine has restored a snapshot: before the node joins, or after an installation.</summary>
     public virtual void OnRestored(NodeView node, EntryId last, ClusterView cluster)
     {
     }
@@ -77,18 +77,18 @@ internal abstract class ClusterInvariant
 
     /// <summary>The text costs nothing while the condition holds.</summary>
     protected void Holds(bool condition, ClusterView cluster,
-        [InterpolatedStringHandlerArgument(nameof(condition))] ref Complaint what)
+        [InterpolatedStringHandlerArgument(nameof(condition))] ref ViolationText what)
     {
         if (!condition) cluster.Report(Name, what.ToStringAndClear());
     }
 }
 
 [InterpolatedStringHandler]
-internal ref struct Complaint
+internal ref struct ViolationText
 {
     DefaultInterpolatedStringHandler _text;
 
-    public Complaint(int literalLength, int formattedCount, bool condition, out bool isWanted)
+    public ViolationText(int literalLength, int formattedCount, bool condition, out bool isWanted)
     {
         isWanted = !condition;
         _text = isWanted

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>README.md of the kit has the table.</summary>
+/// <summary>The list of all invariants. The TestKit's README describes them.</summary>
 internal static class ClusterInvariants
 {
     /// <summary>For one run.</summary>

@@ -3,6 +3,7 @@ using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Invariants;
 
+/// <summary>What the invariants see of one history: its nodes, and the state that all histories share.</summary>
 internal sealed class ClusterView
 {
     readonly List<NodeView> _nodes = [];
@@ -22,24 +23,24 @@ internal sealed class ClusterView
         {
             _nodes = [.. value];
             field = _nodes;
-            foreach (var node in value) Place(node);
+            foreach (var node in value) AssignOrdinal(node);
         }
     }
 
     /// <summary>The node gets data of this history.</summary>
     public void Add(NodeView node)
     {
-        Place(node);
+        AssignOrdinal(node);
         _nodes.Add(node);
     }
 
     /// <summary>The node's later data is of another history.</summary>
     public void Remove(NodeView node) => _nodes.Remove(node);
 
-    /// <summary>With a new disk it is another node.</summary>
+    /// <summary>With a new disk, the node counts as a different one.</summary>
     public void Replace(NodeView lost, NodeView by)
     {
-        Place(by);
+        AssignOrdinal(by);
         _nodes[_nodes.IndexOf(lost)] = by;
         _nodes.Add(lost);
     }
@@ -66,13 +67,13 @@ internal sealed class ClusterView
 
     public TimeSpan Now => Clock();
 
-    /// <summary>Ends the run after the step.</summary>
+    /// <summary>The first violation, which ends the run after the current step.</summary>
     public Violation? Violation => _run.Violation;
 
     /// <summary>Does not throw: an actor would swallow that.</summary>
     public void Report(string invariant, string what) => _run.Violation ??= new Violation(invariant, what, Now);
 
-    void Place(NodeView node) => node.Place = node.Place < 0 ? _run.Places++ : node.Place;
+    void AssignOrdinal(NodeView node) => node.Ordinal = node.Ordinal < 0 ? _run.Ordinals++ : node.Ordinal;
 
     /// <summary>Shared by all histories.</summary>
     sealed class Run
@@ -89,12 +90,13 @@ internal sealed class ClusterView
 
         public Violation? Violation { get; set; }
 
-        public int Places { get; set; }
+        public int Ordinals { get; set; }
     }
 }
 
 internal sealed record Violation(string Invariant, string What, TimeSpan At);
 
+/// <summary>What the invariants see of a node: its state in memory and on disk.</summary>
 internal sealed class NodeView
 {
     public required NodeId Id { get; init; }
@@ -108,13 +110,13 @@ internal sealed class NodeView
     /// <summary>Of its state machine, which may be ahead of what the node knows; null if it has none.</summary>
     public Func<ActionView?> Actions { get; init; } = () => null;
 
-    /// <summary>From 0; -1 before it has one.</summary>
-    public int Place { get; set; } = -1;
+    /// <summary>Its index in <see cref="PerNode{T}"/> tables; -1 until it is assigned.</summary>
+    public int Ordinal { get; set; } = -1;
 
     /// <summary>Counts the node's starts.</summary>
     public int Incarnation { get; set; }
 
-    /// <summary>A new state machine has no state.</summary>
+    /// <summary>Counts the node's state machine instances. Each starts without state.</summary>
     public int Machines { get; set; }
 
     /// <summary>Null while down or recovering.</summary>

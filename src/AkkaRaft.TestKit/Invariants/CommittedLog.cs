@@ -35,9 +35,9 @@ internal sealed class CommittedLog
     /// <summary>The newest committed configuration up to an index.</summary>
     public (LogIndex Index, Configuration Configuration)? ChangeAt(LogIndex index)
     {
-        for (var place = _changes.Count - 1; place >= 0; place--)
+        for (var position = _changes.Count - 1; position >= 0; position--)
         {
-            if (_changes[place].Index <= index) return _changes[place];
+            if (_changes[position].Index <= index) return _changes[position];
         }
 
         return null;

@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Invariants;
 internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvariant
 {
     readonly PerNode<Past> _past = new();
-    LogIndex _judged = committed.Last;
+    LogIndex _checked = committed.Last;
 
     public override string Name => "Committed Is Durable On A Quorum";
 
@@ -36,7 +36,7 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
         }
 
         Advance(node, past);
-        // A floor is lowered or removed only when the node has all that it once had, or answers for it.
+        // A floor is lowered or removed only when the node has all that it once had, or otherwise covers it.
         if (past.Owed <= past.Held) past.Owed = LogIndex.Zero;
         before = LogIndex.Max(before, past.Owed);
         if (past.Held >= before) return;
@@ -55,11 +55,11 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
     void Follow(NodeView node, ClusterView cluster)
     {
         committed.Follow(node);
-        if (_judged == committed.Last) return;
+        if (_checked == committed.Last) return;
 
         var newest = committed[committed.Last];
-        var first = _judged.Next;
-        _judged = committed.Last;
+        var first = _checked.Next;
+        _checked = committed.Last;
         Holds(newest.Role == RaftRole.Leader, cluster,
             $"node {newest.By.Id} commits entry {newest.Entry.Id} in term {newest.In} before any leader has, and is a "
             + $"{newest.Role.ToString().ToLowerInvariant()}");

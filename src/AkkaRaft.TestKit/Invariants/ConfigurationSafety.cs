@@ -32,10 +32,10 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
             ? (LogIndex.Zero, IsBootstrap(state.Configuration) ? state.Configuration : Configuration.Empty)
             : Last(past.Changes);
         var effective = state.Configurations.EffectiveIndex;
-        // A snapshot does not tell the index of its configuration.
+        // A snapshot does not record the index of its configuration.
         Holds((effective == index || (effective > index && effective == past.Snapshot))
             && state.Configuration.Equals(expected), cluster,
-            $"{node} goes by the voters {state.Configuration} of index {effective}, and the last ones in its log are "
+            $"{node} uses the voters {state.Configuration} of index {effective}, and the last ones in its log are "
             + $"{expected} of index {index}");
     }
 
@@ -44,7 +44,7 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
         if (effect is RestartLog restart) _past[node].Snapshot = restart.Base.Index;
     }
 
-    /// <summary>Before the log's new begin only committed configurations count.</summary>
+    /// <summary>Before the log's new base, only committed configurations count.</summary>
     void BeginAt(Past past, LogIndex index)
     {
         past.Changes.Clear();
@@ -76,8 +76,9 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
             if (IsBootstrap(change.Configuration) && changes.Count == 0)
                 committed.InitialMembers ??= (node.Id, change.Configuration);
             var (before, old) = Last(changes);
-            // A recovery gives up the old majorities, and its mark keeps them out.
-            Holds(change.Configuration.RecoveryEpoch != old.RecoveryEpoch || MajoritiesOverlap(old, change.Configuration),
+            // A recovery gives up the old majorities, and its recovery epoch fences them off.
+            Holds(change.Configuration.RecoveryEpoch != old.RecoveryEpoch
+                || MajoritiesOverlap(old, change.Configuration),
                 cluster,
                 $"{node} has entry {change.Id}, which replaces the voters {old} by {change.Configuration}: two "
                 + $"majorities of these can exist side by side");

@@ -15,7 +15,7 @@ internal sealed class DiskView
     /// <summary>Null while the node cannot repair itself.</summary>
     public RepairBasis? Basis { get; set; }
 
-    /// <summary>Up to here the node answers for entries that the disk has lost.</summary>
+    /// <summary>The node votes as if it still had the entries up to here, which the disk has lost.</summary>
     public VoteFloor? Floor { get; set; }
 
     /// <summary>What the vote file held when the log was corrupted; null once the journal stores a term.</summary>
@@ -36,13 +36,13 @@ internal sealed class DiskView
     public StoredSnapshot? Snapshot => Snapshots.Newest;
 
     /// <summary>
-    /// Whether the stored log does not fit the newest snapshot, during or after a broken installation: a start begins
-    /// after the snapshot, without entries (B55).
+    /// Whether the stored log does not fit the newest snapshot, during or after an interrupted installation: a start
+    /// begins after the snapshot, without entries (B55).
     /// </summary>
     public bool IsLogVoid =>
         Snapshot is { } snapshot && snapshot.Last.Index >= LogBase.Index && !LogHolds(snapshot.Last);
 
-    /// <summary>After a start now.</summary>
+    /// <summary>The last entry that the node would have if it started now.</summary>
     public EntryId Last => IsLogVoid ? Snapshot!.Last : LogLast;
 
     /// <summary>The lowest index that the newest event changed.</summary>
@@ -54,7 +54,7 @@ internal sealed class DiskView
     /// <summary>Counts from 1.</summary>
     public long NewestEvent { get; private set; }
 
-    /// <summary>The newest event that stands for deleted ones; 0 for none.</summary>
+    /// <summary>The newest event that replaces deleted ones; 0 for none.</summary>
     public long CompactionEvent { get; private set; }
 
     /// <summary>0 for none.</summary>
@@ -63,7 +63,7 @@ internal sealed class DiskView
     /// <summary>Events up to this one are deleted.</summary>
     public long DeletedTo { get; private set; }
 
-    /// <summary>After a start now, in the log or a snapshot.</summary>
+    /// <summary>Whether the node would have the entry, in its log or a snapshot, if it started now.</summary>
     public bool Holds(EntryId id) =>
         id == EntryId.Zero || Covers(id) || (!IsLogVoid && LogHolds(id) && id.Index > LogBase.Index);
 
@@ -76,8 +76,8 @@ internal sealed class DiskView
 
     public LogEntry? Find(LogIndex index)
     {
-        var place = index - LogBase.Index - 1;
-        return place >= 0 && place < _log.Count ? _log[(int)place] : null;
+        var position = index - LogBase.Index - 1;
+        return position >= 0 && position < _log.Count ? _log[(int)position] : null;
     }
 
     public void Store(Term term, NodeId? votedFor) => (Term, VotedFor) = (term, votedFor);
@@ -90,15 +90,15 @@ internal sealed class DiskView
     {
         Count(number);
         FirstChanged = previous.Index.Next;
-        var place = previous.Index - LogBase.Index;
-        if (place < 0)
+        var position = previous.Index - LogBase.Index;
+        if (position < 0)
         {
             // The write begins before the log: only its entries remain.
             LogBase = previous;
-            place = 0;
+            position = 0;
         }
 
-        if (_log.Count > place) Remove((int)place, _log.Count - (int)place);
+        if (_log.Count > position) Remove((int)position, _log.Count - (int)position);
         _log.AddRange(entries);
         for (var i = 0; i < entries.Count; i++) _events.Add(NewestEvent);
     }
@@ -133,9 +133,9 @@ internal sealed class DiskView
         NewestEvent = number > 0 ? number : NewestEvent + 1;
     }
 
-    void Remove(int place, int count)
+    void Remove(int position, int count)
     {
-        _log.RemoveRange(place, count);
-        _events.RemoveRange(place, count);
+        _log.RemoveRange(position, count);
+        _events.RemoveRange(position, count);
     }
 }

@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A client hears that its command was rolled back only when a record of that is committed. A record names only
+/// A client is told that its command was rolled back only when a record of that is committed. A record names only
 /// commands of its own term, and none that was acknowledged.
 /// </summary>
 internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvariant
@@ -24,8 +24,8 @@ internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvarian
             {
                 Holds(committed[index].Entry is CommandEntry or NoteEntry { Note: TimerFired or DeliveryEnded }
                     && committed[index].Entry.Term == entry.Term, cluster,
-                    $"entry {entry.Id} records a failure of entry {committed[index].Entry.Id}, which is no command of "
-                    + $"its term");
+                    $"entry {entry.Id} records a failure of entry {committed[index].Entry.Id}, which is not a command "
+                    + $"of its term");
                 Holds(_recorded.Add(index) && !_acknowledged.Contains(index), cluster,
                     $"entry {entry.Id} records a failure at index {index}, which was acknowledged or recorded before");
             }
@@ -37,13 +37,13 @@ internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvarian
         foreach (var node in cluster.Nodes) OnStep(node, cluster);
         if (operation.FailedAt is { } index)
         {
-            Holds(_recorded.Contains(index), cluster, $"client {operation.Client} heard that {operation.Input} was "
+            Holds(_recorded.Contains(index), cluster, $"client {operation.Client} was told that {operation.Input} was "
                 + $"rolled back at index {index}, and no record of that is committed");
         }
         else if (operation is { Outcome: OperationOutcome.Done, IsQuery: false })
         {
             _acknowledged.Add(operation.Index);
-            Holds(!_recorded.Contains(operation.Index), cluster, $"client {operation.Client} heard that "
+            Holds(!_recorded.Contains(operation.Index), cluster, $"client {operation.Client} was told that "
                 + $"{operation.Input} was applied at index {operation.Index}, and the log says that it failed");
         }
     }

@@ -24,17 +24,17 @@ internal sealed class FeedHasNoGap : ClusterInvariant
             if (feed.Trimmed.CompareTo(_trimmed.GetValueOrDefault(name)) > 0) _trimmed[name] = feed.Trimmed;
             // From the newest change back to one that is known.
             ChangePosition? later = null;
-            foreach (var place in feed.Rows.Scan(isDescending: true).Select(row => ActionOrdinal.Of(row.Key))
+            foreach (var ordinal in feed.Rows.Scan(isDescending: true).Select(row => ActionOrdinal.Of(row.Key))
                 .Append(feed.Trimmed))
             {
-                if (later is { } change && !_before.TryAdd((name, change), place))
+                if (later is { } change && !_before.TryAdd((name, change), ordinal))
                 {
-                    Holds(_before[(name, change)] == place, cluster,
+                    Holds(_before[(name, change)] == ordinal, cluster,
                         $"the feed {name} of {node} has another change before {change} than it had elsewhere");
                     break;
                 }
 
-                later = new ChangePosition(view.History, place);
+                later = new ChangePosition(view.History, ordinal);
             }
         }
     }

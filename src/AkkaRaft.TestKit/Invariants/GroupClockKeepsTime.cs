@@ -2,7 +2,7 @@ namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
 /// Under one leader the group clock advances exactly as that leader's machine clock: it is never frozen and never
-/// early. From one term to the next it advances by at most the time for which the earlier leader went on leading.
+/// early. From one term to the next it advances by at most the time for which the earlier leader remained the leader.
 /// </summary>
 internal sealed class GroupClockKeepsTime : ClusterInvariant
 {
@@ -27,7 +27,7 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
                 var (previous, before) = (append.Previous, node.State!.MomentOf(append.Previous.Index));
                 foreach (var entry in append.Entries)
                 {
-                    if (entry.Moment.Format >= Formats.GroupClock) Judge(leadership, entry, previous, before, cluster);
+                    if (entry.Moment.Format >= Formats.GroupClock) Check(leadership, entry, previous, before, cluster);
                     (previous, before) = (entry.Id, entry.Moment);
                 }
 
@@ -42,7 +42,7 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
 
     public override void OnCrashed(NodeView node, ClusterView cluster) => End(node);
 
-    void Judge(Leadership leadership, LogEntry entry, EntryId previous, LogMoment before, ClusterView cluster)
+    void Check(Leadership leadership, LogEntry entry, EntryId previous, LogMoment before, ClusterView cluster)
     {
         var clock = entry.Moment.Clock;
         var latest = _terms.GetValueOrDefault(previous.Term)?.Reading ?? before.Clock;

@@ -8,7 +8,7 @@ namespace AkkaRaft.TestKit.Invariants;
 internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvariant
 {
     LogIndex _seen;
-    ulong _mark;
+    ulong _epoch;
     LogIndex _timersHeldBefore;
     LogIndex _outboxHeldBefore;
 
@@ -46,9 +46,9 @@ internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvaria
         {
             switch (committed[_seen = _seen.Next].Entry)
             {
-                case ConfigurationEntry { Configuration.RecoveryEpoch: var mark }
-                    when mark != _mark && Configuration.IsRecovery(mark):
-                    (_mark, _timersHeldBefore, _outboxHeldBefore) = (mark, _seen, _seen);
+                case ConfigurationEntry { Configuration.RecoveryEpoch: var epoch }
+                    when epoch != _epoch && Configuration.IsRecovery(epoch):
+                    (_epoch, _timersHeldBefore, _outboxHeldBefore) = (epoch, _seen, _seen);
                     break;
                 case NoteEntry { Note: ActionOrder { OfOutbox: var ofOutbox } }:
                     (ofOutbox ? ref _outboxHeldBefore : ref _timersHeldBefore) = LogIndex.Zero;

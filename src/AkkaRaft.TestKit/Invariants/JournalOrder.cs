@@ -30,14 +30,14 @@ internal sealed class JournalOrder : ClusterInvariant
         switch (effect)
         {
             case Send send:
-                JudgeMessage(node, send.To, send.Message, cluster);
+                CheckMessage(node, send.To, send.Message, cluster);
                 break;
             case SendSnapshotChunk send:
-                JudgeMessage(node, send.To, send.Message, cluster);
+                CheckMessage(node, send.To, send.Message, cluster);
                 break;
             case RestartLog restart:
                 Holds(restart.Base.Term <= node.Disk.Term, cluster,
-                    $"{node} asks its journal to begin its log anew behind entry {restart.Base}, and its disk holds "
+                    $"{node} asks its journal to reset its log to entry {restart.Base}, and its disk holds "
                     + $"term {node.Disk.Term} only");
                 break;
             case AppendToLog write:
@@ -56,14 +56,14 @@ internal sealed class JournalOrder : ClusterInvariant
     {
         Holds(node.Disk.Last.Term <= node.Disk.Term, cluster,
             $"the disk of {node} holds entry {node.Disk.Last} and term {node.Disk.Term} only");
-        if (node.State is { } state) JudgeDurable(node, state, cluster);
+        if (node.State is { } state) CheckDurable(node, state, cluster);
     }
 
     public override void OnStep(NodeView node, ClusterView cluster)
     {
         if (node.State is not { } state) return;
         var past = _past[node];
-        if (!ReferenceEquals(past.State, state)) past.StartOver(state);
+        if (!ReferenceEquals(past.State, state)) past.Reset(state);
 
         // A leader may commit more than its own disk has, and keeps that commit index.
         var mayPassDurable = past.Led || state.Role == RaftRole.Leader;
@@ -80,22 +80,22 @@ internal sealed class JournalOrder : ClusterInvariant
         if (ReferenceEquals(durable, past.Durable) && state.TermAndVote.DurableTerm == past.DurableTerm
             && state.Log.Base == past.Base) return;
         (past.Durable, past.DurableTerm, past.Base) = (durable, state.TermAndVote.DurableTerm, state.Log.Base);
-        JudgeDurable(node, state, cluster);
+        CheckDurable(node, state, cluster);
     }
 
-    void JudgeDurable(NodeView node, NodeState state, ClusterView cluster)
+    void CheckDurable(NodeView node, NodeState state, ClusterView cluster)
     {
         Holds(state.TermAndVote.DurableTerm <= node.Disk.Term, cluster,
-            $"{node} takes term {state.TermAndVote.DurableTerm} for durable, and its disk holds term {node.Disk.Term}");
-        // Until the node knows of a new snapshot it goes by the stored log.
-        var isUntold = node.Disk.Snapshot is { } stored
+            $"{node} takes term {state.TermAndVote.DurableTerm} as durable, and its disk holds term {node.Disk.Term}");
+        // Until the node learns of a new snapshot, it relies on the stored log.
+        var isUnknownToNode = node.Disk.Snapshot is { } stored
             && (state.Snapshot is null || stored.Last.Index > state.Snapshot.Last.Index);
         Holds(state.Log.TryGetId(state.Log.Durable, out var id)
-            && (node.Disk.Holds(id) || (isUntold && node.Disk.LogHolds(id))), cluster,
-            $"{node} takes its log up to {id} for durable, and its disk holds {EntryOnDisk(node, state.Log.Durable)}");
+            && (node.Disk.Holds(id) || (isUnknownToNode && node.Disk.LogHolds(id))), cluster,
+            $"{node} takes its log up to {id} as durable, and its disk holds {EntryOnDisk(node, state.Log.Durable)}");
     }
 
-    void JudgeMessage(NodeView node, NodeId to, RaftMessage message, ClusterView cluster)
+    void CheckMessage(NodeView node, NodeId to, RaftMessage message, ClusterView cluster)
     {
         Holds(message.From == node.Id, cluster, $"{node} sends a message in the name of node {message.From}");
         Holds(message.Term <= node.Disk.Term, cluster,
@@ -104,7 +104,7 @@ internal sealed class JournalOrder : ClusterInvariant
         switch (message)
         {
             case VoteRequest request:
-                JudgeRequest(node, request, cluster);
+                CheckRequest(node, request, cluster);
                 break;
             case VoteReply { Kind: ElectionKind.Vote, Granted: true } reply:
                 Holds(node.Disk.Term == reply.Term && node.Disk.VotedFor == to, cluster,
@@ -112,17 +112,17 @@ internal sealed class JournalOrder : ClusterInvariant
                     + $"{OnDisk(node)}");
                 break;
             case AppendEntriesReply { Outcome: AppendOutcome.Accepted } reply:
-                JudgeAcknowledgement(node, to, reply.Match, cluster);
-                JudgeVerified(node, to, reply.Term, LogIndex.Max(reply.Match, reply.Verified), cluster);
+                CheckAcknowledgement(node, to, reply.Match, cluster);
+                CheckVerified(node, to, reply.Term, LogIndex.Max(reply.Match, reply.Verified), cluster);
                 break;
             case InstallSnapshotReply { Outcome: InstallOutcome.Installed } reply:
-                JudgeAcknowledgement(node, to, reply.Match, cluster);
-                JudgeVerified(node, to, reply.Term, reply.Match, cluster);
+                CheckAcknowledgement(node, to, reply.Match, cluster);
+                CheckVerified(node, to, reply.Term, reply.Match, cluster);
                 break;
         }
     }
 
-    void JudgeRequest(NodeView node, VoteRequest request, ClusterView cluster)
+    void CheckRequest(NodeView node, VoteRequest request, ClusterView cluster)
     {
         Holds(request.Kind == ElectionKind.PreVote || (node.Disk.Term == request.Term && node.Disk.VotedFor == node.Id),
             cluster,
@@ -133,7 +133,7 @@ internal sealed class JournalOrder : ClusterInvariant
     }
 
     /// <summary>The leader counts this disk: it must have the leader's entry.</summary>
-    void JudgeAcknowledgement(NodeView node, NodeId to, LogIndex match, ClusterView cluster)
+    void CheckAcknowledgement(NodeView node, NodeId to, LogIndex match, ClusterView cluster)
     {
         var log = node.State!.Log;
         Holds(match <= log.Durable && IsOnDisk(node, log, match), cluster,
@@ -141,7 +141,7 @@ internal sealed class JournalOrder : ClusterInvariant
             + $"holds {EntryOnDisk(node, match)}");
     }
 
-    void JudgeVerified(NodeView node, NodeId to, Term term, LogIndex verified, ClusterView cluster)
+    void CheckVerified(NodeView node, NodeId to, Term term, LogIndex verified, ClusterView cluster)
     {
         var log = node.State!.Log;
         // Every later leader has what is compacted here (Raft 5.4).
@@ -193,7 +193,7 @@ internal sealed class JournalOrder : ClusterInvariant
 
         public EntryId Base { get; set; }
 
-        public void StartOver(NodeState state) =>
+        public void Reset(NodeState state) =>
             (State, Commit, Led, Durable, DurableTerm, Base) = (state, LogIndex.Zero, false, null, Term.Zero,
                 EntryId.Zero);
     }

@@ -15,7 +15,7 @@ internal sealed class LeaderAppendOnly : ClusterInvariant
     {
         if (effect is not (AppendToLog or RestartLog) || !HasLedSince(node, out var past)) return;
         if (effect is RestartLog restart)
-            cluster.Report(Name, $"{node} asks its journal to begin its log anew behind {restart.Base}, and led this "
+            cluster.Report(Name, $"{node} asks its journal to reset its log to {restart.Base}, and led this "
                 + $"term already when its log ended at {past.Last}");
         else Holds(((AppendToLog)effect).Previous.Index >= past.Last.Index, cluster,
             $"{node} asks its journal to keep its log up to {((AppendToLog)effect).Previous} only, and led this term "
@@ -30,7 +30,7 @@ internal sealed class LeaderAppendOnly : ClusterInvariant
         {
             // Compacted entries were durable before, so not beyond the last one.
             Holds(log.Base == past.Last, cluster,
-                $"{node} had a log up to {past.Last} in this leadership, and now it begins behind {log.Base}");
+                $"{node} had a log up to {past.Last} in this leadership, and now it begins after {log.Base}");
         }
         else if (HasLedSince(node, out past) && past.Entry is { } entry)
         {

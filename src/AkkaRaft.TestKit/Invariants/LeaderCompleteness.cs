@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Invariants;
 internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvariant
 {
     readonly List<Leadership> _byTerm = [];
-    LogIndex _judged;
+    LogIndex _checked;
 
     public override string Name => "Leader Completeness";
 
@@ -21,19 +21,19 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
     public override void OnStep(NodeView node, ClusterView cluster)
     {
         committed.Follow(node);
-        while (_judged < committed.Last)
+        while (_checked < committed.Last)
         {
-            _judged = _judged.Next;
-            Judge(committed[_judged], cluster);
+            _checked = _checked.Next;
+            Check(committed[_checked], cluster);
         }
     }
 
     void Elected(NodeView node, Term term, ClusterView cluster)
     {
         var leadership = new Leadership(node.Id, term, node.State!.Log);
-        var place = _byTerm.Count;
-        while (place > 0 && _byTerm[place - 1].Term > term) place--;
-        _byTerm.Insert(place, leadership);
+        var position = _byTerm.Count;
+        while (position > 0 && _byTerm[position - 1].Term > term) position--;
+        _byTerm.Insert(position, leadership);
 
         for (var index = new LogIndex(1); index <= committed.Last; index = index.Next)
         {
@@ -43,11 +43,11 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
     }
 
     // The leader of an earlier term may commit only now: later leaders must have the entry too.
-    void Judge(Committed entry, ClusterView cluster)
+    void Check(Committed entry, ClusterView cluster)
     {
-        for (var place = _byTerm.Count - 1; place >= 0 && _byTerm[place].Term > entry.In; place--)
+        for (var position = _byTerm.Count - 1; position >= 0 && _byTerm[position].Term > entry.In; position--)
         {
-            if (!_byTerm[place].Held(entry.Entry.Id)) Lacks(_byTerm[place], entry, cluster);
+            if (!_byTerm[position].Held(entry.Entry.Id)) Lacks(_byTerm[position], entry, cluster);
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
         public bool Held(EntryId id) => id.Index < _base.Index || id == _base || TermAt(id.Index) == id.Term;
 
         public string At(LogIndex index) =>
-            index == _base.Index ? $"its log began behind entry {_base}"
+            index == _base.Index ? $"its log began after entry {_base}"
             : TermAt(index) is { } term ? $"it had entry {index}/{term} there" : $"its log ended at index {_last}";
 
         Term? TermAt(LogIndex index)

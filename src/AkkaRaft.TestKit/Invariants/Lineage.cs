@@ -8,7 +8,7 @@ internal sealed class Lineage
 {
     readonly List<Ended> _ended = [];
 
-    public void End(JudgedHistory history, DiskView survivor, TimeSpan at)
+    public void End(CheckedHistory history, DiskView survivor, TimeSpan at)
     {
         var committed = history.Committed;
         var kept = LogIndex.Min(committed.Last, survivor.Last.Index);
@@ -17,10 +17,10 @@ internal sealed class Lineage
     }
 
     /// <summary>Whether a history since the request has the operation at its index.</summary>
-    public bool Explains(Operation operation, JudgedHistory now)
+    public bool Explains(Operation operation, CheckedHistory now)
     {
         now.View.Clients.TryGetBegun(operation.Number, out var begun);
-        return _ended.Skip(PlaceAt(operation.Invoked)).Select(ended => ended.History).Append(now)
+        return _ended.Skip(HistoryAt(operation.Invoked)).Select(ended => ended.History).Append(now)
             .Select(history => history.Committed)
             .Any(log => operation.Index <= log.Last && (operation.IsQuery || IsAt(log, begun.Command)));
 
@@ -30,16 +30,16 @@ internal sealed class Lineage
     }
 
     /// <summary>The operations in each history, the oldest first.</summary>
-    public IReadOnlyList<History> Of(History all, JudgedHistory now)
+    public IReadOnlyList<History> Of(History all, CheckedHistory now)
     {
         if (_ended.Count == 0) return [all];
         return [.. _ended.Select(ended => ended.History).Append(now).Select(OperationsOf)];
 
-        History OperationsOf(JudgedHistory history, int place)
+        History OperationsOf(CheckedHistory history, int position)
         {
-            var shared = place == 0 ? LogIndex.Zero : _ended[..place].Min(before => before.Kept);
+            var shared = position == 0 ? LogIndex.Zero : _ended[..position].Min(before => before.Kept);
             var commands = CommandsOf(history.Committed, shared, now.View.Clients.AsCounted);
-            return new History(all.Operations.Select(each => In(place, each, IsCommitted)).OfType<Operation>());
+            return new History(all.Operations.Select(each => In(position, each, IsCommitted)).OfType<Operation>());
 
             bool IsCommitted(Operation operation) => now.View.Clients.TryGetBegun(operation.Number, out var begun)
                 && begun.Command is { } command && commands.Contains(command);
@@ -58,14 +58,14 @@ internal sealed class Lineage
     }
 
     /// <summary>Null if the operation is not in that history.</summary>
-    Operation? In(int place, Operation operation, Func<Operation, bool> isCommitted)
+    Operation? In(int position, Operation operation, Func<Operation, bool> isCommitted)
     {
-        var begun = PlaceAt(operation.Invoked);
-        var ended = operation.Returned is { } returned ? PlaceAt(returned) : _ended.Count;
-        if (begun > place) return null;
-        if ((begun == place && ended == place) || operation.Outcome == OperationOutcome.Unknown) return operation;
+        var begun = HistoryAt(operation.Invoked);
+        var ended = operation.Returned is { } returned ? HistoryAt(returned) : _ended.Count;
+        if (begun > position) return null;
+        if ((begun == position && ended == position) || operation.Outcome == OperationOutcome.Unknown) return operation;
 
-        var inAll = _ended[begun..Math.Max(place, ended)].Min(each => each.Kept);
+        var inAll = _ended[begun..Math.Max(position, ended)].Min(each => each.Kept);
         if (operation.Outcome == OperationOutcome.Done && operation.Index <= inAll) return operation;
         if (operation.IsQuery) return null;
         // A late copy of a lost command may run again, and the survivor may have a refused one.
@@ -74,8 +74,8 @@ internal sealed class Lineage
         return operation with { Outcome = OperationOutcome.Unknown, Output = null, Index = LogIndex.Zero };
     }
 
-    int PlaceAt(TimeSpan time) => _ended.Count(ended => ended.At < time);
+    int HistoryAt(TimeSpan time) => _ended.Count(ended => ended.At < time);
 
     /// <summary>The next history shares all up to <c>Kept</c>.</summary>
-    readonly record struct Ended(JudgedHistory History, TimeSpan At, LogIndex Kept);
+    readonly record struct Ended(CheckedHistory History, TimeSpan At, LogIndex Kept);
 }

@@ -29,12 +29,12 @@ internal sealed class LogMatching : ClusterInvariant
         var memory = _past[node].Memory;
         var before = memory.Base;
         var changed = memory.Follow(state.Log);
-        if (memory.Base != before) MeetBase(node, "in memory", memory.Base, cluster);
+        if (memory.Base != before) CheckBase(node, "in memory", memory.Base, cluster);
         if (changed is not { } first) return;
         for (var index = first; index <= state.Log.Last.Index; index = index.Next)
         {
             state.Log.TryGetId(index.Previous, out var previous);
-            Meet(node, inMemory: true, index, previous, state.Log[index], cluster);
+            CheckEntry(node, inMemory: true, index, previous, state.Log[index], cluster);
         }
     }
 
@@ -43,20 +43,20 @@ internal sealed class LogMatching : ClusterInvariant
         var past = _past[node];
         var disk = node.Disk;
         if (disk.LogVersion == past.Seen) return;
-        if (disk.LogBase != past.Base) MeetBase(node, "on disk", past.Base = disk.LogBase, cluster);
+        if (disk.LogBase != past.Base) CheckBase(node, "on disk", past.Base = disk.LogBase, cluster);
         var first = past.Seen == 0 ? 0 : Math.Max(0, (int)(disk.FirstChanged - disk.LogBase.Index - 1));
         past.Seen = disk.LogVersion;
         for (var i = first; i < disk.Log.Count; i++)
-            Meet(node, inMemory: false, new LogIndex(disk.LogBase.Index.Value + i + 1),
+            CheckEntry(node, inMemory: false, new LogIndex(disk.LogBase.Index.Value + i + 1),
                 i == 0 ? disk.LogBase : disk.Log[i - 1].Id, disk.Log[i], cluster);
     }
 
     /// <summary>The entry before a log must have existed.</summary>
-    void MeetBase(NodeView node, string where, EntryId @base, ClusterView cluster) =>
+    void CheckBase(NodeView node, string where, EntryId @base, ClusterView cluster) =>
         Holds(@base == EntryId.Zero || TryFind(@base, out _), cluster,
-            $"{node} has, {where}, a log that begins behind entry {@base}, which nobody ever had");
+            $"{node} has, {where}, a log that begins after entry {@base}, which nobody ever had");
 
-    void Meet(NodeView node, bool inMemory, LogIndex at, EntryId previous, LogEntry entry, ClusterView cluster)
+    void CheckEntry(NodeView node, bool inMemory, LogIndex at, EntryId previous, LogEntry entry, ClusterView cluster)
     {
         var where = inMemory ? "in memory" : "on disk";
         Holds(entry.Index == at && entry.Term >= previous.Term, cluster,
@@ -77,8 +77,8 @@ internal sealed class LogMatching : ClusterInvariant
 
     bool TryFind(EntryId id, out Known known)
     {
-        var place = id.Index.Value - 1;
-        known = place >= 0 && place < _first.Count ? _first[(int)place] : default;
+        var position = id.Index.Value - 1;
+        known = position >= 0 && position < _first.Count ? _first[(int)position] : default;
         return known.Entry?.Id == id || _others.TryGetValue(id, out known);
     }
 

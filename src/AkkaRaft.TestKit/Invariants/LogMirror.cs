@@ -7,8 +7,9 @@ internal sealed class LogMirror
 
     public EntryId Base { get; private set; }
 
-    /// <returns>The first changed index, from a snapshot on if the log begins anew; null if at most its begin was
-    /// compacted.</returns>
+    /// <returns>
+    /// The first changed index, from a snapshot on if the log was reset; null if at most its prefix was compacted.
+    /// </returns>
     public LogIndex? Follow(RaftLog log)
     {
         var last = log.Last.Index;
@@ -18,9 +19,9 @@ internal sealed class LogMirror
         var begun = BeginAt(log.Base);
         // All before an identical object is unchanged.
         var same = LogIndex.Min(last, Last);
-        while (same > Base.Index && !StillHas(log, _entries[PlaceOf(same)])) same = same.Previous;
+        while (same > Base.Index && !StillHas(log, _entries[PositionOf(same)])) same = same.Previous;
         if (!begun && same == last && same == Last) return null;
-        _entries.RemoveRange(PlaceOf(same) + 1, _entries.Count - PlaceOf(same) - 1);
+        _entries.RemoveRange(PositionOf(same) + 1, _entries.Count - PositionOf(same) - 1);
         for (var index = same.Next; index <= last; index = index.Next) _entries.Add(log[index]);
         return same.Next;
     }
@@ -37,12 +38,12 @@ internal sealed class LogMirror
     bool BeginAt(EntryId @base)
     {
         if (@base == Base) return false;
-        var place = PlaceOf(@base.Index);
-        var wasCompacted = place >= 0 && place < _entries.Count && _entries[place].Id == @base;
-        _entries.RemoveRange(0, wasCompacted ? place + 1 : _entries.Count);
+        var position = PositionOf(@base.Index);
+        var wasCompacted = position >= 0 && position < _entries.Count && _entries[position].Id == @base;
+        _entries.RemoveRange(0, wasCompacted ? position + 1 : _entries.Count);
         Base = @base;
         return !wasCompacted;
     }
 
-    int PlaceOf(LogIndex index) => (int)(index - Base.Index - 1);
+    int PositionOf(LogIndex index) => (int)(index - Base.Index - 1);
 }

@@ -25,7 +25,7 @@ internal sealed class MonotonicState : ClusterInvariant
         Holds(state.Applying == begin && state.Applied == begin && state.CommitIndex >= begin, cluster,
             $"{node} starts as if its machine had been given {state.Applying} entries, had applied {state.Applied}, "
             + $"and {state.CommitIndex} were committed; its snapshot has {begin}");
-        _past[node].StartOver(state);
+        _past[node].Reset(state);
     }
 
     public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
@@ -35,7 +35,7 @@ internal sealed class MonotonicState : ClusterInvariant
         if (effect is RestoreMachine { Snapshot: var snapshot })
         {
             Holds(snapshot.Last.Index > past.Given, cluster,
-                $"{node} lets its machine begin anew from a snapshot of {snapshot.Last}, and has given it "
+                $"{node} lets its machine restore a snapshot of {snapshot.Last}, and has given it "
                 + $"{past.Given} entries");
             past.Given = snapshot.Last.Index;
             return;
@@ -66,7 +66,7 @@ internal sealed class MonotonicState : ClusterInvariant
     {
         if (node.State is not { } state) return;
         var past = _past[node];
-        if (!ReferenceEquals(past.State, state)) past.StartOver(state);
+        if (!ReferenceEquals(past.State, state)) past.Reset(state);
 
         CompareVote(node, state, past, cluster);
         if (state.CommitIndex == past.Commit && state.Applying == past.Applying && state.Applied == past.Applied)
@@ -126,7 +126,7 @@ internal sealed class MonotonicState : ClusterInvariant
 
         public NodeId? StoredVote { get; set; }
 
-        public void StartOver(NodeState state)
+        public void Reset(NodeState state)
         {
             (State, Term, Vote) = (state, state.Term, state.TermAndVote.VotedFor);
             (Commit, Applying, Applied, Given) = (LogIndex.Zero, LogIndex.Zero, LogIndex.Zero, state.Applying);

@@ -17,10 +17,10 @@ internal sealed class OneCluster : ClusterInvariant
     public override void OnStep(NodeView node, ClusterView cluster)
     {
         if (node.State is not { } state || state.CommitIndex == LogIndex.Zero) return;
-        var (mark, before) = (state.Configuration.RecoveryEpoch, _last.Configuration);
-        if (mark == 0 || Configuration.IsRecovery(mark)) return;
-        Holds(before.RecoveryEpoch == 0 || before.RecoveryEpoch == mark, cluster,
-            $"{node} has committed entries of bootstrap {mark:x}, after others of bootstrap {before.RecoveryEpoch:x}");
+        var (epoch, before) = (state.Configuration.RecoveryEpoch, _last.Configuration);
+        if (epoch == 0 || Configuration.IsRecovery(epoch)) return;
+        Holds(before.RecoveryEpoch == 0 || before.RecoveryEpoch == epoch, cluster,
+            $"{node} has committed entries of bootstrap {epoch:x}, after others of bootstrap {before.RecoveryEpoch:x}");
 
         var now = state.Configurations.CommittedWithIndex(state.CommitIndex);
         if (now.Index <= _last.Index || now.Configuration.Members.IsEmpty) return;

@@ -17,13 +17,14 @@ internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
 
     public override void OnAttempt(NodeView node, string id, object message, ClusterView cluster)
     {
-        var place = ChangePosition.Parse(id).Place;
-        _ids.TryAdd(place, id);
-        Holds(_ids[place] == id, cluster, $"{node} delivers a message as {id}, and it was delivered as {_ids[place]}");
-        Holds(place.Index <= node.State!.CommitIndex.Value, cluster, $"{node} delivers {id} before it is committed");
-        if (node.Actions()?.Outbox.Rows is not { } rows || rows.Find(place.Key) is not { Exists: true } row
+        var ordinal = ChangePosition.Parse(id).Place;
+        _ids.TryAdd(ordinal, id);
+        Holds(_ids[ordinal] == id, cluster,
+            $"{node} delivers a message as {id}, and it was delivered as {_ids[ordinal]}");
+        Holds(ordinal.Index <= node.State!.CommitIndex.Value, cluster, $"{node} delivers {id} before it is committed");
+        if (node.Actions()?.Outbox.Rows is not { } rows || rows.Find(ordinal.Key) is not { Exists: true } row
             || ActionRows.MessageIn(row) is not { HasKey: true, Key: var key }) return;
-        Holds(rows.Scan(to: place.Key).All(earlier => ActionRows.MessageIn(earlier).Key != key), cluster,
+        Holds(rows.Scan(to: ordinal.Key).All(earlier => ActionRows.MessageIn(earlier).Key != key), cluster,
             $"{node} delivers {id} before an earlier message with the key {key}");
     }
 
@@ -32,9 +33,9 @@ internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
         if (effect is not AppendToLog append || node.State?.Role != RaftRole.Leader) return;
         foreach (var entry in append.Entries)
         {
-            if (entry is not NoteEntry { Note: DeliveryEnded { Error: null, Message: var place } }) continue;
-            Holds(_ids.TryGetValue(place, out var id) && cluster.Received.Contains(id), cluster,
-                $"{node} ends the message of index {place.Index} in entry {entry.Id}, and its receiver never got it");
+            if (entry is not NoteEntry { Note: DeliveryEnded { Error: null, Message: var ordinal } }) continue;
+            Holds(_ids.TryGetValue(ordinal, out var id) && cluster.Received.Contains(id), cluster,
+                $"{node} ends the message of index {ordinal.Index} in entry {entry.Id}, and its receiver never got it");
         }
     }
 

@@ -10,15 +10,15 @@ internal sealed class PerNode<T> where T : class, new()
         get
         {
             var of = _of;
-            return node.Place < of.Length ? of[node.Place] : Grow(node.Place);
+            return node.Ordinal < of.Length ? of[node.Ordinal] : Grow(node.Ordinal);
         }
     }
 
-    T Grow(int place)
+    T Grow(int ordinal)
     {
         var before = _of.Length;
-        Array.Resize(ref _of, place + 1);
-        for (var i = before; i <= place; i++) _of[i] = new T();
-        return _of[place];
+        Array.Resize(ref _of, ordinal + 1);
+        for (var i = before; i <= ordinal; i++) _of[i] = new T();
+        return _of[ordinal];
     }
 }

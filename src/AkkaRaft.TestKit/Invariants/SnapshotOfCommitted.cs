@@ -16,8 +16,8 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
     public override void OnJoined(NodeView node, ClusterView cluster)
     {
         if (node.State is not { } state) return;
-        _past[node].StartOver(state);
-        if (state.Snapshot is { } snapshot) Judge(node, "starts from", snapshot.Meta, cluster);
+        _past[node].Reset(state);
+        if (state.Snapshot is { } snapshot) Check(node, "starts from", snapshot.Meta, cluster);
         else _initialMembers ??= state.Configurations.CommittedAt(LogIndex.Zero);
     }
 
@@ -29,13 +29,13 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
                 _past[node].Given = apply.Entries[^1].Index;
                 break;
             case TakeSnapshot take:
-                JudgeTaken(node, take.At, cluster);
+                CheckTaken(node, take.At, cluster);
                 break;
             case RestoreMachine restore:
-                JudgeInstalled(node, restore.Snapshot, cluster);
+                CheckInstalled(node, restore.Snapshot, cluster);
                 break;
             case SendSnapshotChunk send:
-                Judge(node, "sends", send.Message.Snapshot.Meta, cluster);
+                Check(node, "sends", send.Message.Snapshot.Meta, cluster);
                 break;
         }
     }
@@ -45,13 +45,13 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
         if (node.State is not { } state) return;
         committed.Follow(node);
         var past = _past[node];
-        if (!ReferenceEquals(past.State, state)) past.StartOver(state);
+        if (!ReferenceEquals(past.State, state)) past.Reset(state);
         if (state.Snapshot is { } snapshot && !ReferenceEquals(snapshot, past.Snapshot))
         {
-            Judge(node, "goes by", snapshot.Meta, cluster);
+            Check(node, "uses", snapshot.Meta, cluster);
             Holds(past.Snapshot is null || snapshot.Last.Index > past.Snapshot.Last.Index
                 || (past.IsCorrupt && snapshot.Last == past.Snapshot.Last), cluster,
-                $"{node} goes by a snapshot of {snapshot.Last}, and went by one of {past.Snapshot?.Last} before");
+                $"{node} uses a snapshot of {snapshot.Last}, and used one of {past.Snapshot?.Last} before");
         }
 
         (past.Snapshot, past.Commit) = (state.Snapshot, state.CommitIndex);
@@ -63,47 +63,47 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
         var past = _past[node];
         if (past.Directory == node.Disk.Snapshots.DirectoryVersion) return;
         past.Directory = node.Disk.Snapshots.DirectoryVersion;
-        foreach (var slot in node.Disk.Snapshots.Slots) Judge(node, "has on its disk", slot.Snapshot.Meta, cluster);
+        foreach (var slot in node.Disk.Snapshots.Slots) Check(node, "has on its disk", slot.Snapshot.Meta, cluster);
     }
 
-    void JudgeTaken(NodeView node, SnapshotMeta at, ClusterView cluster)
+    void CheckTaken(NodeView node, SnapshotMeta at, ClusterView cluster)
     {
-        Judge(node, "takes", at, cluster);
+        Check(node, "takes", at, cluster);
         var state = node.State!;
         Holds(at.Last.Index <= state.CommitIndex && at.Last.Index == _past[node].Given, cluster,
             $"{node} takes a snapshot of {at.Last}, has given its machine {_past[node].Given} entries before that, "
             + $"and committed {state.CommitIndex}");
         Holds(at.Last.Index <= state.Log.Durable && node.Disk.Holds(at.Last), cluster,
-            $"{node} takes a snapshot of {at.Last}, takes its log for durable up to {state.Log.Durable}, and its disk "
+            $"{node} takes a snapshot of {at.Last}, takes its log as durable up to {state.Log.Durable}, and its disk "
             + $"holds a log up to {node.Disk.Last}");
     }
 
-    void JudgeInstalled(NodeView node, StoredSnapshot snapshot, ClusterView cluster)
+    void CheckInstalled(NodeView node, StoredSnapshot snapshot, ClusterView cluster)
     {
-        Judge(node, "installs", snapshot.Meta, cluster);
+        Check(node, "installs", snapshot.Meta, cluster);
         var past = _past[node];
         past.Given = snapshot.Last.Index;
         var state = node.State!;
         Holds(!ReferenceEquals(past.State, state) || snapshot.Last.Index > past.Commit, cluster,
             $"{node} installs a snapshot of {snapshot.Last}, and had committed up to {past.Commit} already");
         Holds(state.CommitIndex >= snapshot.Last.Index, cluster,
-            $"{node} installs a snapshot of {snapshot.Last}, and takes entries for committed up to "
+            $"{node} installs a snapshot of {snapshot.Last}, and takes entries as committed up to "
             + $"{state.CommitIndex} only");
     }
 
-    void Judge(NodeView node, string does, SnapshotMeta mark, ClusterView cluster)
+    void Check(NodeView node, string does, SnapshotMeta meta, ClusterView cluster)
     {
         foreach (var each in cluster.Nodes) committed.Follow(each);
-        if (!committed.Has(mark.Last) || mark.Last == EntryId.Zero)
+        if (!committed.Has(meta.Last) || meta.Last == EntryId.Zero)
         {
-            cluster.Report(Name, $"{node} {does} a snapshot of {mark.Last}, and what is committed "
-                + $"{committed.Describe(mark.Last.Index)}");
+            cluster.Report(Name, $"{node} {does} a snapshot of {meta.Last}, and what is committed "
+                + $"{committed.Describe(meta.Last.Index)}");
             return;
         }
 
-        var expected = committed.ChangeAt(mark.Last.Index)?.Configuration ?? _initialMembers;
-        Holds(expected is null || mark.Configuration.Equals(expected), cluster,
-            $"{node} {does} a snapshot of {mark.Last} with the voters {mark.Configuration}; those that were committed "
+        var expected = committed.ChangeAt(meta.Last.Index)?.Configuration ?? _initialMembers;
+        Holds(expected is null || meta.Configuration.Equals(expected), cluster,
+            $"{node} {does} a snapshot of {meta.Last} with the voters {meta.Configuration}; those that were committed "
             + $"there are {expected}");
     }
 
@@ -122,7 +122,7 @@ internal sealed class SnapshotOfCommitted(CommittedLog committed) : ClusterInvar
 
         public long Directory { get; set; }
 
-        public void StartOver(NodeState state) =>
+        public void Reset(NodeState state) =>
             (State, Snapshot, Commit, Given) = (state, state.Snapshot, state.CommitIndex, state.Applying);
     }
 }

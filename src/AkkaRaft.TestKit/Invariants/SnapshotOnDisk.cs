@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A node uses, sends and installs only whole snapshots on its disk (B60), and compacts its log only as far as these
+/// A node uses, sends and installs only complete snapshots on its disk (B60), and compacts its log only as far as these
 /// cover it (B61) (Raft 7).
 /// </summary>
 internal sealed class SnapshotOnDisk : ClusterInvariant
@@ -22,7 +22,7 @@ internal sealed class SnapshotOnDisk : ClusterInvariant
         {
             case RestoreMachine { Snapshot: var snapshot }:
                 Holds(node.Disk.Snapshots.Has(snapshot.Last), cluster,
-                    $"{node} lets its machine begin anew from a snapshot of {snapshot.Last}, {NotThere(node)}");
+                    $"{node} lets its machine restore a snapshot of {snapshot.Last}, {NotThere(node)}");
                 break;
             case SendSnapshotChunk { Message.Snapshot: var snapshot }:
                 Holds(node.Disk.Snapshots.Has(snapshot.Last), cluster,
@@ -34,11 +34,11 @@ internal sealed class SnapshotOnDisk : ClusterInvariant
                 break;
             case RestartLog restart:
                 Holds(node.Disk.Covers(restart.Base), cluster,
-                    $"{node} asks its journal to begin its log anew behind {restart.Base}, {NotThere(node)}");
+                    $"{node} asks its journal to reset its log to {restart.Base}, {NotThere(node)}");
                 break;
             case RetainSnapshots retain:
                 Holds(node.State?.Snapshot is not { } newest || retain.Kept.Contains(newest.Last), cluster,
-                    $"{node} lets its store keep {string.Join(", ", retain.Kept)} only, and goes by a snapshot of "
+                    $"{node} lets its store keep {string.Join(", ", retain.Kept)} only, and uses a snapshot of "
                     + $"{node.State?.Snapshot?.Last}");
                 break;
         }
@@ -51,39 +51,39 @@ internal sealed class SnapshotOnDisk : ClusterInvariant
         if (ReferenceEquals(state.Snapshot, past.Snapshot)) return;
         past.Snapshot = state.Snapshot;
         Holds(state.Snapshot is null || node.Disk.Snapshots.Has(state.Snapshot.Last), cluster,
-            $"{node} goes by a snapshot of {state.Snapshot?.Last}, {NotThere(node)}");
+            $"{node} uses a snapshot of {state.Snapshot?.Last}, {NotThere(node)}");
     }
 
     public override void OnStored(NodeView node, ClusterView cluster)
     {
         var disk = node.Disk;
         var past = _past[node];
-        if (past.Rows != disk.Snapshots.Version) JudgeRows(node, cluster);
+        if (past.Rows != disk.Snapshots.Version) CheckRows(node, cluster);
         if (past.Rows == disk.Snapshots.Version && past.Log == disk.LogVersion && past.DeletedTo == disk.DeletedTo)
             return;
         (past.Rows, past.Log, past.DeletedTo) = (disk.Snapshots.Version, disk.LogVersion, disk.DeletedTo);
 
         Holds(disk.LogBase == EntryId.Zero || disk.Covers(disk.LogBase), cluster,
-            $"the disk of {node} holds a log that begins behind {disk.LogBase}, {NotThere(node)}");
+            $"the disk of {node} holds a log that begins after {disk.LogBase}, {NotThere(node)}");
         Holds(node.State?.Snapshot is not { } known
             || (disk.Snapshot is { } newest && newest.Last.Index >= known.Last.Index), cluster,
-            $"{node} goes by a snapshot of {node.State?.Snapshot?.Last}, {NotThere(node)}");
-        if (disk.DeletedTo > 0) JudgeDeletion(node, disk, cluster);
+            $"{node} uses a snapshot of {node.State?.Snapshot?.Last}, {NotThere(node)}");
+        if (disk.DeletedTo > 0) CheckDeletion(node, disk, cluster);
     }
 
     /// <summary>A crash may make an older snapshot necessary.</summary>
-    void JudgeRows(NodeView node, ClusterView cluster)
+    void CheckRows(NodeView node, ClusterView cluster)
     {
         foreach (var slot in node.Disk.Snapshots.Slots)
         {
             if (node.Disk.Snapshots.ChangedSlot is { } changed && changed != slot.Number) continue;
-            Holds(node.Disk.Snapshots.WhyNotWhole(slot) is not { } why, cluster,
+            Holds(node.Disk.Snapshots.WhyNotIntact(slot) is not { } why, cluster,
                 $"the directory on the disk of {node} has a snapshot of {slot.Snapshot.Last} in slot {slot.Number}: "
-                + $"{node.Disk.Snapshots.WhyNotWhole(slot)}");
+                + $"{node.Disk.Snapshots.WhyNotIntact(slot)}");
         }
     }
 
-    void JudgeDeletion(NodeView node, DiskView disk, ClusterView cluster)
+    void CheckDeletion(NodeView node, DiskView disk, ClusterView cluster)
     {
         Holds(disk.CompactionEvent > disk.DeletedTo, cluster,
             $"the journal of {node} deleted its events up to {disk.DeletedTo}, and no later one says what covers them; "

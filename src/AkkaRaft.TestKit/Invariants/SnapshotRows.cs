@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>The newest directory counts.</summary>
+/// <summary>A disk's snapshots, as its newest snapshot directory lists them.</summary>
 internal sealed class SnapshotRows
 {
     readonly SortedDictionary<long, SnapshotDirectory> _directories = [];
@@ -10,7 +10,7 @@ internal sealed class SnapshotRows
 
     Func<SnapshotSlot, string?>? _ofFile;
 
-    /// <summary>Its file was deleted on purpose. What it said counts until a start has found that out.</summary>
+    /// <summary>Its file was deleted on purpose. Its contents count until a start detects the loss.</summary>
     public bool IsDirectoryLost { get; set; }
 
     public long Version { get; private set; }
@@ -34,10 +34,10 @@ internal sealed class SnapshotRows
         Changed(null);
     }
 
-    /// <summary>For snapshots in files; <paramref name="whyNotWhole"/> looks at them.</summary>
-    public void Replace(SnapshotDirectory directory, Func<SnapshotSlot, string?> whyNotWhole)
+    /// <summary>For snapshots in files; <paramref name="whyNotIntact"/> verifies them.</summary>
+    public void Replace(SnapshotDirectory directory, Func<SnapshotSlot, string?> whyNotIntact)
     {
-        (_ofFile, IsDirectoryLost) = (whyNotWhole, false);
+        (_ofFile, IsDirectoryLost) = (whyNotIntact, false);
         Store(0, directory);
     }
 
@@ -61,7 +61,7 @@ internal sealed class SnapshotRows
     }
 
     /// <summary>The first error; null for none.</summary>
-    public string? WhyNotWhole(SnapshotSlot slot)
+    public string? WhyNotIntact(SnapshotSlot slot)
     {
         if (_ofFile is not null) return _ofFile(slot);
         _slots.TryGetValue(slot.Number, out var chunks);

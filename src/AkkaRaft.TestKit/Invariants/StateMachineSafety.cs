@@ -34,28 +34,28 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
     {
         var past = PastOf(node);
         // The next machine is made after this, and asked before.
-        if (effect is RenewMachine) past.StartOver(past.Machine + 1);
+        if (effect is RenewMachine) past.Reset(past.Machine + 1);
         else if (effect is BeginReceiving { FeedsMachine: true } coming) past.Asked.Enqueue(coming.Snapshot.Last);
         else if (effect is RestoreMachine { HasBegun: false } restore) past.Asked.Enqueue(restore.Snapshot.Last);
     }
 
     /// <summary>A machine that the node asked for may never have been made.</summary>
-    public override void OnCrashed(NodeView node, ClusterView cluster) => _past[node].StartOver(node.Machines);
+    public override void OnCrashed(NodeView node, ClusterView cluster) => _past[node].Reset(node.Machines);
 
     public override void OnRestored(NodeView node, EntryId last, ClusterView cluster)
     {
         foreach (var each in cluster.Nodes) committed.Follow(each);
         var past = PastOf(node);
         Holds(last.Index > past.Last, cluster,
-            $"the machine of {node} begins anew from a snapshot of {last}, and the last that it applied is "
+            $"the machine of {node} restores a snapshot of {last}, and the last that it applied is "
             + $"{past.Last}");
         Holds(committed.Has(last), cluster,
-            $"the machine of {node} begins anew from a snapshot of {last}, and what is committed "
+            $"the machine of {node} restores a snapshot of {last}, and what is committed "
             + $"{committed.Describe(last.Index)}");
         // Unknown before the node joins. The machine may skip all but the newest requested snapshot.
         var isAsked = node.State is null;
         while (!isAsked && past.Asked.TryDequeue(out var asked)) isAsked = asked == last;
-        Holds(isAsked, cluster, $"the machine of {node} begins anew from a snapshot of {last}, which it was not asked "
+        Holds(isAsked, cluster, $"the machine of {node} restores a snapshot of {last}, which it was not asked "
             + $"for");
         (past.Last, past.Restored) = (last.Index, last);
     }
@@ -86,19 +86,19 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
 
     void Compare(NodeView node, LogEntry entry, ulong result, ClusterView cluster)
     {
-        var place = (int)entry.Index.Value - 1;
-        if (place >= _applied.Count)
+        var position = (int)entry.Index.Value - 1;
+        if (position >= _applied.Count)
         {
             // Skipped entries have been reported.
-            while (_applied.Count < place) _applied.Add(default);
+            while (_applied.Count < position) _applied.Add(default);
             _applied.Add(new FirstApplied(node, entry, result));
             return;
         }
 
-        var first = _applied[place];
+        var first = _applied[position];
         if (first.Node is null)
         {
-            _applied[place] = new FirstApplied(node, entry, result);
+            _applied[position] = new FirstApplied(node, entry, result);
             return;
         }
 
@@ -114,7 +114,7 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
     Past PastOf(NodeView node)
     {
         var past = _past[node];
-        if (past.Machine < node.Machines) past.StartOver(node.Machines);
+        if (past.Machine < node.Machines) past.Reset(node.Machines);
         return past;
     }
 
@@ -140,7 +140,7 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
         /// <summary>Requested snapshots.</summary>
         public Queue<EntryId> Asked { get; } = [];
 
-        public void StartOver(int machine)
+        public void Reset(int machine)
         {
             (Machine, Last, Restored) = (machine, LogIndex.Zero, null);
             Asked.Clear();

@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>Akka's uids and jitter come from a Random per thread that it cannot seed.</summary>
+/// <summary>Seeds the thread-local Random behind Akka's uids and jitter, for which Akka has no API.</summary>
 internal static class AkkaRandomness
 {
     static readonly ThreadLocal<Random> Generator = Find();

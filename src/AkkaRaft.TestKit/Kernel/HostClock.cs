@@ -50,6 +50,7 @@ internal sealed class HostClock(Func<TimeSpan> trueTime, TimeSpan origin)
     public TimeSpan ToTrue(TimeSpan local) => Rate == 1 ? local : local / Rate;
 }
 
+/// <summary>A host's clock and timers, in virtual time.</summary>
 internal sealed class HostTimeProvider(SimulatedHost host) : TimeProvider
 {
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;

@@ -1,13 +1,13 @@
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>Keeps code after an await in the simulation.</summary>
+/// <summary>Runs the continuations of awaits as steps of the simulation.</summary>
 internal sealed class HostTaskScheduler(SimulatedHost host) : TaskScheduler
 {
     bool _isRunning;
 
     public override int MaximumConcurrencyLevel => 1;
 
-    /// <summary>Throws what the code throws.</summary>
+    /// <summary>Runs the action on this scheduler, and rethrows its exception.</summary>
     public void Run(Action run)
     {
         if (_isRunning)

@@ -1,6 +1,8 @@
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>Keeps a host's state machine from running, as a slow handler does. The node's other actors go on.</summary>
+/// <summary>
+/// Keeps a host's state machine from running, as a slow handler does. The node's other actors keep running.
+/// </summary>
 /// <remarks>
 /// The stall ends when the node takes its next batch of commands, so that the machine applies a command while the node
 /// handles its retry. On real threads that race is common; at a time drawn in advance it would take a match to within

@@ -123,7 +123,7 @@ internal sealed class SimulatedHost
     public ulong NextTaskKey() => StableHash.Mix(Key, (ulong)++_taskSequence);
 }
 
-/// <summary>For parts that Akka creates by reflection.</summary>
+/// <summary>Passes the host to the components that Akka creates by reflection.</summary>
 internal sealed class SimulationSetup(SimulatedHost host) : Setup
 {
     public SimulatedHost Host => host;

@@ -54,7 +54,7 @@ internal sealed class SimulationKernel
     /// </summary>
     public bool WatchesThreads { get; init; }
 
-    /// <summary>Names the culprit of a leak.</summary>
+    /// <summary>The last delivered message, which identifies the source of a leak.</summary>
     public TraceLine LastDelivered { get; private set; }
 
     public void Mix(ulong value) => TraceHash = StableHash.Mix(TraceHash, value);
@@ -230,7 +230,7 @@ internal sealed class SimulationKernel
     public bool RequireDriver([InterpolatedStringHandlerArgument("")] ref ForeignWork what)
     {
         if (IsDriverThread) return true;
-        ReportLeak($"{what.ToStringAndClear()} came from a foreign thread: something slipped out of the simulation to "
+        ReportLeak($"{what.ToStringAndClear()} came from a foreign thread: something escaped from the simulation to "
             + $"the thread pool. {Environment.StackTrace}");
         return false;
     }

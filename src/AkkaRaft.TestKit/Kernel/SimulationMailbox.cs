@@ -7,6 +7,7 @@ using AkkaSettings = Akka.Actor.Settings;
 
 namespace AkkaRaft.TestKit.Kernel;
 
+/// <summary>The mailbox type of all simulated actors.</summary>
 internal sealed class SimulationMailbox : MailboxType, IProducesMessageQueue<SimulationQueue>
 {
     readonly SimulatedHost _host;
@@ -17,7 +18,7 @@ internal sealed class SimulationMailbox : MailboxType, IProducesMessageQueue<Sim
     public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new SimulationQueue(_host, owner);
 }
 
-/// <summary>One message per run of a mailbox: then the kernel chooses again.</summary>
+/// <summary>A mailbox queue that yields one message per run, after which the kernel picks the next actor.</summary>
 internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics
 {
     readonly SimulatedHost _host;

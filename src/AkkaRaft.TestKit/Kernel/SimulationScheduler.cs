@@ -5,7 +5,10 @@ using Akka.Event;
 
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>Must not implement IDateTimeOffsetNowTimeProvider: Cancelable.CancelAfter would use real time.</summary>
+/// <summary>
+/// Akka's scheduler in virtual time. It must not implement IDateTimeOffsetNowTimeProvider: Cancelable.CancelAfter would
+/// use real time.
+/// </summary>
 internal sealed class SimulationScheduler : SchedulerBase
 {
     readonly SimulatedHost _host;

@@ -40,7 +40,7 @@ internal sealed record Call(Operation Operation, int Input, TimeSpan Invoked, Ti
     public override int GetHashCode() => RuntimeHelpers.GetHashCode(this);
 }
 
-/// <summary>Do these calls have an order from this state on?</summary>
+/// <summary>The input of a search: calls to linearize from a given state.</summary>
 internal sealed class Problem
 {
     public Problem(StateSpace space, int initial, IEnumerable<Call> calls)

@@ -2,7 +2,7 @@ namespace AkkaRaft.TestKit.Checking;
 
 /// <summary>
 /// A point of the search (Lowe's configuration). Required calls before <see cref="First"/> and in <see cref="Window"/>
-/// have a place.
+/// are linearized.
 /// </summary>
 internal sealed class Configuration
 {
@@ -14,7 +14,7 @@ internal sealed class Configuration
 
     public required int State { get; init; }
 
-    /// <summary>The first required call without a place.</summary>
+    /// <summary>The first required call that is not linearized.</summary>
     public required int First { get; init; }
 
     /// <summary>One bit per required call from <see cref="First"/> to the last placed one.</summary>

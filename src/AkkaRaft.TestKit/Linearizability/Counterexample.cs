@@ -11,10 +11,10 @@ internal sealed record Counterexample
 
     public required object? Key { get; init; }
 
-    /// <summary>Has no place; the last of the kept ones to end.</summary>
+    /// <summary>Cannot be linearized; the last of the kept ones to end.</summary>
     public required Operation Offender { get; init; }
 
-    /// <summary>Answers with a place, as far as found.</summary>
+    /// <summary>Answers with which the offender could be linearized, as far as found.</summary>
     public required IReadOnlyList<object?> PossibleAnswers { get; init; }
 
     /// <summary>The initial state, or the one after every order of <see cref="Before"/>.</summary>
@@ -37,7 +37,7 @@ internal sealed record Counterexample
 
     public required int LongestOrderState { get; init; }
 
-    /// <summary>Whether none of <see cref="Kept"/> can be weakened. False if the search was cut short.</summary>
+    /// <summary>Whether none of <see cref="Kept"/> can be weakened. False if the search reached its limit.</summary>
     public required bool IsMinimal { get; init; }
 
     /// <summary>The number of operations in the history.</summary>

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Clients are lanes, operations are bars.</summary>
+/// <summary>Draws a counterexample as SVG: clients are lanes, operations are bars.</summary>
 internal sealed class CounterexamplePicture
 {
     const int Left = 84;
@@ -42,7 +42,7 @@ internal sealed class CounterexamplePicture
 
     static TimeSpan? Ends(ShownOperation shown) => shown.IsOpen ? null : shown.Ended;
 
-    // Not to scale: bars need room for their text.
+    // Not to scale: bars need space for their text.
     double PlaceMoments()
     {
         var longest = _moments.Zip(_moments.Skip(1), (from, to) => to - from).DefaultIfEmpty(TimeSpan.Zero).Max();

@@ -93,7 +93,7 @@ internal sealed class CounterexampleShrinking
     static List<Operation> InOrder(IEnumerable<Call> calls) =>
         [.. calls.Select(call => call.Operation).OrderBy(o => o.Invoked).ThenBy(o => o.Number)];
 
-    // All beginnings of an explained history are explained: bisection finds the shortest wrong one.
+    // Every prefix of a linearizable history is linearizable, so bisection finds the shortest one that is not.
     Call FirstOffender()
     {
         var (explained, unexplained) = (-1, _byReturn.Count - 1);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.TestKit.Checking;
 
+/// <summary>Explains a counterexample, or an undecided check, as text.</summary>
 internal static class CounterexampleText
 {
     const int OrderShown = 8;

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>The placed required calls, where the search tries steps.</summary>
+/// <summary>The set of linearized required calls, from which the search tries its next steps.</summary>
 internal sealed class Frontier
 {
     readonly Call[] _required;

@@ -48,7 +48,7 @@ public static class Linearizability
         return undecided ?? Verdict.Passed;
     }
 
-    // A quick search decides most histories; then a quick look for a contradiction comes before the long search.
+    // A quick search decides most histories; then a quick search for a contradiction comes before the long search.
     static SearchEnd Judge(StateSpace space, List<Call> calls, int limit, out Call? offender, out SearchResult result)
     {
         offender = null;

@@ -1,5 +1,6 @@
 namespace AkkaRaft.TestKit;
 
+/// <summary>Translates a user's input into a built-in model's input.</summary>
 internal static class Meaning
 {
     public static T Of<T>(object input, Func<object, T>? meaning, SequentialModel model) where T : class =>

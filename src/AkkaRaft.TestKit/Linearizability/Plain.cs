@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Values for readers.</summary>
+/// <summary>Formats values for reports.</summary>
 internal static class Plain
 {
     public static string Text(object? value) => value switch

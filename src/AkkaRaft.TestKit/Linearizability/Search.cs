@@ -20,9 +20,9 @@ internal sealed record SearchResult(SearchEnd End, int Visited, Configuration Lo
     IReadOnlyList<object?> Answers);
 
 /// <summary>
-/// Wing and Gong's search with Lowe's memory of configurations. Four rules keep it small and lose no order: a fitting
-/// query is placed at once, as it changes nothing; optional calls come last, few before many; of configurations that
-/// differ only in optional calls the one with fewer stays; of equal optional calls the first comes first.
+/// Wing and Gong's search with Lowe's memoization of configurations. Four rules keep it small and lose no order: a
+/// fitting query is placed at once, as it changes nothing; optional calls come last, few before many; of configurations
+/// that differ only in optional calls the one with fewer stays; of equal optional calls the first comes first.
 /// </summary>
 internal sealed class Search
 {
@@ -76,7 +76,7 @@ internal sealed class Search
             visited += result.Visited;
             if (isLast || result.End == SearchEnd.Found || (result.End == SearchEnd.None && !search._isCut))
                 return result with { Visited = visited };
-            // Without a cut, longer chains change nothing.
+            // If no chain reached the limit, longer chains change nothing.
             chain = search._isCut && chain < LongChain ? 2 * chain : int.MaxValue;
         }
     }

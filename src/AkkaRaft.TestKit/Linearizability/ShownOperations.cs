@@ -2,7 +2,7 @@ namespace AkkaRaft.TestKit.Checking;
 
 internal enum ShownAs
 {
-    /// <summary>Has no place.</summary>
+    /// <summary>Cannot be linearized.</summary>
     Offender,
 
     /// <summary>Has its answer and its times.</summary>
@@ -15,7 +15,7 @@ internal enum ShownAs
     Context,
 }
 
-/// <summary><c>Place</c> is in the longest order, among the shown operations.</summary>
+/// <summary><c>Place</c> is the position in the longest order, among the shown operations.</summary>
 internal sealed record ShownOperation(Operation Operation, ShownAs As, string Input, string Outcome, int? Place)
 {
     public string Number => $"#{Operation.Number}";
@@ -25,7 +25,7 @@ internal sealed record ShownOperation(Operation Operation, ShownAs As, string In
     public bool IsOpen => Operation.Outcome == OperationOutcome.Unknown;
 }
 
-/// <summary>For text and picture.</summary>
+/// <summary>Selects the operations that a counterexample's text and picture show.</summary>
 internal static class ShownOperations
 {
     const int ContextShown = 8;

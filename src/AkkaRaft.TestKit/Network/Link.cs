@@ -13,7 +13,7 @@ internal sealed class Link(string from, string to, SimulationRandom random)
 
     public SimulationRandom Random => random;
 
-    /// <summary>Messages under way are lost too.</summary>
+    /// <summary>Messages in flight are lost too.</summary>
     public bool IsCut { get; set; }
 
     /// <summary>Until then messages wait in <see cref="Waiting"/>.</summary>
@@ -21,12 +21,12 @@ internal sealed class Link(string from, string to, SimulationRandom random)
 
     public List<Action> Waiting { get; } = [];
 
-    /// <summary>Of an ordered link.</summary>
+    /// <summary>The arrival time of the last message, which keeps an ordered link in order.</summary>
     public TimeSpan LastArrival { get; set; }
 }
 
-/// <summary>Duplicates share it.</summary>
-internal sealed class Parcel(long number, Link link, ActorPath? sender, ActorPath receiver, object message,
+/// <summary>A serialized message on a link. Its duplicates share this object.</summary>
+internal sealed class Packet(long number, Link link, ActorPath? sender, ActorPath receiver, object message,
     byte[] bytes, TimeSpan sentAt)
 {
     public long Number => number;

@@ -32,8 +32,8 @@ public sealed record NetworkFaults
     {
         if (DelayMin < TimeSpan.Zero || DelayMax < DelayMin)
             throw new ArgumentOutOfRangeException(nameof(DelayMax), DelayMax,
-                $"NetworkFaults: {nameof(DelayMin)} = {DelayMin} and {nameof(DelayMax)} = {DelayMax} are no range of "
-                + "times.");
+                $"NetworkFaults: {nameof(DelayMin)} = {DelayMin} and {nameof(DelayMax)} = {DelayMax} are not a range "
+                + "of times.");
         if (StragglerDelay < TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(nameof(StragglerDelay), StragglerDelay,
                 "NetworkFaults: a message cannot come before it was sent.");
@@ -42,14 +42,14 @@ public sealed record NetworkFaults
         {
             if (value is not (>= 0 and <= 1))
                 throw new ArgumentOutOfRangeException(name, value,
-                    $"NetworkFaults: {name} = {value} is no probability. Give a number from 0, never, to 1, always.");
+                    $"NetworkFaults: {name} = {value} is not a probability. Give a number from 0 to 1.");
         }
 
         return this;
     }
 }
 
-/// <summary>A run without faults proves nothing.</summary>
+/// <summary>Counts messages and network faults.</summary>
 internal sealed record NetworkCounters
 {
     public long Sent { get; set; }

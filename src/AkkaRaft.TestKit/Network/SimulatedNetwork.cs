@@ -15,7 +15,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
     readonly Dictionary<string, TimeSpan> _droppedBefore = [];
     readonly SimulationRandom _random = new(kernel.Seed, "network");
 
-    long _parcels;
+    long _packets;
 
     public NetworkFaults Faults { get; set; } = NetworkFaults.None;
 
@@ -27,9 +27,10 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
     public Action<SimulatedHost, object, int>? OnOversize { get; set; }
 
     /// <summary>
-    /// Before a session's commands arrive twice, unlike in Akka.Remote: refusing one copy proves nothing.
+    /// Called when a batch of commands is duplicated. The refusal of one copy then does not prove that it was not
+    /// applied.
     /// </summary>
-    public Action<ProposeBatch>? OnDoubled { get; set; }
+    public Action<ProposeBatch>? OnDuplicated { get; set; }
 
     public IClusterObserver? Observer { get; set; }
 
@@ -65,7 +66,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         foreach (var link in _links.Values) link.IsCut = false;
     }
 
-    /// <summary>Like a connection that must resend packets: late, but in order.</summary>
+    /// <summary>Delays messages but keeps their order, like a connection that retransmits packets.</summary>
     public void Stall(string from, string to, TimeSpan duration)
     {
         var link = LinkOf(from, to);
@@ -105,28 +106,28 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
             : sender.Path.ToSerializationFormatWithAddress(from.Address);
         var link = LinkOf(from.Name, to.Address.Host!);
         // The wait for a bundle counts as transit: the receiver cannot measure either.
-        var parcel = new Parcel(++_parcels, link, senderPath is null ? null : sender!.Path, to, message, bytes,
+        var packet = new Packet(++_packets, link, senderPath is null ? null : sender!.Path, to, message, bytes,
             kernel.Load.DeferredAt ?? kernel.Now);
         Counters.Sent++;
-        Observer?.Sent(parcel);
+        Observer?.Sent(packet);
 
         if (link.Random.Chance(Faults.Loss))
         {
             Counters.Lost++;
-            Observer?.Ended(parcel, MessageFate.Lost);
+            Observer?.Ended(packet, MessageFate.Lost);
             return;
         }
 
-        var deliver = () => Deliver(parcel, from, to, serializer.Identifier, manifest, senderPath);
+        var deliver = () => Deliver(packet, from, to, serializer.Identifier, manifest, senderPath);
         Dispatch(link, deliver);
         if (!link.Random.Chance(Faults.Duplication)) return;
         var contents = message is MessageBundle bundle ? bundle.Messages.Select(one => (object)one.Message) : [message];
         // Without a session, two copies would be two commands. Akka.Remote delivers at most once.
         if (contents.Any(one => one is ProposeBatch { Session: null, Call: null })) return;
-        foreach (var batch in contents.OfType<ProposeBatch>()) OnDoubled?.Invoke(batch);
+        foreach (var batch in contents.OfType<ProposeBatch>()) OnDuplicated?.Invoke(batch);
         Counters.Duplicated++;
-        parcel.Copies++;
-        Observer?.Doubled(parcel);
+        packet.Copies++;
+        Observer?.Duplicated(packet);
         Dispatch(link, deliver);
     }
 
@@ -148,42 +149,42 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         kernel.At(arrival, link.Key, null, deliver);
     }
 
-    void Deliver(Parcel parcel, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath,
+    void Deliver(Packet packet, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath,
         bool wasInSocket = false)
     {
-        if (parcel.Link.IsCut || parcel.SentAt < _droppedBefore.GetValueOrDefault(parcel.Link.To))
+        if (packet.Link.IsCut || packet.SentAt < _droppedBefore.GetValueOrDefault(packet.Link.To))
         {
             Counters.Cut++;
-            Observer?.Ended(parcel, MessageFate.Cut);
+            Observer?.Ended(packet, MessageFate.Cut);
             return;
         }
 
-        if (kernel.Now < parcel.Link.StalledUntil)
+        if (kernel.Now < packet.Link.StalledUntil)
         {
             Counters.HeldUp++;
-            parcel.Link.Waiting.Add(() => Deliver(parcel, from, to, serializerId, manifest, senderPath));
+            packet.Link.Waiting.Add(() => Deliver(packet, from, to, serializerId, manifest, senderPath));
             return;
         }
 
-        if (!_hosts.TryGetValue(parcel.Link.To, out var host))
+        if (!_hosts.TryGetValue(packet.Link.To, out var host))
         {
-            Observer?.Ended(parcel, MessageFate.ReceiverDown);
-            HandBack(parcel, from, to);
+            Observer?.Ended(packet, MessageFate.ReceiverDown);
+            ReturnAsDeadLetter(packet, from, to);
             return;
         }
 
-        if (!wasInSocket) Arrivals.Add(kernel.Now, kernel.Now - parcel.SentAt);
+        if (!wasInSocket) Arrivals.Add(kernel.Now, kernel.Now - packet.SentAt);
         if (host.IsPaused)
         {
             // It waits in the socket.
-            kernel.At(kernel.Now, parcel.Link.Key, host,
-                () => Deliver(parcel, from, to, serializerId, manifest, senderPath, wasInSocket: true));
+            kernel.At(kernel.Now, packet.Link.Key, host,
+                () => Deliver(packet, from, to, serializerId, manifest, senderPath, wasInSocket: true));
             return;
         }
 
-        kernel.Mix((ulong)parcel.Bytes.Length);
-        Observer?.Ended(parcel, MessageFate.Delivered);
-        kernel.RunAs(host, () => Receive(host, parcel.Bytes, to, serializerId, manifest, senderPath));
+        kernel.Mix((ulong)packet.Bytes.Length);
+        Observer?.Ended(packet, MessageFate.Delivered);
+        kernel.RunAs(host, () => Receive(host, packet.Bytes, to, serializerId, manifest, senderPath));
     }
 
     static void Receive(SimulatedHost host, byte[] bytes, ActorPath to, int serializerId, string manifest,
@@ -207,12 +208,12 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         target.Tell(message, senderPath is null ? ActorRefs.NoSender : system.Provider.ResolveActorRef(senderPath));
     }
 
-    /// <summary>Akka returns undelivered messages as dead letters, if it knows.</summary>
-    void HandBack(Parcel parcel, SimulatedHost from, ActorPath to)
+    /// <summary>Akka reports an undelivered message as a dead letter if it notices the failure.</summary>
+    void ReturnAsDeadLetter(Packet packet, SimulatedHost from, ActorPath to)
     {
-        if (parcel.Copies > 1 || !from.IsUp || !_random.Chance(0.5)) return;
-        kernel.At(kernel.Now, parcel.Link.Key, from, () =>
-            from.System!.EventStream.Publish(new DeadLetter(parcel.Message, from.System.DeadLetters,
+        if (packet.Copies > 1 || !from.IsUp || !_random.Chance(0.5)) return;
+        kernel.At(kernel.Now, packet.Link.Key, from, () =>
+            from.System!.EventStream.Publish(new DeadLetter(packet.Message, from.System.DeadLetters,
                 from.System.DeadLetters)));
     }
 

@@ -1,7 +1,8 @@
 namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>
-/// Keeps one node at a time away until it needs a snapshot. Only in a cluster of two does that cost the majority.
+/// Keeps one node at a time down or isolated until it needs a snapshot. Only in a cluster of two does that cost the
+/// majority.
 /// </summary>
 internal sealed class AbsencePlanner(SimulationRandom random, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Files become corrupt on running and on crashed nodes, also where no other node has a good copy.</summary>
+/// <summary>Plans file corruption on running and on crashed nodes, also where no other node has a good copy.</summary>
 internal sealed class CorruptionPlanner(SimulationRandom random, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
 {

@@ -1,6 +1,8 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Each fault ends, and no disk loses what it confirmed: the cluster must survive each run.</summary>
+/// <summary>
+/// Plans all faults of a run. Each fault ends, and no disk loses an acknowledged write, so the cluster must survive.
+/// </summary>
 internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int clients, TimeSpan duration)
     : Planner(new SimulationRandom(seed, "fault plan"), nodes, duration)
 {
@@ -40,22 +42,22 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         return _actions;
     }
 
-    /// <summary>Draws each kind, at least one.</summary>
+    /// <summary>Swarm testing: enables a random subset of the kinds, with at least one.</summary>
     FaultKinds Swarm(FaultKinds kinds)
     {
-        // Added later, in separate streams, so that a seed's other faults stay the same. Those in Always are never left
-        // out here.
+        // The kinds in OwnStreams draw from separate streams, so they leave a seed's other faults unchanged. Those in
+        // Always are never left out here.
         const FaultKinds Always = FaultKinds.Membership | FaultKinds.Recovery | FaultKinds.Upgrades
             | FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods | FaultKinds.LongOutages
             | FaultKinds.Corruption;
-        const FaultKinds Later = FaultKinds.LongAbsence | FaultKinds.WipedDisk | Always;
+        const FaultKinds OwnStreams = FaultKinds.LongAbsence | FaultKinds.WipedDisk | Always;
         var isWiped = (kinds & FaultKinds.WipedDisk) != 0 && _members.Chance(0.4);
         var members = (kinds & Always) | (isWiped ? FaultKinds.WipedDisk : FaultKinds.None);
         var away = (kinds & FaultKinds.LongAbsence) != 0 && (kinds == FaultKinds.LongAbsence || _absences.Chance(0.5))
             ? FaultKinds.LongAbsence
             : FaultKinds.None;
         var single = Enum.GetValues<FaultKinds>()
-            .Where(kind => (kind & (kind - 1)) == 0 && (kinds & kind) != 0 && (kind & Later) == 0).ToList();
+            .Where(kind => (kind & (kind - 1)) == 0 && (kinds & kind) != 0 && (kind & OwnStreams) == 0).ToList();
         if (single.Count == 0) return away | members;
         var drawn = single.Where(_ => Random.Chance(0.5)).Aggregate(FaultKinds.None, (all, kind) => all | kind);
         return away | members | (drawn == FaultKinds.None ? Random.Pick(single) : drawn);
@@ -174,10 +176,10 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
                 continue;
             }
 
-            // For a while the others hear the node, but it does not hear them.
-            var heard = LogUniform(1.Milliseconds(), 400.Milliseconds());
+            // For a while the node's messages still arrive, but it receives none.
+            var oneWay = LogUniform(1.Milliseconds(), 400.Milliseconds());
             StallLinks(at, node, hang, LinkDirection.To);
-            StallLinks(at + heard, node, hang, LinkDirection.From);
+            StallLinks(at + oneWay, node, hang, LinkDirection.From);
         }
     }
 
@@ -293,12 +295,12 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
     DiskFaults DrawHealthyDisk()
     {
         if (!Has(FaultKinds.Crash)) return DiskFaults.None;
-        var whole = Random.Pick(0.0, 0.3, 0.7, 1.0);
+        var keepsAll = Random.Pick(0.0, 0.3, 0.7, 1.0);
         return DiskFaults.None with
         {
             LatencyMax = Random.Pick(2.Milliseconds(), 10.Milliseconds(), 40.Milliseconds()),
-            CrashKeepsWhole = whole,
-            CrashKeepsPrefix = (1 - whole) * Random.Pick(0.0, 0.5),
+            CrashKeepsWhole = keepsAll,
+            CrashKeepsPrefix = (1 - keepsAll) * Random.Pick(0.0, 0.5),
         };
     }
 

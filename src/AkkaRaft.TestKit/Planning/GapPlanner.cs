@@ -56,7 +56,7 @@ internal sealed class GapPlanner(SimulationRandom random, int nodes) : Planner(r
             [.. all.Select(node => up(TimeSpan.Zero, node))]);
     }
 
-    // Past the test of a silent connection (20 s); past the default session timeout (10 min); hours.
+    // Longer than the check for a silent connection (20 s); longer than the default session timeout (10 min); hours.
     TimeSpan IdleTime() => (Random.Fraction() switch
     {
         < 0.95 => Random.Between(2, 40),

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>For auto-join: late starts, lost disks at any time, and removals by an operator.</summary>
+/// <summary>Plans the faults of auto-join: late starts, lost disks at any time, and removals by an operator.</summary>
 internal sealed class JoinPlanner(SimulationRandom random, int initial, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
 {

@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>
-/// Changes members regardless of other faults: impossible changes have no effect. No necessary disk is lost.
+/// Plans membership changes regardless of other faults: impossible changes have no effect. No necessary disk is lost.
 /// </summary>
 internal sealed class MembershipPlanner(SimulationRandom random, int nodes, TimeSpan duration, bool changes, bool wipes)
     : Planner(random, nodes, duration)

@@ -18,7 +18,7 @@ internal sealed record PlannedAction(TimeSpan At, string Code, Action<SimulatedC
     /// <summary>Actions that belong together, such as crash and restart; 0 for none.</summary>
     public int Episode { get; init; }
 
-    /// <summary>One fault less each.</summary>
+    /// <summary>Variants of this action with one fault less each, for shrinking.</summary>
     public IEnumerable<PlannedAction> Weaker { get; init; } = [];
 
     /// <summary>Then the end of the run must repair a disk.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Local reads only if the scenario allows them.</summary>
+/// <summary>Draws each query's consistency and target node. Reads are local only if the scenario allows it.</summary>
 internal sealed class ReadPlanner
 {
     readonly SimulationRandom _random;

@@ -1,7 +1,8 @@
 namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>
-/// A majority is lost for good, the survivor may lag, and the others return empty, some with old data first.
+/// Plans recoveries: a majority is lost permanently, the survivor may lag, and the others return empty, some with old
+/// data first.
 /// </summary>
 internal sealed class RecoveryPlanner(SimulationRandom random, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
@@ -44,13 +45,13 @@ internal sealed class RecoveryPlanner(SimulationRandom random, int nodes, TimeSp
         var at = recovered + Milliseconds(1, 4000);
         if (Random.Chance(0.5))
         {
-            // With its old, now useless data.
+            // It first returns with its obsolete data.
             var back = recovered + ((at - recovered) * Random.Fraction());
             yield return Restart(back, node);
         }
 
         yield return Of(at, $"StartAnew({node})", cluster => cluster.StartAnew(node), node);
-        // It needs a leader without another change: so several tries.
+        // Adding needs a leader with no other change in progress, so it is retried.
         for (var tries = 3; tries > 0; tries--)
         {
             at += Milliseconds(1, 1000);

@@ -5,7 +5,7 @@ internal sealed record RunPlan
 {
     public required ulong Seed { get; init; }
 
-    /// <summary>The nodes that found the cluster.</summary>
+    /// <summary>The number of initial members.</summary>
     public required int Nodes { get; init; }
 
     /// <summary>Further nodes, to be added.</summary>

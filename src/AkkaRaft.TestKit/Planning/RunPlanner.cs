@@ -1,5 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
+/// <summary>Turns a scenario and a seed into a plan of settings, faults and operations.</summary>
 internal static class RunPlanner
 {
     public static RunPlan Plan(Scenario scenario, ulong seed)
@@ -10,7 +11,7 @@ internal static class RunPlanner
             : scenario.HasAutoJoin ? random.Pick(3, 3, 3, 3, 4, 5)
             : random.Pick(1, 2, 3, 3, 3, 3, 4, 5, 5);
         var duration = InMicroseconds(scenario.FaultTime ?? random.Between(3.Seconds(), 20.Seconds()));
-        // A later addition in its own stream: the rest of a seed stays the same.
+        // A separate stream, so that the rest of a seed's plan does not depend on it.
         var spares = (scenario.FaultProfile.Kinds & FaultKinds.Membership) == 0 && !scenario.HasAutoJoin ? 0
             : Math.Min(9 - nodes, new SimulationRandom(seed, "spares").Between(nodes < 3 ? 1 : 0, 3));
         var upgrades = (scenario.FaultProfile.Kinds & FaultKinds.Upgrades) != 0;

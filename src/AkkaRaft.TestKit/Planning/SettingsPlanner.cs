@@ -1,9 +1,11 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Small limits, which runs reach often.</summary>
+/// <summary>Draws settings with small limits, so that runs reach them often.</summary>
 internal static class SettingsPlanner
 {
-    /// <summary><paramref name="mayHoldFormat"/> lets a group stay at an old format, without new abilities.</summary>
+    /// <summary>
+    /// <paramref name="mayHoldFormat"/> lets a group stay at an old format, without new capabilities.
+    /// </summary>
     public static IReadOnlyList<PlannedSetting> Plan(ulong seed, bool mayHoldFormat = true)
     {
         var random = new SimulationRandom(seed, "settings");
@@ -13,9 +15,9 @@ internal static class SettingsPlanner
         if (new SimulationRandom(seed, "lease settings").Chance(0.35))
             settings.Add(new PlannedSetting("WithLeaseReads(true).WithClockDriftBound(0.6)",
                 s => s.WithLeaseReads(true).WithClockDriftBound(0.6)));
-        // Clients seldom leave a group alone for as long as the default.
-        var rest = new SimulationRandom(seed, "rest settings");
-        if (rest.Chance(0.7)) AddRest(rest.Pick(1, 50, 200));
+        // A group is rarely idle for as long as the default requires.
+        var quiescence = new SimulationRandom(seed, "rest settings");
+        if (quiescence.Chance(0.7)) AddQuiescence(quiescence.Pick(1, 50, 200));
         if (random.Chance(0.3)) return settings;
 
         if (random.Chance(0.3))
@@ -24,7 +26,7 @@ internal static class SettingsPlanner
             Set(s => s.WithAppendMaxEntries, nameof(RaftSettings.WithAppendMaxEntries), random.Pick(1, 2, 5, 50));
         if (random.Chance(0.3))
             Set(s => s.WithMaxInflightAppends, nameof(RaftSettings.WithMaxInflightAppends), random.Pick(1, 2, 4));
-        // as an operator may
+        // An operator may pin the format.
         if (random.Chance(0.2) && mayHoldFormat) Set(s => s.WithMaxFormat, nameof(RaftSettings.WithMaxFormat), 1);
         if (random.Chance(0.2))
             Set(s => s.WithMaxDeferredMessages, nameof(RaftSettings.WithMaxDeferredMessages), random.Pick(1, 3, 16));
@@ -40,7 +42,7 @@ internal static class SettingsPlanner
             settings.Add(new PlannedSetting(string.Create(CultureInfo.InvariantCulture, $"{name}({value})"),
                 s => with(s)(value)));
 
-        void AddRest(int after) => settings.Add(new PlannedSetting(
+        void AddQuiescence(int after) => settings.Add(new PlannedSetting(
             string.Create(CultureInfo.InvariantCulture, $"WithRestAfter({after}.Milliseconds())"),
             s => s.WithRestAfter(after.Milliseconds())));
 

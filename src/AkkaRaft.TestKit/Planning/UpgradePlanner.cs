@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>One or all nodes change their release, before or after the group uses the new one.</summary>
+/// <summary>Plans upgrades and rollbacks of one or all nodes, before or after the group uses the new one.</summary>
 internal sealed class UpgradePlanner(SimulationRandom random, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
 {

@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>Finds begin and end of lasting faults, as scripts only set the present state.</summary>
+/// <summary>Derives the start and end of lasting faults, because scripts only set the current state.</summary>
 internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
     IReadOnlyDictionary<string, List<Lane>> lanes)
 {
@@ -40,14 +40,14 @@ internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
         _cuts.Add(record.Cut(Now, [.. links], what));
     }
 
-    public void NetworkChanged() => Change("network", FaultKind.Network, null, FaultWords.Of(cluster.NetworkFaults));
+    public void NetworkChanged() => Change("network", FaultKind.Network, null, FaultText.Of(cluster.NetworkFaults));
 
     public void DiskChanged(SimulatedNode node) =>
         Change($"disk {node.Number}", FaultKind.Disk, node,
-            FaultWords.Of(node.Disk.Faults) is { Length: > 0 } words ? $"disk: {words}" : "");
+            FaultText.Of(node.Disk.Faults) is { Length: > 0 } words ? $"disk: {words}" : "");
 
     public void ClockChanged(SimulatedNode node) =>
-        Change($"clock {node.Number}", FaultKind.Clock, node, FaultWords.Of(node.Clock));
+        Change($"clock {node.Number}", FaultKind.Clock, node, FaultText.Of(node.Clock));
 
     public void DiskHangs(SimulatedNode node, TimeSpan duration) => Hang(node, duration, FaultKind.Disk, "disk hangs");
 
@@ -74,12 +74,12 @@ internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
 
     void Hang(SimulatedNode node, TimeSpan duration, FaultKind kind, string what) =>
         _hangs.Add((node, kind, Now + duration,
-            record.Begin(Now, kind, record.NodeLane(node.Id), $"{what} for {FaultWords.Of(duration)}")));
+            record.Begin(Now, kind, record.NodeLane(node.Id), $"{what} for {FaultText.Of(duration)}")));
 
-    void EndHang(int place, TimeSpan at)
+    void EndHang(int position, TimeSpan at)
     {
-        record.Ended(_hangs[place].Fault, at);
-        _hangs.RemoveAt(place);
+        record.Ended(_hangs[position].Fault, at);
+        _hangs.RemoveAt(position);
     }
 
     void Change(string what, FaultKind kind, SimulatedNode? node, string text)

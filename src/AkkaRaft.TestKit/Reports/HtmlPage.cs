@@ -22,9 +22,9 @@ internal static class HtmlPage
         var frame = Part("page.html");
         foreach (var piece in frame.Split("<!--", StringSplitOptions.None))
         {
-            var mark = piece.IndexOf("-->", StringComparison.Ordinal);
-            if (mark >= 0) WritePart(piece[..mark].Trim(), record, stream);
-            WriteText(piece[(mark < 0 ? 0 : mark + "-->".Length)..], stream);
+            var end = piece.IndexOf("-->", StringComparison.Ordinal);
+            if (end >= 0) WritePart(piece[..end].Trim(), record, stream);
+            WriteText(piece[(end < 0 ? 0 : end + "-->".Length)..], stream);
         }
     }
 
@@ -49,8 +49,7 @@ internal static class HtmlPage
                 WriteText("</script>", stream);
                 break;
             default:
-                throw new InvalidOperationException($"page.html has a place for \"{name}\", which HtmlPage does not "
-                    + "know.");
+                throw new InvalidOperationException($"page.html has the unknown placeholder \"{name}\".");
         }
     }
 

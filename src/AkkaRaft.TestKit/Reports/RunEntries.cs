@@ -59,7 +59,7 @@ internal enum FaultKind
 
 internal enum WriteOutcome
 {
-    /// <summary>Under way when the run ended.</summary>
+    /// <summary>In flight when the run ended.</summary>
     Pending,
 
     /// <summary>Stored and acknowledged.</summary>
@@ -74,7 +74,7 @@ internal enum WriteOutcome
 
 internal readonly record struct SampleRow(TimeSpan At, Lane Node, NodeSample Sample);
 
-/// <summary><paramref name="End"/> is null while under way.</summary>
+/// <summary><paramref name="End"/> is null while in flight.</summary>
 internal record struct MessageRow(TimeSpan Sent, TimeSpan? End, Lane From, Lane To, string Kind, string Text,
     MessageFate Fate, bool IsCopy);
 
@@ -84,7 +84,7 @@ internal record struct FaultRow(FaultKind Kind, TimeSpan Begin, TimeSpan? End, L
 
 internal readonly record struct LaneLink(Lane From, Lane To);
 
-/// <summary><paramref name="End"/> is null while under way.</summary>
+/// <summary><paramref name="End"/> is null while in flight.</summary>
 internal record struct WriteRow(TimeSpan Begin, TimeSpan? End, Lane Node, string Text, WriteOutcome Outcome);
 
 /// <summary>Any other line of the trace.</summary>

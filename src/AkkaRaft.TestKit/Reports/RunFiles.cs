@@ -30,7 +30,7 @@ internal sealed class RunFiles : IDisposable
         if ((Html, Trace) is (null, null)) return;
         throw new InvalidOperationException(
             $"{(Html is null ? "AKKARAFT_TRACE" : "AKKARAFT_HTML")} = \"{Html ?? Trace}\" shows one run, and no seed "
-            + "is named. Nothing was run. Say which: AKKARAFT_SEED=17.");
+            + "is named. Nothing was run. Set one, such as AKKARAFT_SEED=17.");
     }
 
     static string? Html => Environment.GetEnvironmentVariable("AKKARAFT_HTML") is { Length: > 0 } file ? file : null;

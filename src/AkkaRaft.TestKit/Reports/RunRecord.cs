@@ -145,7 +145,7 @@ internal sealed class RunRecord
         Sample(at, node, (_latest[node.Value] ?? default) with { Condition = NodeCondition.Recovering });
     }
 
-    /// <summary>The node stands still until <see cref="Resumed"/>.</summary>
+    /// <summary>The node is paused until <see cref="Resumed"/>.</summary>
     public void Paused(TimeSpan at, Lane node, string text = "pause")
     {
         Resumed(at, node);

@@ -7,11 +7,12 @@ using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.TestKit.Reports;
 
+/// <summary>Records a running cluster's events for its HTML page.</summary>
 internal sealed class RunRecorder : IClusterObserver
 {
     readonly SimulatedCluster _cluster;
     readonly Dictionary<string, List<Lane>> _lanesOfHost = [];
-    readonly Dictionary<long, Queue<int>> _underWay = [];
+    readonly Dictionary<long, Queue<int>> _inFlight = [];
     readonly FaultSpans _faults;
 
     (string What, TimeSpan At)? _failure;
@@ -51,22 +52,22 @@ internal sealed class RunRecorder : IClusterObserver
         if (_failure is { } failure) Record.Fail(failure.What, verdict is null ? failure.At : null, verdict?.Picture);
     }
 
-    public void Sent(Parcel parcel)
+    public void Sent(Packet packet)
     {
-        var (from, to) = (LaneOf(parcel.Link.From, parcel.Sender), LaneOf(parcel.Link.To, parcel.Receiver));
-        _underWay[parcel.Number] = new Queue<int>([Record.Sent(_cluster.Now, from, to, KindOf(parcel.Message),
-            MessageText.Of(parcel.Message))]);
+        var (from, to) = (LaneOf(packet.Link.From, packet.Sender), LaneOf(packet.Link.To, packet.Receiver));
+        _inFlight[packet.Number] = new Queue<int>([Record.Sent(_cluster.Now, from, to, KindOf(packet.Message),
+            MessageText.Of(packet.Message))]);
     }
 
-    public void Doubled(Parcel parcel) =>
-        _underWay[parcel.Number].Enqueue(Record.Duplicated(_underWay[parcel.Number].Peek()));
+    public void Duplicated(Packet packet) =>
+        _inFlight[packet.Number].Enqueue(Record.Duplicated(_inFlight[packet.Number].Peek()));
 
-    public void Ended(Parcel parcel, MessageFate fate)
+    public void Ended(Packet packet, MessageFate fate)
     {
         // Copies are equal: either may come first.
-        var copies = _underWay[parcel.Number];
+        var copies = _inFlight[packet.Number];
         var message = copies.Dequeue();
-        if (copies.Count == 0) _underWay.Remove(parcel.Number);
+        if (copies.Count == 0) _inFlight.Remove(packet.Number);
         if (fate == MessageFate.Delivered) Record.Delivered(message, _cluster.Now);
         else Record.Lost(message, _cluster.Now, fate);
     }

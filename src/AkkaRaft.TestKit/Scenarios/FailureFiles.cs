@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Scenarios;
 
-/// <summary>The same failure has the same files.</summary>
+/// <summary>Writes the files of a failed run. Their names depend only on the test and the seed.</summary>
 internal sealed class FailureFiles(string folder, string test, ulong seed)
 {
     readonly List<string> _written = [];

@@ -5,7 +5,8 @@ using AkkaRaft.TestKit.Shrinking;
 namespace AkkaRaft.TestKit.Scenarios;
 
 /// <summary>
-/// The fault, how to repeat it, a small script that fails alike, and the last events. Files have the rest.
+/// Reports a failure: the problem, how to repeat it, a small script that fails the same way, and the last events. Files
+/// have the rest.
 /// </summary>
 internal sealed class FailureReport
 {
@@ -43,7 +44,7 @@ internal sealed class FailureReport
 
     static bool IsShrinkingOn => Environment.GetEnvironmentVariable("AKKARAFT_SHRINK") != "0";
 
-    /// <summary>With the stack of a simulation's thread.</summary>
+    /// <summary>Runs the work on a thread with a stack large enough for a simulation.</summary>
     static T OnThread<T>(Func<T> work)
     {
         var result = default(T);
@@ -74,10 +75,10 @@ internal sealed class FailureReport
         Line($"Seed {seed}: {Sentence(_original.Failure.Problem, facts)}");
         Line($"Repeat it: {facts.ReplayCommand}");
         Line();
-        var told = _original;
+        var reported = _original;
         if (shrunk is { Plan: { } plan, Run: { } run })
         {
-            told = run;
+            reported = run;
             WriteScript(plan, shrunk);
         }
         else if (shrunk is not null)
@@ -85,10 +86,10 @@ internal sealed class FailureReport
             WriteNotRepeated(shrunk);
         }
 
-        WriteDetails(told, isOriginal: ReferenceEquals(told, _original));
-        WriteFiles(told);
+        WriteDetails(reported, isOriginal: ReferenceEquals(reported, _original));
+        WriteFiles(reported);
         return new SimulationFailedException(seed, _original.Failure.Problem, _text.ToString())
-            { Facts = told.Failure!.Facts };
+            { Facts = reported.Failure!.Facts };
     }
 
     void WriteScript(RunPlan plan, ShrinkResult shrunk)
@@ -127,21 +128,21 @@ internal sealed class FailureReport
         Line();
     }
 
-    void WriteDetails(RunResult told, bool isOriginal)
+    void WriteDetails(RunResult reported, bool isOriginal)
     {
-        var facts = told.Failure!.Facts!;
+        var facts = reported.Failure!.Facts!;
         Line(isOriginal ? "What was found:" : "What was found when the script was run:");
-        Line($"{told.Failure.Problem} at {facts.At.TotalSeconds:0.000000} virtual seconds: {facts.What}");
+        Line($"{reported.Failure.Problem} at {facts.At.TotalSeconds:0.000000} virtual seconds: {facts.What}");
         Line();
-        Line(facts.Story(TraceLines));
+        Line(facts.Details(TraceLines));
         Line();
     }
 
-    void WriteFiles(RunResult told)
+    void WriteFiles(RunResult reported)
     {
         _files.Write(".txt", OriginalReport());
-        if (!ReferenceEquals(told, _original)) _files.Write(".cs", ScriptText.File(_scenario, told, _test));
-        if ((told.Verdict?.Picture ?? _original.Verdict?.Picture) is { } picture) _files.Write(".svg", picture);
+        if (!ReferenceEquals(reported, _original)) _files.Write(".cs", ScriptText.File(_scenario, reported, _test));
+        if ((reported.Verdict?.Picture ?? _original.Verdict?.Picture) is { } picture) _files.Write(".svg", picture);
         Line("Files: the full report of the original run, with its trace (.txt); the script (.cs); the picture of the "
             + "history (.svg); those that there are:");
         foreach (var path in _files.Written) Line($"  {path}");
@@ -158,7 +159,7 @@ internal sealed class FailureReport
         report.AppendLine(ScriptText.Test(_scenario, _original.Plan, _test));
         report.AppendLine("What the clients saw (virtual seconds):");
         foreach (var operation in _original.History.Operations) report.AppendLine(OperationLine(operation));
-        report.AppendLine().AppendLine(facts.Story(AllTraceLines));
+        report.AppendLine().AppendLine(facts.Details(AllTraceLines));
         return report.ToString();
     }
 

@@ -87,7 +87,7 @@ public sealed class Scenario
 
     /// <summary>
     /// The application's next release, for <see cref="TestKit.Faults.Upgrades"/>. At the end all nodes have it, and the
-    /// group must use its abilities.
+    /// group must use its capabilities.
     /// </summary>
     /// <param name="make">As in <see cref="StateMachine"/>.</param>
     /// <param name="code">Set by the compiler.</param>
@@ -230,23 +230,23 @@ public sealed class Scenario
     internal void Validate()
     {
         if (MakeStateMachine is null)
-            throw new InvalidOperationException("The scenario has no state machine. Say .StateMachine(() => new "
+            throw new InvalidOperationException("The scenario has no state machine. Call .StateMachine(() => new "
                 + "...()).");
         if ((FaultProfile.Kinds & FaultKinds.Upgrades) != 0 && MakeNextStateMachine is null)
         {
             throw new InvalidOperationException(
-                "The scenario has upgrades and no next release. Say .NextStateMachine(() => new ...()).");
+                "The scenario has upgrades and no next release. Call .NextStateMachine(() => new ...()).");
         }
 
         if (HasAutoJoin && (MinNodes is 1 or 2 || (FaultProfile.Kinds & FaultKinds.Recovery) != 0))
             throw new InvalidOperationException("A scenario with auto-join has at least 3 nodes, and no recoveries.");
         if (Workload is null)
-            throw new InvalidOperationException("The scenario has no clients. Say .Clients(4, random => "
+            throw new InvalidOperationException("The scenario has no clients. Call .Clients(4, random => "
                 + "random.Pick(...)).");
     }
 }
 
-/// <summary>Null for what the scenario leaves open.</summary>
+/// <summary>The C# text of a scenario's lambdas, for scripts; null for those that are not set.</summary>
 internal sealed record ScenarioCode
 {
     public string? StateMachine { get; init; }

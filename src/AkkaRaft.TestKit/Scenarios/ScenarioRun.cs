@@ -3,7 +3,9 @@ using AkkaRaft.TestKit.Planning;
 
 namespace AkkaRaft.TestKit.Scenarios;
 
-/// <summary>The cluster must stay safe during the faults, and elect, serve and converge after them.</summary>
+/// <summary>
+/// Executes a plan. The cluster must stay safe during the faults, and elect, serve and converge after them.
+/// </summary>
 internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
 {
     public const string NothingHappened = "nothing happened";
@@ -79,7 +81,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         WatchThreads = WatchThreads,
     };
 
-    // ScriptText must be able to say each step: scripts must fail alike.
+    // ScriptText must print the same steps, so that a script fails like its run.
     void DoPlan(SimulatedCluster cluster)
     {
         cluster.Start();
@@ -135,14 +137,14 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         if (plan.WipesDisks) cluster.MendWipedDisks(healed - cluster.Now);
         if (plan.Upgrades) cluster.RunUntil(Conditions.Upgraded, healed - cluster.Now);
         // Held or failed messages may fill the outbox, which refuses commands until the operator acts.
-        cluster.Actions.Settle(healed);
+        cluster.Actions.RunUntilDrained(healed);
         // Each client must be served again, if need be after several tries.
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
         cluster.RunUntil(Conditions.OperationsEnded, healed - cluster.Now);
-        cluster.Actions.Settle(healed);
+        cluster.Actions.RunUntilDrained(healed);
         // The application has its own deadline, which may be later.
         var left = healed - cluster.Now;
-        _application?.Settle(healed);
+        _application?.RunUntilLive(healed);
         cluster.RunUntil(Conditions.Converged, left);
         return true;
     }

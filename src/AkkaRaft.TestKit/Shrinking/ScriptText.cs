@@ -117,7 +117,7 @@ internal static class ScriptText
                 $"cluster.RunUntil(Conditions.{condition}, healed - cluster.Now);\n");
     }
 
-    /// <summary>Those that a check needs are unknown.</summary>
+    /// <summary>The namespaces of the script's types. Those that a check needs are unknown.</summary>
     static IEnumerable<string> Namespaces(RunResult run, IReadOnlyList<Type> types)
     {
         var inputs = run.Plan.Actions.Select(action => action.Operation?.Input)

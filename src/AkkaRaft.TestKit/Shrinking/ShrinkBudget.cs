@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Shrinking;
 
 /// <summary>
-/// Counts runs, so that a failure shrinks alike everywhere, and real time, which the last run may exceed.
+/// Counts runs, so that a failure shrinks identically everywhere, and real time, which the last run may exceed.
 /// </summary>
 internal sealed class ShrinkBudget(int maxRuns = 400, TimeSpan? maxTime = null, TimeProvider? clock = null)
 {

@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.TestKit.Shrinking;
 
-/// <summary>Makes a run smaller while it fails with the same problem and seed, until nothing more can go.</summary>
+/// <summary>Shrinks a run as long as it fails with the same problem and seed.</summary>
 internal sealed class Shrinker
 {
     static readonly TimeSpan[] RoundTimes = [1.Milliseconds(), 10.Milliseconds(), 100.Milliseconds(), 1.Seconds()];
@@ -70,7 +70,7 @@ internal sealed class Shrinker
             if (Try(_plan.WithSpares(spares))) break;
         }
 
-        // Fewer founders would renumber the spares.
+        // Fewer initial members would renumber the spares.
         if (_plan.Spares > 0) return;
         for (var nodes = _plan.AutoJoin ? 3 : 1; nodes < _plan.Nodes; nodes++)
         {

@@ -2,13 +2,17 @@ using Akka.Persistence;
 
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>The replay filter reads <c>Writer</c>, one life of the actor. <c>Timestamp</c> is virtual ticks.</summary>
+/// <summary>
+/// The replay filter reads <c>Writer</c>, which identifies the actor's incarnation. <c>Timestamp</c> is virtual ticks.
+/// </summary>
 internal sealed record StoredEvent(long SequenceNr, string Writer, long Timestamp, string AdapterManifest,
     StoredPayload Payload);
 
 internal sealed record StoredSnapshot(SnapshotMetadata Metadata, StoredPayload Payload);
 
-/// <summary>Never enumerate its ids: the order differs between processes.</summary>
+/// <summary>
+/// The journal events and snapshots on a simulated disk. Never enumerate its ids: the order differs between processes.
+/// </summary>
 internal sealed class DiskContents
 {
     readonly Dictionary<string, Journal> _journals = [];
@@ -73,12 +77,12 @@ internal sealed class DiskContents
     }
 
     /// <summary>Flips one bit; false if there is no such snapshot.</summary>
-    public bool Damage(string persistenceId, long sequenceNr)
+    public bool Corrupt(string persistenceId, long sequenceNr)
     {
         if (!_snapshots.TryGetValue(persistenceId, out var snapshots)) return false;
-        var place = snapshots.FindIndex(stored => stored.Metadata.SequenceNr == sequenceNr);
-        if (place < 0) return false;
-        snapshots[place] = snapshots[place] with { Payload = snapshots[place].Payload.Damaged() };
+        var position = snapshots.FindIndex(stored => stored.Metadata.SequenceNr == sequenceNr);
+        if (position < 0) return false;
+        snapshots[position] = snapshots[position] with { Payload = snapshots[position].Payload.Corrupted() };
         return true;
     }
 

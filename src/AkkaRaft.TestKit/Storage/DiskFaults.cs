@@ -77,7 +77,7 @@ public sealed record DiskFaults
     {
         if (value is >= 0 and <= 1) return;
         throw new ArgumentOutOfRangeException(name, value,
-            $"DiskFaults: {name} = {value} is no probability. Give a number from 0, never, to 1, always.");
+            $"DiskFaults: {name} = {value} is not a probability. Give a number from 0 to 1.");
     }
 
     static void Ordered(TimeSpan min, TimeSpan max, string minName, string maxName)

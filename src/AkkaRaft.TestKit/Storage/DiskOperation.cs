@@ -1,6 +1,8 @@
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>Answered once, by its end or the time-out, after which it still takes effect.</summary>
+/// <summary>
+/// A disk request. It is answered once, when it completes or times out; after a timeout it still takes effect.
+/// </summary>
 internal abstract class DiskOperation(DiskSession session, string lane)
 {
     public DiskSession Session { get; } = session;
@@ -35,7 +37,7 @@ internal abstract class DiskOperation(DiskSession session, string lane)
             + "effect is not known."));
     }
 
-    /// <summary>A lost operation loses all later ones of its lane. Returns whether it took effect whole.</summary>
+    /// <summary>A lost operation loses all later ones of its lane. Returns whether it took effect completely.</summary>
     public virtual bool Crash(bool mayBeKept) => mayBeKept;
 
     protected abstract Action TakeEffect();
@@ -44,7 +46,7 @@ internal abstract class DiskOperation(DiskSession session, string lane)
 }
 
 /// <summary>
-/// After a failure the fate of the batch is unknown. <c>Rejections</c> has null for each stored write, and is null
+/// After a failure, the outcome of the batch is unknown. <c>Rejections</c> has null for each stored write, and is null
 /// without any.
 /// </summary>
 internal sealed record WriteResult(Exception? Failure, IReadOnlyList<Exception?>? Rejections)
@@ -71,7 +73,7 @@ internal sealed class WriteOperation(
 
     public override bool Crash(bool mayBeKept)
     {
-        var drawn = Disk.Dice.KeptByCrash(Disk.Faults, _accepted.Count);
+        var drawn = Disk.Random.KeptByCrash(Disk.Faults, _accepted.Count);
         if (_accepted.Count == 0) return mayBeKept;
         var kept = mayBeKept && Conflict() is null ? drawn : 0;
         Store(kept);
@@ -110,7 +112,7 @@ internal sealed class WriteOperation(
         Disk.Counters.Failed++;
         if (stored > 0) Disk.Counters.FailedButStored++;
         return WriteResult.Failed(new IOException($"The simulated disk failed to write events of {persistenceId}. "
-            + "They may be on disk all the same."));
+            + "They may be on disk anyway."));
     }
 
     // Databases have a unique index on id and number, and refuse the second writer's whole batch.
@@ -197,7 +199,7 @@ internal sealed class ChangeOperation(
 
     public override bool Crash(bool mayBeKept)
     {
-        var drawn = Disk.Dice.KeptByCrash(Disk.Faults, 1) > 0;
+        var drawn = Disk.Random.KeptByCrash(Disk.Faults, 1) > 0;
         var kept = mayBeKept && drawn;
         if (kept) change();
         if (kept) Disk.Counters.KeptWhole++;
@@ -212,7 +214,7 @@ internal sealed class ChangeOperation(
         Disk.Counters.Failed++;
         if (fate.Stored > 0) Disk.Counters.FailedButStored++;
         return () =>
-            AnswerFailure(new IOException($"The simulated disk failed to {what}. It may have happened all the same."));
+            AnswerFailure(new IOException($"The simulated disk failed to {what}. It may have happened anyway."));
     }
 
     protected override void AnswerFailure(Exception cause) => answer(cause);

@@ -2,7 +2,9 @@ using Akka.Persistence;
 
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>Ends with the node's life: no answer reaches a later one.</summary>
+/// <summary>
+/// A plug-in's connection to the disk. It ends with its process, so no answer reaches a later incarnation.
+/// </summary>
 internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
 {
     readonly Queue<DiskOperation> _unanswered = new();
@@ -23,7 +25,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
         var decided = new List<NewAtomicWrite>(writes.Count);
         foreach (var write in writes)
         {
-            var isRejected = Disk.Dice.IsRejected(Disk.Faults);
+            var isRejected = Disk.Random.IsRejected(Disk.Faults);
             var rejection = write.Rejection
                 ?? (isRejected
                     ? new IOException($"The simulated journal rejected events of {persistenceId}. They are not stored.")
@@ -32,14 +34,15 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
             decided.Add(write with { Rejection = rejection });
         }
 
-        Start(new WriteOperation(this, persistenceId, decided, Disk.Dice.Failure(Disk.Faults, decided.Count), answer));
+        Start(new WriteOperation(this, persistenceId, decided, Disk.Random.Failure(Disk.Faults, decided.Count),
+            answer));
     }
 
     public void Read(string persistenceId, long from, long to, long max, Action<ReadResult> answer)
     {
         if (IsDead) return;
         Disk.Counters.Reads++;
-        Start(new ReadOperation(this, persistenceId, from, to, max, Disk.Dice.ReadError(Disk.Faults), answer));
+        Start(new ReadOperation(this, persistenceId, from, to, max, Disk.Random.ReadError(Disk.Faults), answer));
     }
 
     public void DeleteTo(string persistenceId, long to, Action<Exception?> answer) => Change(
@@ -55,7 +58,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
     {
         if (IsDead) return;
         Disk.Counters.Reads++;
-        Start(new LoadOperation(this, persistenceId, fits, Disk.Dice.ReadError(Disk.Faults).Fails, answer));
+        Start(new LoadOperation(this, persistenceId, fits, Disk.Random.ReadError(Disk.Faults).Fails, answer));
     }
 
     public void DeleteSnapshots(string persistenceId, Predicate<SnapshotMetadata> which,
@@ -68,7 +71,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
     void Change(string lane, string what, Action change, Action<Exception?> answer)
     {
         if (IsDead) return;
-        Start(new ChangeOperation(this, lane, what, change, Disk.Dice.Failure(Disk.Faults, 1), answer));
+        Start(new ChangeOperation(this, lane, what, change, Disk.Random.Failure(Disk.Faults, 1), answer));
     }
 
     void Start(DiskOperation operation)

@@ -1,5 +1,6 @@
 namespace AkkaRaft.TestKit.Storage;
 
+/// <summary>The virtual clock of a simulated disk.</summary>
 internal interface IDiskClock
 {
     /// <summary>Virtual time; never falls.</summary>

@@ -7,34 +7,34 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// Reads each batch of a simulated log when it is durable, and tells what is new in it. Moved events are there for the
-/// second time.
+/// Reads each batch of a simulated log when it is durable, and reports its new events. Events that were moved to
+/// another segment are not reported again.
 /// </summary>
 internal sealed class LogWatcher(SimulatedDisk disk)
 {
-    readonly Dictionary<string, (long Highest, long Deleted)> _told = new(StringComparer.Ordinal);
+    readonly Dictionary<string, (long Highest, long Deleted)> _reported = new(StringComparer.Ordinal);
     readonly Dictionary<(string Id, long Sequence), ulong> _hashes = [];
     readonly RaftJournalSerializer _serializer = new(null!);
 
-    ulong _mark;
+    ulong _logId;
     ulong _group;
 
-    /// <summary>Cluster, group and node; the events of other groups are not told.</summary>
+    /// <summary>Cluster, group and node; the events of other groups are not reported.</summary>
     public string Owner { get; set; } = "";
 
-    /// <summary>False if no whole batch begins there.</summary>
+    /// <summary>False if no intact batch begins there.</summary>
     public bool Read(SimulatedFile file, long offset)
     {
         var bytes = file.Bytes[(int)Math.Min(offset, file.Length)..];
-        if (LogBatch.ReadHead(bytes) is not var (length, _, mark) || length > bytes.Length
-            || !IsWhole(bytes[..length])) return false;
+        if (LogBatch.ReadHead(bytes) is not var (length, _, logId) || length > bytes.Length
+            || !IsIntact(bytes[..length])) return false;
         // A log that was lost entirely begins again with the first event.
-        if (mark != _mark) Forget();
-        _mark = mark;
+        if (logId != _logId) Forget();
+        _logId = logId;
         for (var at = LogBatch.HeadBytes; at < length;)
         {
             LogRecord.TryRead(bytes[at..], out var record);
-            Tell(record);
+            Report(record);
             at += record.Whole.Length;
         }
 
@@ -43,11 +43,11 @@ internal sealed class LogWatcher(SimulatedDisk disk)
 
     public void Forget()
     {
-        _told.Clear();
+        _reported.Clear();
         _hashes.Clear();
     }
 
-    static bool IsWhole(ReadOnlySpan<byte> batch)
+    static bool IsIntact(ReadOnlySpan<byte> batch)
     {
         for (var at = LogBatch.HeadBytes; at < batch.Length;)
         {
@@ -58,12 +58,12 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         return true;
     }
 
-    void Tell(LogRecord record)
+    void Report(LogRecord record)
     {
         if (record.Kind == LogRecordKind.Group && Encoding.UTF8.GetString(record.Rest) == Owner) _group = record.Group;
         if (record.Kind == LogRecordKind.Group || record.Group != _group || _group == 0) return;
         var id = NodeJournal.PersistenceIdsOf(Owner) + record.Name;
-        var (highest, deleted) = _told.GetValueOrDefault(id);
+        var (highest, deleted) = _reported.GetValueOrDefault(id);
         if (record.Kind == LogRecordKind.Event)
         {
             var stored = EventRecord.Read(record);
@@ -71,12 +71,13 @@ internal sealed class LogWatcher(SimulatedDisk disk)
             if (stored.Sequence <= highest)
             {
                 if (_hashes.GetValueOrDefault((id, stored.Sequence), hash) == hash) return;
-                // No moved event: a journal of which the log has lost every trace begins again with the first number.
+                // Not a moved event: a journal that the log has lost entirely starts again with the first sequence
+                // number.
                 deleted = 0;
             }
 
             _hashes[(id, stored.Sequence)] = hash;
-            _told[id] = (stored.Sequence, deleted);
+            _reported[id] = (stored.Sequence, deleted);
             disk.Counters.Events++;
             disk.Counters.Bytes += stored.Payload.Length;
             disk.EventStored?.Invoke(id, stored.Sequence,
@@ -86,7 +87,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
 
         var to = BinaryPrimitives.ReadInt64LittleEndian(record.Rest[sizeof(long)..]);
         if (to <= deleted) return;
-        _told[id] = (highest, to);
+        _reported[id] = (highest, to);
         disk.EventsDeleted?.Invoke(id, to);
     }
 }

@@ -3,7 +3,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>A node's data folder: the real log, marks, vote and snapshots are stored in it.</summary>
+/// <summary>A node's data folder: the real log, marker files, vote and snapshots are stored in it.</summary>
 /// <param name="make">Makes a folder, by its path.</param>
 internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : IDataFolder
 {
@@ -34,7 +34,7 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
     IDiskFolder IDataFolder.Snapshots(GroupId group) => Snapshots(group);
 
     /// <summary>Why a power cut would not leave it intact; null also if it was corrupted on purpose.</summary>
-    public string? WhyNotWhole(GroupId group, SnapshotSlot slot)
+    public string? WhyNotIntact(GroupId group, SnapshotSlot slot)
     {
         if (slot.Tables is { File: var number }) return WhyNotInTables(group, slot, SnapshotNames.OfTables(number));
         var name = SnapshotNames.OfSlot(slot.Number);

@@ -6,15 +6,17 @@ namespace AkkaRaft.TestKit.Storage;
 /// A node's disk, which outlives crashes. An operation takes effect at one moment, after its latency: a crash may lose
 /// it before, not after. Its answer comes later, so a crash may leave data that no node knows of.
 /// </summary>
-/// <remarks>An operation may succeed after its time-out. A recovery waits for it, as with Akka.Persistence.Sql. Not
-/// simulated: a database that commits for a dead client while its next life reads.</remarks>
+/// <remarks>
+/// An operation may succeed after its time-out. A recovery waits for it, as with Akka.Persistence.Sql. Not simulated: a
+/// database that commits for a dead client while its next incarnation reads.
+/// </remarks>
 internal sealed class SimulatedDisk
 {
     readonly IDiskClock _clock;
     readonly SimulationRandom _random;
 
     // In the order of the requests.
-    readonly List<DiskOperation> _underWay = [];
+    readonly List<DiskOperation> _inFlight = [];
     readonly Dictionary<string, Queue<DiskOperation>> _lanes = [];
     readonly List<DiskSession> _sessions = [];
     readonly List<string> _held = [];
@@ -23,14 +25,14 @@ internal sealed class SimulatedDisk
     bool _isCut;
     int _stalls;
     int _stallEra;
-    int _life;
+    int _incarnation;
 
     public SimulatedDisk(IDiskClock clock, SimulationRandom random)
     {
         _clock = clock;
         _random = random;
         _watcher = new LogWatcher(this);
-        Dice = new DiskDice(random);
+        Random = new DiskRandom(random);
         Data = new SimulatedDataFolder(MakeFolder);
     }
 
@@ -72,7 +74,7 @@ internal sealed class SimulatedDisk
     /// <summary>Folder and name of a file in <see cref="Data"/> that is replaced or deleted.</summary>
     public Action<SimulatedFolder, string>? FileChanged { get; set; }
 
-    /// <summary>Cluster, group and node of those events in the log that are told.</summary>
+    /// <summary>The cluster, group and node whose log events are reported.</summary>
     public string Owner
     {
         get => _watcher.Owner;
@@ -89,9 +91,9 @@ internal sealed class SimulatedDisk
     }
 
     /// <summary>Operations that have not taken effect yet.</summary>
-    public int UnderWay => _underWay.Count;
+    public int InFlight => _inFlight.Count;
 
-    internal DiskDice Dice { get; }
+    internal DiskRandom Random { get; }
 
     internal TimeSpan Now => _clock.Now;
 
@@ -106,16 +108,16 @@ internal sealed class SimulatedDisk
     public void Crash()
     {
         Counters.Crashes++;
-        _life++;
+        _incarnation++;
         foreach (var session in _sessions) session.Die();
         _sessions.Clear();
         var cutShort = new HashSet<string>();
-        var underWay = _underWay.ToArray();
-        _underWay.Clear();
+        var inFlight = _inFlight.ToArray();
+        _inFlight.Clear();
         _lanes.Clear();
         _held.Clear();
         _stalls = 0;
-        foreach (var operation in underWay)
+        foreach (var operation in inFlight)
         {
             if (!operation.Crash(mayBeKept: !cutShort.Contains(operation.Lane))) cutShort.Add(operation.Lane);
         }
@@ -146,14 +148,14 @@ internal sealed class SimulatedDisk
 
     internal void Start(DiskOperation operation)
     {
-        var (time, isSlow) = Dice.Latency(Faults);
+        var (time, isSlow) = Random.Latency(Faults);
         if (isSlow) Counters.Slow++;
         Enqueue(operation, time);
     }
 
     void Enqueue(DiskOperation operation, TimeSpan time)
     {
-        _underWay.Add(operation);
+        _inFlight.Add(operation);
         if (!_lanes.TryGetValue(operation.Lane, out var lane))
             _lanes[operation.Lane] = lane = new Queue<DiskOperation>();
         lane.Enqueue(operation);
@@ -167,10 +169,10 @@ internal sealed class SimulatedDisk
     /// <summary>A crash cancels it.</summary>
     internal void After(TimeSpan delay, Action what)
     {
-        var life = _life;
+        var incarnation = _incarnation;
         _clock.After(delay, () =>
         {
-            if (life == _life) what();
+            if (incarnation == _incarnation) what();
         });
     }
 
@@ -198,7 +200,7 @@ internal sealed class SimulatedDisk
     internal void Delay(SimulatedFolder folder, TimeSpan time) =>
         Enqueue(new FileOperation(this, folder.Path, () => { }), time);
 
-    // What a file waits for takes its time, and none passes while the disk hangs.
+    // File operations have the disk's latency, and do not complete while it is stalled.
     SimulatedFolder MakeFolder(string path)
     {
         SimulatedFolder folder = null!;
@@ -212,9 +214,9 @@ internal sealed class SimulatedDisk
 
     void ReadLog(SimulatedFile file)
     {
-        var isWhole = _watcher.Read(file, file.LastWrite);
+        var isIntact = _watcher.Read(file, file.LastWrite);
         if (!_isCut) return;
-        if (isWhole) Counters.KeptWhole++;
+        if (isIntact) Counters.KeptWhole++;
         else Counters.Lost++;
     }
 
@@ -238,7 +240,7 @@ internal sealed class SimulatedDisk
         while (lane.TryPeek(out var next) && next.IsReady)
         {
             lane.Dequeue();
-            _underWay.Remove(next);
+            _inFlight.Remove(next);
             next.End();
         }
     }

@@ -4,6 +4,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.TestKit.Storage;
 
+/// <summary>Passes a node's disk to the simulated persistence plug-ins.</summary>
 internal sealed class SimulatedDiskSetup(SimulatedDisk disk) : Setup
 {
     public SimulatedDisk Disk { get; } = disk;

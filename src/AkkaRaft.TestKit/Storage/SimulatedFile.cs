@@ -15,8 +15,8 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
 
     byte[] _bytes = new byte[length];
 
-    // What the disk has of sectors that were written since the last sync, while one is under way, and of those that a
-    // failed sync has left: no later sync writes them.
+    // What the disk has of sectors that were written since the last sync, while a sync is in flight, and of those that
+    // a failed sync has left: no later sync writes them.
     Dictionary<int, byte[]> _written = [];
     Dictionary<int, byte[]> _syncing = [];
     readonly Dictionary<int, byte[]> _lost = [];
@@ -100,7 +100,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
     static bool Touches(int block, long offset, int count) =>
         offset < (block + 1L) * SegmentLayout.Block && offset + count > (long)block * SegmentLayout.Block;
 
-    /// <summary>What was written until now gets to the disk, when <see cref="EndSync"/> says so.</summary>
+    /// <summary>Starts a sync of all writes so far; <see cref="EndSync"/> completes or fails it.</summary>
     public void BeginSync()
     {
         Invariant.Holds(_syncing.Count == 0);
@@ -118,7 +118,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         _syncing.Clear();
     }
 
-    /// <summary>Keeps any part of what is not durable. False if there was nothing.</summary>
+    /// <summary>A power cut: keeps a random part of the unsynced writes. False if there were none.</summary>
     public bool Cut(SimulationRandom random)
     {
         if (IsDurable) return false;
@@ -150,7 +150,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
     /// <summary>As one process has it open. It ends with the process.</summary>
     internal sealed class Handle(SimulatedFile file) : IDiskFile
     {
-        readonly int _life = file.Folder.Life;
+        readonly int _incarnation = file.Folder.Incarnation;
         bool _isClosed;
 
         public long Length => file.Length;
@@ -171,7 +171,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
 
         public void Write(ReadOnlySpan<byte> bytes, long offset)
         {
-            if (_life != file.Folder.Life) return;
+            if (_incarnation != file.Folder.Incarnation) return;
             if (file.Folder.Fails())
             {
                 file.Write(bytes[..file.Folder.StoredOfFailed(bytes.Length)], offset);
@@ -184,7 +184,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
 
         public SyncResult? Sync(Action<SyncResult> later)
         {
-            if (_life != file.Folder.Life) return null;
+            if (_incarnation != file.Folder.Incarnation) return null;
             file.Folder.Counters.Writes++;
             file.BeginSync();
             file.Folder.Run(() =>

@@ -14,15 +14,15 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     // Names that the disk still has, or does not have yet.
     readonly SortedDictionary<string, SimulatedFile> _deleted = new(StringComparer.Ordinal);
 
-    // What a power cut during the making of a file makes of it.
+    // For each file that is being created, the effect of a power cut.
     readonly SortedDictionary<string, Action> _making = new(StringComparer.Ordinal);
 
     public string Path { get; init; } = "simulated";
 
-    /// <summary>Grows with each crash: nothing of an earlier life reaches the disk any more.</summary>
-    public int Life { get; private set; }
+    /// <summary>Grows with each crash: nothing of an earlier incarnation reaches the disk any more.</summary>
+    public int Incarnation { get; private set; }
 
-    /// <summary>The probability that a write, a sync or the making of a file fails.</summary>
+    /// <summary>The probability that a write, a sync or the creation of a file fails.</summary>
     public double FailProbability { get; set; }
 
     /// <summary>The probability that one read of a file fails.</summary>
@@ -59,7 +59,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         return new SimulatedRows.Handle(FindRows(name));
     }
 
-    /// <summary>The file is gone for good, though nobody deleted it.</summary>
+    /// <summary>Removes a file permanently, as corruption does.</summary>
     public void Lose(string name)
     {
         _files.Remove(name);
@@ -150,14 +150,14 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     /// <summary>The process ends; the operating system still has what it wrote.</summary>
     public void Crash()
     {
-        Life++;
+        Incarnation++;
         foreach (var file in _files.Values) file.EndSync(isDurable: false);
         _making.Clear();
     }
 
     public void CutPower()
     {
-        Life++;
+        Incarnation++;
         foreach (var unfinished in _making.Values) unfinished();
         _making.Clear();
         foreach (var (name, file) in _deleted)
@@ -175,7 +175,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     /// <summary>An empty disk.</summary>
     public void Wipe()
     {
-        Life++;
+        Incarnation++;
         _files.Clear();
         _tables.Clear();
         _deleted.Clear();
@@ -185,10 +185,10 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
     /// <summary>Does it later, unless the process ends before.</summary>
     internal void Run(Action what)
     {
-        var life = Life;
+        var incarnation = Incarnation;
         run(() =>
         {
-            if (life == Life) what();
+            if (incarnation == Incarnation) what();
         });
     }
 

@@ -5,13 +5,13 @@ namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
 /// A file of tables that outlives its process: an immutable sorted map for each version. A commit takes time, may fail,
-/// and is whole or absent after a crash. Reading what <see cref="IRowFile.Tidy"/> may have deleted fails the run.
+/// and is atomic across a crash. Reading what <see cref="IRowFile.Tidy"/> may have deleted fails the run.
 /// </summary>
 internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom random)
 {
     readonly RowTree _latest = new();
 
-    // Without rows if it was given up.
+    // The rows are null once a version has been released.
     readonly List<(long Version, RowTree.Frozen? Rows)> _versions = [];
     readonly HashSet<int> _deletedTables = [];
     readonly Dictionary<byte[], Corruption> _corrupt = new(ReferenceEqualityComparer.Instance);
@@ -23,10 +23,10 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
     public long RowsRead { get; private set; }
 
     /// <summary>Corrupts one of its latest rows, as the checksum of a real one would show it.</summary>
-    public void Corrupt(int place, Corruption how)
+    public void Corrupt(int position, Corruption how)
     {
         List<Row> rows = [.. _latest.Freeze().Scan()];
-        _corrupt[rows[place % rows.Count].Bytes] = how;
+        _corrupt[rows[position % rows.Count].Bytes] = how;
     }
 
     /// <summary>The faults of <see cref="Corrupt"/> were transient.</summary>
@@ -75,9 +75,9 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
     {
         var kept = versions.Append(IRowFile.Latest)
             .Select(version => _versions.FindLastIndex(known => known.Version <= version)).ToHashSet();
-        for (var place = 0; place < _versions.Count; place++)
+        for (var position = 0; position < _versions.Count; position++)
         {
-            if (!kept.Contains(place)) _versions[place] = (_versions[place].Version, null);
+            if (!kept.Contains(position)) _versions[position] = (_versions[position].Version, null);
         }
 
         _deletedTables.UnionWith(Enumerable.Range(1, tables.Max()).Except(tables));

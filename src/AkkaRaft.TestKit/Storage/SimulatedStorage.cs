@@ -2,6 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Storage;
 
+/// <summary>The ids and configuration of the persistence plug-ins of simulated nodes.</summary>
 internal static class SimulatedStorage
 {
     public const string JournalPluginId = "akka.persistence.journal.simulated";

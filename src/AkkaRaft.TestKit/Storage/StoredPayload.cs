@@ -29,13 +29,13 @@ internal readonly struct StoredPayload
     }
 
     /// <summary>Flips one bit. Throws if the disk keeps objects.</summary>
-    public StoredPayload Damaged()
+    public StoredPayload Corrupted()
     {
         if (_bytes is null)
             throw new InvalidOperationException("This disk keeps objects instead of bytes: they cannot be corrupted.");
-        var damaged = _bytes.ToArray();
-        damaged[damaged.Length / 2] ^= 0x10;
-        return new StoredPayload(null, damaged, _serializer, _manifest);
+        var corrupted = _bytes.ToArray();
+        corrupted[corrupted.Length / 2] ^= 0x10;
+        return new StoredPayload(null, corrupted, _serializer, _manifest);
     }
 
     public object Read(ActorSystem system)

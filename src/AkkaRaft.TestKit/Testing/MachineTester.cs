@@ -124,9 +124,9 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(handler);
         var given = 0;
-        foreach (var (place, message) in Pending<TMessage>().ToList())
+        foreach (var (ordinal, message) in Pending<TMessage>().ToList())
         {
-            if (IsBlocked(place)) continue;
+            if (IsBlocked(ordinal)) continue;
             given++;
             object? result = null;
             string? error = null;
@@ -141,7 +141,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
             if (result is not null && Machine.Definition.Commands.Find(result) is null)
                 throw OutboxDelivery.NoCommand(result);
-            var ended = new DeliveryEnded(place, result is null ? null : _codec.Encode(result, Formats.Newest), error);
+            var ended = new DeliveryEnded(ordinal, result is null ? null : _codec.Encode(result, Formats.Newest),
+                error);
             Append(id => new NoteEntry(id, Time, ended));
         }
 
@@ -242,9 +243,9 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         }
     }
 
-    bool IsBlocked(ActionOrdinal place) =>
-        ActionRows.MessageIn(View.Outbox.Rows.Find(place.Key)) is { HasKey: true, Key: var key }
-        && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != place)
+    bool IsBlocked(ActionOrdinal ordinal) =>
+        ActionRows.MessageIn(View.Outbox.Rows.Find(ordinal.Key)) is { HasKey: true, Key: var key }
+        && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != ordinal)
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
 
     object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);

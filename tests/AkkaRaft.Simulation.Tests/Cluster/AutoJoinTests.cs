@@ -19,7 +19,7 @@ public sealed class AutoJoinTests
     }
 
     [Theory, InlineData(1), InlineData(2)]
-    public void A_lost_disk_is_replaced_after_a_long_rest_and_not_before_its_time(int node)
+    public void A_lost_disk_is_replaced_after_long_quiescence_and_not_before_its_time(int node)
     {
         using var cluster = Serving();
         cluster.RunFor(3600.Seconds());
@@ -71,7 +71,7 @@ public sealed class AutoJoinTests
     }
 
     [Fact]
-    public void A_learner_for_good_is_a_learner_again_after_the_loss_of_its_disk()
+    public void A_learner_by_choice_is_a_learner_again_after_the_loss_of_its_disk()
     {
         using var cluster = Serving(spares: 1);
         cluster.ChangeMembers([1, 2, 3], learners: [4]);
@@ -91,7 +91,7 @@ public sealed class AutoJoinTests
         using var cluster = Serving(spares: 1);
         cluster.TransferLeadership(to: 1);
         cluster.RunFor(3.Seconds());
-        // It never learns of its removal from the log, and hears only the leader's answers to its requests.
+        // It never learns of its removal from the log, and receives only the leader's replies to its requests.
         cluster.Crash(4);
         cluster.RemoveMember(4);
         cluster.RunFor(10.Seconds());

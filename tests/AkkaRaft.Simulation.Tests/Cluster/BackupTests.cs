@@ -15,7 +15,8 @@ public sealed class BackupTests
         {
             using var cluster = Elected(seed);
             for (var i = 0; i < 15; i++) cluster.SendUntilDone(new AddLine($"before{i}"));
-            var writes = Enumerable.Range(0, 25).Select(i => cluster.Propose(new AddLine($"meanwhile{i}"), client: 1)).ToList();
+            var writes = Enumerable.Range(0, 25).Select(i => cluster.Propose(new AddLine($"meanwhile{i}"), client: 1))
+                .ToList();
             var stream = new MemoryStream();
             var givers = new List<NodeId>();
             Task<RaftBackup>? backup = null;
@@ -26,7 +27,8 @@ public sealed class BackupTests
 
             if (seed % 2 == 0)
             {
-                cluster.RunUntil(new Condition("a node sends its snapshot", _ => givers.Count > 0 || backup!.IsCompleted));
+                cluster.RunUntil(new Condition("a node sends its snapshot", _ => givers.Count > 0
+                    || backup!.IsCompleted));
                 var giver = int.Parse(givers[0].Value);
                 cluster.Crash(giver);
                 cluster.RunFor(8.Seconds());
@@ -46,7 +48,8 @@ public sealed class BackupTests
             var all = ((string)read.Result!.Output!).Split(' ');
             all.Take(lines.Length).ShouldBe(lines, "it is a beginning of what everybody has");
             foreach (var write in writes.Where(write => write.Result is { Outcome: OperationOutcome.Done }))
-                lines.Contains(((AddLine)write.Result!.Input).Text).ShouldBe(write.Result.Index <= told.LastEntry.Index);
+                lines.Contains(((AddLine)write.Result!.Input).Text)
+                    .ShouldBe(write.Result.Index <= told.LastEntry.Index);
         }
 
         startedOver.ShouldBeGreaterThan(3);
@@ -65,7 +68,8 @@ public sealed class BackupTests
             byte[] content = [.. backup.Content().SelectMany(piece => piece.ToArray())];
             var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotLayout.LengthBytes,
                 BinaryPrimitives.ReadInt32LittleEndian(content)));
-            var state = new Payload(header.Serializer, header.Manifest, content.AsMemory((int)(content.Length - header.StateLength)));
+            var state = new Payload(header.Serializer, header.Manifest,
+                content.AsMemory((int)(content.Length - header.StateLength)));
             var codec = PayloadCodec.Get(system);
             codec.Admit([typeof(string[])]);
             return codec.Decode(state).ShouldBeOfType<string[]>();
@@ -84,7 +88,8 @@ public sealed class BackupTests
             Clients = 2,
             StateMachine = () => new Journaled(),
             Fingerprint = machine => ((Journaled)machine).State,
-            Settings = settings => settings.WithSnapshotEntries(1000).WithSnapshotChunkBytes(20).WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50),
+            Settings = settings => settings.WithSnapshotEntries(1000).WithSnapshotChunkBytes(20)
+                .WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

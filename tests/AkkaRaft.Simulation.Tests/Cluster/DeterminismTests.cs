@@ -23,7 +23,8 @@ public sealed class DeterminismTests
     {
         var scenario = Simulate.Defined(Hunts.Of("map", Hunts.Profiles[nameof(Faults.All)]));
         var here = new SeedRunner(scenario, "") { Threads = 1 }.RunOne(seed);
-        RunInAnotherProcess(seed).ShouldContain(string.Create(CultureInfo.InvariantCulture, $"seed {seed}: trace hash {here.TraceHash:x16}"));
+        RunInAnotherProcess(seed).ShouldContain(string.Create(CultureInfo.InvariantCulture,
+            $"seed {seed}: trace hash {here.TraceHash:x16}"));
     }
 
     [Fact]
@@ -49,7 +50,8 @@ public sealed class DeterminismTests
 
     static string RunInAnotherProcess(ulong seed)
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(Hunt).Assembly.Location, "--machine", "map", "--faults", "All", "--seed", $"{seed}"])
+        var start = new ProcessStartInfo("dotnet", [typeof(Hunt).Assembly.Location, "--machine", "map", "--faults",
+            "All", "--seed", $"{seed}"])
         {
             RedirectStandardOutput = true,
         };
@@ -61,7 +63,8 @@ public sealed class DeterminismTests
 
     static (ulong, RunCounters) RunScript(ulong seed)
     {
-        using var cluster = new SimulatedCluster(seed, new ClusterOptions { StateMachine = () => new Journaled(), Clients = 3 });
+        using var cluster = new SimulatedCluster(seed, new ClusterOptions
+            { StateMachine = () => new Journaled(), Clients = 3 });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         for (var i = 0; i < 30; i++)

@@ -4,7 +4,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 public sealed class DiagnosisTests
 {
     [Fact]
-    public void A_cluster_without_trouble_says_so()
+    public void A_cluster_without_problems_is_reported_healthy()
     {
         using var cluster = Elected();
         cluster.SendUntilDone(new AddLine("a"));
@@ -13,12 +13,13 @@ public sealed class DiagnosisTests
         var told = Diagnose(cluster);
 
         told.IsWell.ShouldBeTrue(told.ToString());
-        told.NoLeader.Verdict.ShouldBe($"There is a leader: node {cluster.Leader}, of term {cluster.StatusOf(1)!.Term}.");
+        told.NoLeader.Verdict.ShouldBe(
+            $"There is a leader: node {cluster.Leader}, of term {cluster.StatusOf(1)!.Term}.");
         told.CommitStuck.Verdict.ShouldStartWith("Nothing waits");
     }
 
     [Fact]
-    public void A_network_that_is_cut_into_single_nodes_has_no_leader_because_they_do_not_hear_each_other()
+    public void A_network_that_is_cut_into_single_nodes_has_no_leader_because_they_cannot_reach_each_other()
     {
         using var cluster = Elected();
         cluster.PartitionNodes([1], [2], [3]);
@@ -28,8 +29,10 @@ public sealed class DiagnosisTests
 
         var finding = told.NoLeader.Findings.ShouldHaveSingleItem();
         finding.Cause.ShouldBe(RaftCause.VotersDoNotHearEachOther);
-        finding.Evidence.ShouldNotBeEmpty();   // whoever asked a moment ago may still be answered, and is not among them
-        finding.Evidence.ShouldAllBe(e => e.Fact.StartsWith("asked node ") && e.Fact.Contains("got no answer; it heard node "));
+        // a node that asked a moment ago may still get a reply, and is not among them
+        finding.Evidence.ShouldNotBeEmpty();
+        finding.Evidence.ShouldAllBe(e => e.Fact.StartsWith("asked node ")
+            && e.Fact.Contains("got no answer; it heard node "));
         told.CommitStuck.Findings.ShouldHaveSingleItem().Cause.ShouldBe(RaftCause.NoLeader);
 
         cluster.Heal();
@@ -53,14 +56,15 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
-    public void A_commit_that_waits_for_the_disks_of_a_majority_is_told_by_their_disks()
+    public void A_commit_that_waits_for_the_disks_of_a_majority_is_blamed_on_their_disks()
     {
         using var cluster = Elected();
         cluster.SendUntilDone(new AddLine("a"));
         cluster.RunUntil(Conditions.Converged);
         for (var node = 1; node <= 3; node++) cluster.StallDisk(node, TimeSpan.FromSeconds(60));
         cluster.Propose(new AddLine("b"));
-        cluster.RunFor(3.Seconds());   // the leader has given up, since its own disk hangs (B90), and nobody else can stand
+        // the leader has given up, since its own disk hangs (B90), and no other node can campaign
+        cluster.RunFor(3.Seconds());
 
         var told = Diagnose(cluster);
 
@@ -71,7 +75,8 @@ public sealed class DiagnosisTests
 
     static SimulatedCluster Elected()
     {
-        var cluster = new SimulatedCluster(1, new ClusterOptions { Nodes = 3, Clients = 1, StateMachine = () => new Journaled() });
+        var cluster = new SimulatedCluster(1, new ClusterOptions
+            { Nodes = 3, Clients = 1, StateMachine = () => new Journaled() });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         return cluster;

@@ -4,7 +4,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 public sealed class HistoriesOfChecksTests
 {
     [Fact]
-    public void What_is_lost_is_no_fault_of_the_next_history_and_what_was_kept_stays()
+    public void What_is_lost_is_not_a_fault_of_the_next_history_and_what_was_kept_stays()
     {
         using var cluster = Founded();
         cluster.SendUntilDone(new AddLine("kept"), client: 1);

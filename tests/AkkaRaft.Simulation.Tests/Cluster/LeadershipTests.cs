@@ -25,18 +25,20 @@ public sealed class LeadershipTests
 
     /// <summary>Thesis 3.10.</summary>
     [Fact, Trait("RaftBug", "B81")]
-    public void Leadership_is_handed_over_under_load_and_no_write_fails()
+    public void Leadership_is_transferred_under_load_and_no_write_fails()
     {
         for (var seed = 1ul; seed <= 5; seed++)
         {
-            // Client 5 asks for leaders: a writer that hears of the next one too early must call writes unknown.
+            // Client 5 asks for leaders: a writer that learns of the next one too early must report its writes as
+            // unknown.
             using var cluster = Elected(seed, clients: 5);
             var writes = new List<SimulatedOperation>();
             for (var round = 0; round < 6; round++)
             {
                 for (var client = 1; client <= 4; client++)
                 {
-                    for (var i = 0; i < 10; i++) writes.Add(cluster.Propose(new AddLine($"{round}.{client}.{i}"), client));
+                    for (var i = 0; i < 10; i++)
+                        writes.Add(cluster.Propose(new AddLine($"{round}.{client}.{i}"), client));
                 }
 
                 var next = cluster.Leader!.Value % 3 + 1;
@@ -45,14 +47,15 @@ public sealed class LeadershipTests
             }
 
             cluster.RunUntil(Conditions.OperationsEnded);
-            writes.Where(write => write.Result!.Outcome != OperationOutcome.Done).Select(write => write.Result!.Error).ShouldBeEmpty();
+            writes.Where(write => write.Result!.Outcome != OperationOutcome.Done).Select(write => write.Result!.Error)
+                .ShouldBeEmpty();
             cluster.RunUntil(Conditions.Converged);
             cluster.RunFor(2.Seconds());   // until the client has found each leader
             cluster.Counters.TransfersDone.ShouldBe(6);
         }
     }
 
-    /// <summary>The old leader goes on and serves what waited.</summary>
+    /// <summary>The old leader continues and serves the queued requests.</summary>
     [Fact, Trait("RaftBug", "B82")]
     public void A_target_that_dies_holds_nobody_up_for_longer_than_an_election_timeout()
     {
@@ -75,7 +78,7 @@ public sealed class LeadershipTests
 
     /// <summary>It still has the request in its mailbox.</summary>
     [Fact, Trait("RaftBug", "B91")]
-    public void A_target_that_stands_still_does_not_disturb_when_it_wakes()
+    public void A_target_that_is_paused_does_not_disturb_when_it_wakes()
     {
         using var cluster = Elected(1);
         var leader = cluster.Leader!.Value;
@@ -120,7 +123,8 @@ public sealed class LeadershipTests
     {
         using var cluster = Elected(1, settings: settings => settings.WithTestingJournalBytesPerSecond(40_000));
         var began = cluster.Now;
-        var writes = Enumerable.Range(0, 20).Select(i => cluster.Propose(new AddLine(new string('x', 4000)), timeout: 60.Seconds())).ToList();
+        var writes = Enumerable.Range(0, 20)
+            .Select(i => cluster.Propose(new AddLine(new string('x', 4000)), timeout: 60.Seconds())).ToList();
 
         cluster.RunUntil(Conditions.OperationsEnded);
 
@@ -129,7 +133,7 @@ public sealed class LeadershipTests
     }
 
     [Fact, Trait("Category", "Properties")]
-    public void Handing_over_again_and_again_breaks_nothing()
+    public void Repeated_leadership_transfers_break_nothing()
     {
         var counters = Simulate.Seeds(PropertyHunt.IsLong ? 10 : 4, cluster => cluster
             .Nodes(3).For(10.Seconds()).Faults(Faults.Transfers).StateMachine(() => new Journaled())

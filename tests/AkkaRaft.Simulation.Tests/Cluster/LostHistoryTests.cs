@@ -6,7 +6,7 @@ public sealed class LostHistoryTests
     /// <summary>It was removed before the majority was lost, and has other entries under the same indexes.</summary>
     [Theory, Trait("RaftBug", "B71"), InlineData(false), InlineData(true)]
     [Trait("Category", "Properties")]
-    public void A_node_with_data_of_the_lost_history_is_no_replica_of_the_recovered_one(bool restarts)
+    public void A_node_with_data_of_the_lost_history_is_not_a_replica_of_the_recovered_one(bool restarts)
     {
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(3, 10); seed++)
         {
@@ -34,7 +34,7 @@ public sealed class LostHistoryTests
         }
     }
 
-    /// <summary>The old entries do not tell of the recovery.</summary>
+    /// <summary>The old entries do not mention the recovery.</summary>
     [Theory, InlineData(1000), InlineData(25)]
     [Trait("Category", "Properties")]
     public void A_newcomer_that_starts_again_in_the_middle_of_the_old_entries_goes_on(int snapshotEntries)
@@ -62,7 +62,7 @@ public sealed class LostHistoryTests
         }
     }
 
-    /// <summary>On its way it meets the configuration of the first of two recoveries.</summary>
+    /// <summary>While it catches up, it receives the configuration of the first of two recoveries.</summary>
     [Theory, InlineData(1000), InlineData(10)]
     public void A_newcomer_that_the_lost_history_names_belongs_to_who_feeds_it(int snapshotEntries)
     {
@@ -79,7 +79,8 @@ public sealed class LostHistoryTests
             CrashKeepsPrefix = 0,
         });
         cluster.RunUntil(new Condition("the log names its storage", c =>
-            c.StatusOf(2)!.Configuration is { IsCommitted: true } now && now.Find(new NodeId("1"))?.Storage is not null));
+            c.StatusOf(2)!.Configuration is { IsCommitted: true } now
+                && now.Find(new NodeId("1"))?.Storage is not null));
 
         cluster.RecoverFrom(2, 1);
 

@@ -99,7 +99,7 @@ public sealed class MachineFaultTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void A_leader_whose_machine_hangs_hands_over_and_is_not_elected_again(bool inQuery)
+    public void A_leader_whose_machine_hangs_transfers_leadership_and_is_not_elected_again(bool inQuery)
     {
         using var cluster = Serving(nodes: 5);
         var hung = cluster.Leader!.Value;

@@ -19,7 +19,8 @@ public sealed class MembershipTests
             cluster.RunUntil(Conditions.Converged);   // a leader that has not committed yet would refuse it
             var leader = cluster.Leader!.Value;
             cluster.RemoveMember(leader);
-            cluster.RunUntil(new Condition($"{leader} is gone", c => c.Leader is { } next && next != leader && c.StatusOf(next)!.Configuration!.Voters.Count() == left - 1));
+            cluster.RunUntil(new Condition($"{leader} is gone", c => c.Leader is { } next && next != leader
+                && c.StatusOf(next)!.Configuration!.Voters.Count() == left - 1));
             cluster.RunUntil(new Condition($"{leader} knows it", c => c.StatusOf(leader)!.IsRemoved));
         }
 
@@ -35,11 +36,13 @@ public sealed class MembershipTests
         {
             using var cluster = Founded(nodes: 3, spares: 2, seed);
             cluster.ChangeMembers([1, 2, 3], learners: [4, 5]);
-            cluster.RunUntil(new Condition("the learners have all", c => c.Leader is { } leader && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now && now.Members.Count == 5
+            cluster.RunUntil(new Condition("the learners have all", c => c.Leader is { } leader
+                && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now && now.Members.Count == 5
                 && now.Members.All(member => member.Storage is not null)));
             cluster.RunFor(1.Seconds());
             cluster.ChangeMembers([1, 4, 5]);
-            cluster.RunUntil(new Condition("joint somewhere", c => Enumerable.Range(1, 5).Any(node => c.StatusOf(node)?.Configuration?.IsJoint == true)));
+            cluster.RunUntil(new Condition("joint somewhere", c => Enumerable.Range(1, 5)
+                .Any(node => c.StatusOf(node)?.Configuration?.IsJoint == true)));
             cluster.RunFor(TimeSpan.FromMicroseconds(seed * 137));
             for (var node = 1; node <= 5; node++) cluster.Crash(node);
 
@@ -94,7 +97,8 @@ public sealed class MembershipTests
         cluster.Isolate(away);
         cluster.RunFor(5.Seconds());
         cluster.RemoveMember(away);
-        cluster.RunUntil(new Condition("it is removed", c => c.StatusOf(leader)!.Configuration is { IsCommitted: true } now && now.Members.Count == 2));
+        cluster.RunUntil(new Condition("it is removed",
+            c => c.StatusOf(leader)!.Configuration is { IsCommitted: true } now && now.Members.Count == 2));
         cluster.RunFor(5.Seconds());
         var term = cluster.StatusOf(leader)!.Term;
 
@@ -105,12 +109,14 @@ public sealed class MembershipTests
         (cluster.Leader, cluster.StatusOf(leader)!.Term).ShouldBe((leader, term));
     }
 
-    static Condition Votes(int node) => new($"{node} votes", c => c.Leader is { } leader && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now
+    static Condition Votes(int node) => new($"{node} votes", c => c.Leader is { } leader
+        && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now
         && now.Find(new NodeId($"{node}")) is { Role: RaftMemberRole.Voter });
 
     static SimulatedCluster Founded(int nodes, int spares, ulong seed = 1)
     {
-        var cluster = new SimulatedCluster(seed, new ClusterOptions { Nodes = nodes, Spares = spares, StateMachine = () => new Journaled() });
+        var cluster = new SimulatedCluster(seed, new ClusterOptions
+            { Nodes = nodes, Spares = spares, StateMachine = () => new Journaled() });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         cluster.SendUntilDone(new AddLine("founded"));

@@ -36,8 +36,10 @@ public sealed class NodeReadTests
         ValueOf(cluster, new SimulatedRead(ReadConsistency.Local, lonely)).ShouldBe(1);
         foreach (var current in new[]
         {
-            new SimulatedRead(ReadConsistency.Local, lonely, SeesOwn: true), new SimulatedRead(ReadConsistency.Linearizable, lonely),
-            new SimulatedRead(ReadConsistency.Lease, lonely), new SimulatedRead(ReadConsistency.Local, lonely, MaxStaleness: 100.Milliseconds()),
+            new SimulatedRead(ReadConsistency.Local, lonely, SeesOwn: true),
+                new SimulatedRead(ReadConsistency.Linearizable, lonely),
+            new SimulatedRead(ReadConsistency.Lease, lonely),
+                new SimulatedRead(ReadConsistency.Local, lonely, MaxStaleness: 100.Milliseconds()),
         })
         {
             var read = cluster.Query(new Read(), read: current);
@@ -92,7 +94,8 @@ public sealed class NodeReadTests
 
     static Operation ByLease(SimulatedCluster cluster, int node)
     {
-        var read = cluster.Query(new Read(), client: 2, timeout: 40.Milliseconds(), read: new SimulatedRead(ReadConsistency.Lease, node));
+        var read = cluster.Query(new Read(), client: 2, timeout: 40.Milliseconds(),
+            read: new SimulatedRead(ReadConsistency.Lease, node));
         cluster.RunUntil(read.Ended);
         return read.Result!;
     }

@@ -26,10 +26,10 @@ public sealed class OutboxContainmentTests : IDisposable
         Start(1);
         _cluster.SendUntilDone(new Post([.. Enumerable.Repeat(Hangs, 100)]));
 
-        _cluster.SendUntilDone(new Parcel());
+        _cluster.SendUntilDone(new Packet());
         _cluster.RunFor(1.Seconds());
 
-        _attempts.Count(attempt => attempt.Message is Parcel).ShouldBe(1);
+        _attempts.Count(attempt => attempt.Message is Packet).ShouldBe(1);
         _attempts.Count(attempt => attempt.Message is Card).ShouldBe(16);
     }
 
@@ -46,10 +46,10 @@ public sealed class OutboxContainmentTests : IDisposable
             _cluster.Restart(1);
         }
 
-        _cluster.SendUntilDone(new Parcel());
+        _cluster.SendUntilDone(new Packet());
         _cluster.RunFor(seconds.Seconds());
 
-        _attempts.Count(attempt => attempt.Message is Parcel).ShouldBe(1);
+        _attempts.Count(attempt => attempt.Message is Packet).ShouldBe(1);
     }
 
     [Theory, InlineData(1, 0), InlineData(3, 0), InlineData(3, 7)]
@@ -177,7 +177,7 @@ public sealed class OutboxContainmentTests : IDisposable
 
     public sealed record Card(string Text);
 
-    public sealed record Parcel;
+    public sealed record Packet;
 
     public sealed class Office : TableStateMachine
     {
@@ -185,9 +185,9 @@ public sealed class OutboxContainmentTests : IDisposable
         {
             Errors = Table<string, string>("errors");
             var cards = Outbox<Card>((card, error) => Errors[card.Text] = error);
-            var parcels = Outbox<Parcel>();
+            var parcels = Outbox<Packet>();
             Command((Post post) => Array.ForEach(post.Texts, text => cards.Send(new Card(text))));
-            Command((Parcel parcel) => parcels.Send(parcel));
+            Command((Packet packet) => parcels.Send(packet));
             Command((Subscribe _) => Every(TimeSpan.FromSeconds(1), "news", new Post([Hangs])));
         }
 

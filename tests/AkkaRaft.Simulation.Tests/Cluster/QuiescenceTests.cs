@@ -1,25 +1,25 @@
 namespace AkkaRaft.Simulation.Tests.Cluster;
 
-/// <summary>Whole nodes of a group without work, with the pulses of their processes.</summary>
+/// <summary>Real nodes of an idle group, with coalesced heartbeats between their processes.</summary>
 public sealed class QuiescenceTests
 {
     [Theory, InlineData(3), InlineData(5)]
-    public void A_group_without_work_is_quiet(int nodes)
+    public void A_group_that_is_idle_is_quiet(int nodes)
     {
         using var cluster = Resting(1, nodes);
         var (messages, sent) = (cluster.Counters.Messages, cluster.Counters.MessagesSent);
 
         cluster.RunFor(20.Seconds());
 
-        // One pulse each way between the leader and each follower in an interval of 100 ms.
+        // One coalesced heartbeat each way between the leader and each follower in an interval of 100 ms.
         (cluster.Counters.MessagesSent - sent).ShouldBeInRange(300 * (nodes - 1), 2 * 205 * (nodes - 1));
-        // Pulses and the processes' own ticks; a tick of a node is once in a second.
+        // Coalesced heartbeats and the processes' own ticks; a node ticks once per second.
         (cluster.Counters.Messages - messages).ShouldBeLessThan(800 * nodes);
         cluster.Counters.Elections.ShouldBe(1);
     }
 
     [Fact]
-    public void A_resting_group_serves_at_once()
+    public void A_quiescent_group_serves_at_once()
     {
         using var cluster = Resting(1, 3);
         var begun = cluster.Now;
@@ -31,7 +31,7 @@ public sealed class QuiescenceTests
     }
 
     [Fact]
-    public void A_dead_leader_of_a_resting_group_is_replaced_as_soon_as_of_any_other()
+    public void A_dead_leader_of_a_quiescent_group_is_replaced_as_soon_as_of_any_other()
     {
         List<double> resting = [], busy = [];
         for (var seed = 1ul; seed <= 20; seed++)
@@ -46,7 +46,7 @@ public sealed class QuiescenceTests
 
     [Theory, InlineData(1ul), InlineData(2ul), InlineData(3ul)]
     [Trait("RaftBug", "B91")]
-    public void A_resting_leader_that_stood_still_gives_way(ulong seed)
+    public void A_quiescent_leader_that_was_paused_steps_down(ulong seed)
     {
         using var cluster = Resting(seed, 3);
         var old = cluster.Leader!.Value;
@@ -61,7 +61,7 @@ public sealed class QuiescenceTests
     }
 
     [Theory, InlineData(1ul), InlineData(2ul)]
-    public void A_resting_leader_that_is_cut_off_is_replaced_and_follows_when_it_is_back(ulong seed)
+    public void A_quiescent_leader_that_is_cut_off_is_replaced_and_follows_when_it_is_back(ulong seed)
     {
         using var cluster = Resting(seed, 3);
         var old = cluster.Leader!.Value;
@@ -75,7 +75,7 @@ public sealed class QuiescenceTests
     }
 
     [Fact]
-    public void A_group_rests_without_a_node_that_is_away_and_serves_it_when_it_is_back()
+    public void A_group_quiesces_without_a_node_that_is_away_and_serves_it_when_it_is_back()
     {
         using var cluster = Resting(1, 3);
         var away = cluster.Leader!.Value % 3 + 1;

@@ -1,12 +1,12 @@
 namespace AkkaRaft.Simulation.Tests.Cluster;
 
-/// <summary>The lost majority comes back all the same.</summary>
+/// <summary>The lost majority returns after the recovery.</summary>
 public sealed class RecoveryTests
 {
     /// <summary>Each comes back with its old data, then empty and added.</summary>
     [Fact, Trait("RaftBug", "B71")]
     [Trait("Category", "Properties")]
-    public void Whoever_was_left_behind_changes_nothing_and_comes_back_as_a_newcomer()
+    public void A_node_left_behind_changes_nothing_and_comes_back_as_a_newcomer()
     {
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(11, 30); seed++)
         {
@@ -23,7 +23,7 @@ public sealed class RecoveryTests
             cluster.Leader.ShouldBe(survivor);
             cluster.SendUntilDone(new AddLine("alone"));
 
-            // One old node is no majority of the old group: it hears of the recovery and stops.
+            // One old node is not a majority of the old group: it learns of the recovery and stops.
             foreach (var node in lost)
             {
                 cluster.Restart(node);
@@ -37,13 +37,15 @@ public sealed class RecoveryTests
             {
                 cluster.StartAnew(node);
                 cluster.AddMember(node);
-                cluster.RunUntil(new Condition($"{node} votes", c => c.Leader is { } leader && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now
+                cluster.RunUntil(new Condition($"{node} votes", c => c.Leader is { } leader
+                    && c.StatusOf(leader)!.Configuration is { IsCommitted: true } now
                     && now.Find(new NodeId($"{node}")) is { Role: RaftMemberRole.Voter }));
             }
 
             cluster.SendUntilDone(new AddLine("three again"));
             cluster.RunUntil(Conditions.Converged);
-            cluster.StatusOf(cluster.Leader!.Value)!.Configuration!.RecoveryMark.ShouldBe(after.Configuration.RecoveryMark);
+            cluster.StatusOf(cluster.Leader!.Value)!.Configuration!.RecoveryMark.ShouldBe(
+                after.Configuration.RecoveryMark);
         }
     }
 
@@ -62,15 +64,18 @@ public sealed class RecoveryTests
             cluster.SendUntilDone(new AddLine("alone"));
 
             cluster.StartAnew(3);
-            cluster.RunUntil(new Condition("3 votes", c => c.Leader is { } leader && c.StatusOf(leader)!.Configuration!.Voters.Count() == 2));
+            cluster.RunUntil(new Condition("3 votes", c => c.Leader is { } leader
+                && c.StatusOf(leader)!.Configuration!.Voters.Count() == 2));
             cluster.SendUntilDone(new AddLine("two"));
-            cluster.RunUntil(new Condition("3 has it", c => c.StatusOf(3) is { } three && c.StatusOf(2) is { } two && three.AppliedIndex == two.AppliedIndex));
+            cluster.RunUntil(new Condition("3 has it", c => c.StatusOf(3) is { } three && c.StatusOf(2) is { } two
+                && three.AppliedIndex == two.AppliedIndex));
         }
     }
 
     static SimulatedCluster Founded(ulong seed)
     {
-        var cluster = new SimulatedCluster(seed, new ClusterOptions { Nodes = 3, StateMachine = () => new Journaled() });
+        var cluster = new SimulatedCluster(seed, new ClusterOptions
+            { Nodes = 3, StateMachine = () => new Journaled() });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         cluster.SendUntilDone(new AddLine("founded"));

@@ -53,14 +53,17 @@ public sealed class ResultTypeTests
             return input switch
             {
                 Reserve { Count: > 3 } => (state, new ReserveResult(false, null)),
-                Reserve reserve => ($"{next}{string.Concat(parts.Skip(1).Append($"{next}:{reserve.Item}*{reserve.Count}").Select(part => $" {part}"))}",
+                Reserve reserve =>
+                    (string.Join(' ', [$"{next}", .. parts.Skip(1), $"{next}:{reserve.Item}*{reserve.Count}"]),
                     new ReserveResult(true, Of($"{next}:{reserve.Item}*{reserve.Count}"))),
-                Cancel cancel => (string.Join(' ', parts.Where(part => !part.StartsWith($"{cancel.Number}:"))), Found(cancel.Number)),
+                Cancel cancel => (string.Join(' ', parts.Where(part => !part.StartsWith($"{cancel.Number}:"))),
+                    Found(cancel.Number)),
                 Find find => (state, Found(find.Number)),
                 _ => (state, parts.Skip(1).Select(Of).ToList()),
             };
 
-            Reservation? Found(int number) => parts.Skip(1).Where(part => part.StartsWith($"{number}:")).Select(Of).SingleOrDefault();
+            Reservation? Found(int number) => parts.Skip(1).Where(part => part.StartsWith($"{number}:")).Select(Of)
+                .SingleOrDefault();
         }
 
         static Reservation Of(string text)
@@ -85,7 +88,8 @@ public sealed class ResultTypeTests
     [Fact]
     public void Results_of_own_types_come_back_whatever_happens() => Simulate.Seeds(10, cluster => cluster
         .Nodes(3).StateMachine(() => new Shop())
-        .Clients(3, random => random.Pick<object>(new Reserve("a", 1), new Reserve("b", 9), new Cancel(2), new Find(1), new ListAll()), operationsPerSecond: 20)
+        .Clients(3, random => random.Pick<object>(new Reserve("a", 1), new Reserve("b", 9), new Cancel(2), new Find(1),
+        new ListAll()), operationsPerSecond: 20)
         .Faults(Faults.All).For(3.Seconds())
         .Check(history => Linearizability.Of(history, ShopModel.Instance)));
 
@@ -94,15 +98,18 @@ public sealed class ResultTypeTests
     {
         using var cluster = Running(new ClusterOptions { StateMachine = () => new Shop() });
 
-        cluster.SendUntilDone(new Reserve("a", 2)).Result!.Output.ShouldBeOfType<ReserveResult>().Reservation!.Positions.ShouldBe([new Position("a", 2)]);
+        cluster.SendUntilDone(new Reserve("a",
+            2)).Result!.Output.ShouldBeOfType<ReserveResult>().Reservation!.Positions.ShouldBe([new Position("a", 2)]);
         cluster.SendUntilDone(new Cancel(9)).Result!.Output.ShouldBeNull();
-        cluster.SendUntilDone(new ListAll()).Result!.Output.ShouldBeOfType<List<Reservation>>().Single().Largest.ShouldBe(new Position("a", 2));
+        cluster.SendUntilDone(new ListAll()).Result!.Output.ShouldBeOfType<List<Reservation>>()
+            .Single().Largest.ShouldBe(new Position("a", 2));
     }
 
     [Fact]
-    public void A_type_that_no_handler_says_is_named_in_the_options()
+    public void A_type_that_no_handler_declares_is_named_in_the_options()
     {
-        using var cluster = Running(new ClusterOptions { StateMachine = () => new Silent(), PayloadTypes = [typeof(Position)] });
+        using var cluster = Running(new ClusterOptions
+            { StateMachine = () => new Silent(), PayloadTypes = [typeof(Position)] });
 
         cluster.SendUntilDone(new Reserve("a", 2)).Result!.Output.ShouldBe(new Position("a", 2));
         cluster.SendUntilDone(new Find(3)).Result!.Output.ShouldBe(new Position("a", 3));
@@ -114,7 +121,8 @@ public sealed class ResultTypeTests
         using var cluster = Running(new ClusterOptions { StateMachine = () => new Silent() });
         var before = cluster.Now;
 
-        var failed = Should.Throw<SimulationFailedException>(() => cluster.SendUntilDone(isQuery ? new Find(3) : new Reserve("a", 2)));
+        var failed = Should.Throw<SimulationFailedException>(() => cluster.SendUntilDone(isQuery ? new Find(3)
+            : new Reserve("a", 2)));
 
         failed.Message.ShouldContain("ResultTypeTests+Position");
         failed.Message.ShouldContain("PayloadTypes = [typeof(Receipt)] in ClusterOptions");

@@ -56,16 +56,18 @@ public sealed class ScriptTests
         var leader = cluster.Leader!.Value;
         cluster.SendUntilDone(new AddLine("first"));   // opens the client's session
         cluster.Partition([leader], [.. Others(leader)]);
-        Done(cluster, cluster.Propose(new AddLine("lost"), timeout: 3.Seconds())).Outcome.ShouldBe(OperationOutcome.Unknown);
+        Done(cluster, cluster.Propose(new AddLine("lost"), timeout: 3.Seconds())).Outcome.ShouldBe(
+            OperationOutcome.Unknown);
         cluster.RunUntil(new Condition("the others have a leader", c => c.Leader is { } other && other != leader));
-        Done(cluster, cluster.Propose(new AddLine("refused"), timeout: 1.Seconds())).Outcome.ShouldBe(OperationOutcome.NotDone);
+        Done(cluster, cluster.Propose(new AddLine("refused"), timeout: 1.Seconds())).Outcome.ShouldBe(
+            OperationOutcome.NotDone);
         cluster.Heal();
         cluster.RunUntil(Conditions.Converged);
         Done(cluster, cluster.Query(new ReadLines())).Output.ShouldBe("first");
     }
 
     [Fact]
-    public void A_leader_that_hears_nobody_is_replaced_though_it_is_heard()
+    public void A_leader_that_receives_nothing_is_replaced_though_its_messages_arrive()
     {
         using var cluster = Elected();
         var leader = cluster.Leader!.Value;
@@ -76,7 +78,7 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public void A_leader_that_stands_still_is_replaced_and_answers_nothing_old_when_it_wakes()
+    public void A_leader_that_is_paused_is_replaced_and_answers_nothing_old_when_it_wakes()
     {
         using var cluster = Elected(clients: 2);
         var leader = cluster.Leader!.Value;
@@ -90,7 +92,7 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public void A_leader_whose_disk_hangs_for_ever_is_no_leader_for_ever()
+    public void A_leader_whose_disk_hangs_for_ever_does_not_lead_for_ever()
     {
         using var cluster = Elected();
         var leader = cluster.Leader!.Value;
@@ -141,22 +143,25 @@ public sealed class ScriptTests
     public void What_never_happens_is_reported_with_seed_and_trace()
     {
         using var cluster = Elected();
-        var failure = Should.Throw<SimulationFailedException>(() => cluster.RunUntil(new Condition("pigs fly", _ => false), patience: 1.Seconds()));
+        var failure = Should.Throw<SimulationFailedException>(
+            () => cluster.RunUntil(new Condition("pigs fly", _ => false), patience: 1.Seconds()));
         failure.Seed.ShouldBe(1UL);
         failure.Message.ShouldContain("pigs fly");
         failure.Message.ShouldContain("AppendEntries");
-        Should.Throw<SimulationFailedException>(() => cluster.RunFor(1.Seconds())).ShouldBe(failure, "a failed cluster stays failed");
+        Should.Throw<SimulationFailedException>(() => cluster.RunFor(1.Seconds()))
+            .ShouldBe(failure, "a failed cluster stays failed");
     }
 
     [Fact]
-    public void A_machine_that_differs_between_nodes_is_found_out()
+    public void A_machine_that_differs_between_nodes_is_detected()
     {
         var made = 0;
         using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Differing(++made) });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         cluster.Propose(new AddLine("a"));
-        Should.Throw<SimulationFailedException>(() => cluster.RunUntil(Conditions.Converged)).Problem.ShouldBe("State Machine Safety");
+        Should.Throw<SimulationFailedException>(
+            () => cluster.RunUntil(Conditions.Converged)).Problem.ShouldBe("State Machine Safety");
     }
 
     [Fact]
@@ -166,7 +171,8 @@ public sealed class ScriptTests
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
         cluster.Propose(new AddLine("a"));
-        Should.Throw<SimulationFailedException>(() => cluster.RunFor(5.Seconds())).Message.ShouldContain("no lines today");
+        Should.Throw<SimulationFailedException>(
+            () => cluster.RunFor(5.Seconds())).Message.ShouldContain("no lines today");
     }
 
     [Fact]
@@ -174,8 +180,10 @@ public sealed class ScriptTests
     {
         using var cluster = Elected();
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.Crash(4)).Message.ShouldContain("1 to 3");
-        Should.Throw<ArgumentOutOfRangeException>(() => cluster.Propose(new AddLine("a"), client: 2)).Message.ShouldContain("1 to 1");
-        Should.Throw<ArgumentOutOfRangeException>(() => new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Journaled(), Nodes = 0 }));
+        Should.Throw<ArgumentOutOfRangeException>(() => cluster.Propose(new AddLine("a"),
+            client: 2)).Message.ShouldContain("1 to 1");
+        Should.Throw<ArgumentOutOfRangeException>(() => new SimulatedCluster(1, new ClusterOptions
+            { StateMachine = () => new Journaled(), Nodes = 0 }));
     }
 
     [Fact]
@@ -194,13 +202,16 @@ public sealed class ScriptTests
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.RunUntil(Conditions.Converged, TimeSpan.MaxValue));
         Should.Throw<ArgumentNullException>(() => new Condition("nothing", null!));
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.StallLinks(1, TimeSpan.MaxValue));
-        Should.Throw<ArgumentOutOfRangeException>(() => cluster.StallLinks(1, 1.Seconds(), (LinkDirection)77)).Message.ShouldContain("no such direction");
+        Should.Throw<ArgumentOutOfRangeException>(() => cluster.StallLinks(1, 1.Seconds(),
+            (LinkDirection)77)).Message.ShouldContain("no such direction");
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.StallDisk(1, TimeSpan.MaxValue));
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.SetClockSkew(1, TimeSpan.MaxValue));
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.StallDisk(1, -1.Seconds()));
         Should.Throw<ArgumentOutOfRangeException>(() => cluster.SetClockRate(1, double.PositiveInfinity));
-        Should.Throw<ArgumentOutOfRangeException>(() => cluster.NetworkFaults = NetworkFaults.None with { Loss = 5 }).Message.ShouldContain("Loss = 5");
-        Should.Throw<ArgumentOutOfRangeException>(() => cluster.NetworkFaults = NetworkFaults.None with { DelayMin = 1.Seconds() });
+        Should.Throw<ArgumentOutOfRangeException>(() => cluster.NetworkFaults = NetworkFaults.None with
+            { Loss = 5 }).Message.ShouldContain("Loss = 5");
+        Should.Throw<ArgumentOutOfRangeException>(() => cluster.NetworkFaults = NetworkFaults.None with
+            { DelayMin = 1.Seconds() });
         cluster.Heal();
         cluster.Resume(1);
         cluster.Restart(1);
@@ -220,12 +231,13 @@ public sealed class ScriptTests
             using var cluster = Elected();
             for (var node = 1; node <= cluster.Nodes; node++) cluster.Crash(node);
 
-            Should.Throw<SimulationFailedException>(() => cluster.SendUntilDone(new AddLine("a"), patience: (5_000_000 + late).Microseconds()));
+            Should.Throw<SimulationFailedException>(() => cluster.SendUntilDone(new AddLine("a"),
+                patience: (5_000_000 + late).Microseconds()));
         }
     }
 
     [Fact]
-    public void A_run_in_which_nothing_is_carried_out_says_why()
+    public void A_run_in_which_nothing_is_applied_says_why()
     {
         var failed = Should.Throw<SimulationFailedException>(() => Simulate.Seeds(1, cluster => cluster
             .Nodes(1).StateMachine(() => new Journaled()).Clients(1, _ => "hello").Faults(Faults.Calm)));
@@ -247,7 +259,8 @@ public sealed class ScriptTests
 
     [Fact]
     public void A_command_that_is_refused_for_what_it_is_does_not_hold_up_the_end_of_a_run() =>
-        Simulate.Seeds(2, cluster => cluster.Nodes(3).For(3.Seconds()).Faults(Faults.Calm).StateMachine(() => new Journaled())
+        Simulate.Seeds(2, cluster => cluster.Nodes(3).For(3.Seconds()).Faults(Faults.Calm)
+            .StateMachine(() => new Journaled())
             .Clients(2, random => new AddLine(new string('x', random.Pick(10, 100_000)))));
 
     [Fact]
@@ -275,7 +288,8 @@ public sealed class ScriptTests
     [Fact]
     public void What_a_scenario_throws_reaches_its_caller() =>
         Should.Throw<NotSupportedException>(() => Simulate.Seeds(3, cluster => cluster
-            .StateMachine(() => new Journaled()).Clients(1, _ => throw new NotSupportedException("no ideas")))).Message.ShouldBe("no ideas");
+            .StateMachine(() => new Journaled())
+            .Clients(1, _ => throw new NotSupportedException("no ideas")))).Message.ShouldBe("no ideas");
 
     static SimulatedCluster Elected(int nodes = 3, int clients = 1)
     {

@@ -16,7 +16,7 @@ public sealed class SelfRepairTests : IDisposable
 
     public void Dispose() => _cluster?.Dispose();
 
-    /// <summary>Before the closing batch only the bytes tell it from a torn write.</summary>
+    /// <summary>Before the closing batch only the bytes distinguish it from a torn write.</summary>
     [Theory, InlineData(0), InlineData(200)]
     public void A_flipped_bit_in_the_last_write_elects_no_leader_without_it(int idleMilliseconds)
     {
@@ -282,7 +282,7 @@ public sealed class SelfRepairTests : IDisposable
     }
 
     [Fact]
-    public void A_snapshot_that_fails_to_be_stored_while_it_comes_again_is_restored_all_the_same()
+    public void A_snapshot_that_fails_to_be_stored_while_it_comes_again_is_restored_anyway()
     {
         Start(lines: 25);
         _cluster.Crash(Hurt);

@@ -44,7 +44,9 @@ public sealed class SnapshotTests
         cluster.StatusOf(away)!.BaseIndex.Value.ShouldBeGreaterThan(0);
     }
 
-    /// <summary>The snapshot covers their places: none may be called surely not applied if it was.</summary>
+    /// <summary>
+    /// The snapshot covers their indexes, so none that was applied may be reported as definitely not applied.
+    /// </summary>
     [Fact, Trait("RaftBug", "B52")]
     public void Writes_of_a_deposed_leader_that_gets_a_snapshot_all_end()
     {
@@ -56,7 +58,8 @@ public sealed class SnapshotTests
         cluster.PartitionNodes([old], others);
         cluster.RunUntil(new Condition("another node leads", c => c.Leader is { } now && now != old));
         Write(cluster, 60);
-        pending.ShouldAllBe(write => write.Result != null, "whoever waits is answered when the leader steps down, not when the snapshot comes");
+        pending.ShouldAllBe(write => write.Result != null,
+            "whoever waits is answered when the leader steps down, not when the snapshot comes");
         var installed = cluster.Counters.SnapshotsInstalled;
 
         cluster.Heal();
@@ -68,8 +71,10 @@ public sealed class SnapshotTests
         var lines = ((string)read.Result!.Output!).Split(' ');
         foreach (var write in pending)
         {
-            if (write.Result!.Outcome == OperationOutcome.NotDone) lines.ShouldNotContain(((AddLine)write.Result.Input).Text);
-            if (write.Result.Outcome == OperationOutcome.Done) lines.Count(line => line == ((AddLine)write.Result.Input).Text).ShouldBe(1);
+            if (write.Result!.Outcome == OperationOutcome.NotDone)
+                lines.ShouldNotContain(((AddLine)write.Result.Input).Text);
+            if (write.Result.Outcome == OperationOutcome.Done)
+                lines.Count(line => line == ((AddLine)write.Result.Input).Text).ShouldBe(1);
         }
     }
 
@@ -129,7 +134,8 @@ public sealed class SnapshotTests
         var away = Follower(cluster);
         cluster.Crash(away);
         WriteUntilCompacted(cluster);
-        cluster.RunFor(1.Seconds());   // what became due meanwhile is taken too: no newer snapshot will stand beside the damaged one
+        // what became due meanwhile is taken too: no newer snapshot will exist beside the corrupt one
+        cluster.RunFor(1.Seconds());
         var leader = cluster.Leader!.Value;
         cluster.DamageSnapshot(leader);
 
@@ -162,7 +168,8 @@ public sealed class SnapshotTests
     static void WriteUntilCompacted(SimulatedCluster cluster)
     {
         Write(cluster, 60);
-        cluster.RunUntil(new Condition("the leader's log is compacted", c => c.Leader is { } leader && c.StatusOf(leader)!.BaseIndex.Value > 40));
+        cluster.RunUntil(new Condition("the leader's log is compacted", c => c.Leader is { } leader
+            && c.StatusOf(leader)!.BaseIndex.Value > 40));
     }
 
     static void Write(SimulatedCluster cluster, int count)

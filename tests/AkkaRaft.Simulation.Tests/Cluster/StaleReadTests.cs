@@ -15,7 +15,8 @@ public sealed class StaleReadTests
         var written = 0;
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(15, 30); seed++)
         {
-            using var cluster = new SimulatedCluster(seed, new ClusterOptions { Nodes = 3, Clients = 3, StateMachine = () => new RegisterMachine() });
+            using var cluster = new SimulatedCluster(seed, new ClusterOptions
+                { Nodes = 3, Clients = 3, StateMachine = () => new RegisterMachine() });
             cluster.Start();
             cluster.RunUntil(LeaderElected);
             var old = cluster.Leader!.Value;
@@ -25,12 +26,14 @@ public sealed class StaleReadTests
             cluster.RunFor(100.Milliseconds());
             cluster.StallLinks(old, 1000.Milliseconds(), LinkDirection.From);
             cluster.RunUntil(AnotherLeads(old, cluster.Now + 900.Milliseconds()));
-            if (cluster.Leader is not { } next || next == old) continue;   // it is heard again before anybody else stood
+            // its messages arrived before another node campaigned
+            if (cluster.Leader is not { } next || next == old) continue;
 
             cluster.RestartClient(1);
             var write = cluster.Propose(new Set(2), client: 1, timeout: 300.Milliseconds());
             cluster.RunUntil(write.Ended);
-            if (write.Result!.Outcome != OperationOutcome.Done || cluster.StatusOf(old)!.Role != RaftRole.Leader) continue;
+            if (write.Result!.Outcome != OperationOutcome.Done || cluster.StatusOf(old)!.Role != RaftRole.Leader)
+                continue;
 
             written++;
             var reads = new[] { cluster.Query(new Read(), client: 2), cluster.Query(new Read(), client: 3) };
@@ -42,5 +45,6 @@ public sealed class StaleReadTests
     }
 
     static Condition AnotherLeads(int old, TimeSpan latest) =>
-        new("another leads, or it is too late", cluster => (cluster.Leader is { } leader && leader != old) || cluster.Now >= latest);
+        new("another leads, or it is too late", cluster => (cluster.Leader is { } leader && leader != old)
+            || cluster.Now >= latest);
 }

@@ -6,7 +6,7 @@ public sealed class StallingNodesTests
     /// <summary>Once in 550 ms, mostly for more than half of election-timeout-min (600 ms).</summary>
     [Theory, Trait("RaftBug", "B91")]
     [InlineData(1ul, 350), InlineData(2ul, 350), InlineData(3ul, 350), InlineData(1ul, 250), InlineData(2ul, 500)]
-    public void Two_nodes_that_stand_still_now_and_then_replace_a_dead_leader(ulong seed, int still)
+    public void Two_nodes_that_pause_now_and_then_replace_a_dead_leader(ulong seed, int still)
     {
         using var cluster = Started(seed, nodes: 3);
         var dead = cluster.Leader!.Value;

@@ -39,7 +39,7 @@ public sealed class TablesOnDiskTests
         for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
         cluster.RunUntil(Conditions.Converged);
         var damaged = cluster.AllNodes[cluster.Leader!.Value - 1];
-        damaged.Corruption.TryTables(Corruption.FlippedBit, place: 10).ShouldNotBeNull();
+        damaged.Corruption.TryTables(Corruption.FlippedBit, position: 10).ShouldNotBeNull();
 
         cluster.SendUntilDone(new CountAll()).Result!.Output.ShouldBe(100);
 
@@ -49,7 +49,7 @@ public sealed class TablesOnDiskTests
     }
 
     [Fact]
-    public void A_leader_that_cannot_flush_hands_over_and_keeps_a_bounded_log()
+    public void A_leader_that_cannot_flush_transfers_leadership_and_keeps_a_bounded_log()
     {
         using var cluster = Started(nodes: 3);
         var failing = cluster.Leader!.Value;
@@ -88,7 +88,7 @@ public sealed class TablesOnDiskTests
         using var cluster = Started(nodes, keepsLog: false);
         for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
         cluster.RunUntil(Conditions.Converged);
-        cluster.AllNodes[0].Corruption.TryTables(Corruption.ReadError, place: 10).ShouldNotBeNull();
+        cluster.AllNodes[0].Corruption.TryTables(Corruption.ReadError, position: 10).ShouldNotBeNull();
 
         cluster.Send(new CountAll());
         cluster.RunFor(60.Seconds());

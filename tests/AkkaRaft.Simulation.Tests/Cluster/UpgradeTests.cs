@@ -6,7 +6,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 public sealed class UpgradeTests
 {
     [Fact]
-    public void The_group_goes_over_to_the_next_version_when_all_nodes_have_it()
+    public void The_group_switches_to_the_next_version_when_all_nodes_have_it()
     {
         using var cluster = Started();
         cluster.SendUntilDone(new Put("a", 5));
@@ -28,7 +28,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public void A_node_serves_with_the_older_release_again_until_the_group_has_gone_over()
+    public void A_node_serves_with_the_older_release_again_until_the_group_has_switched()
     {
         using var cluster = Started();
         cluster.Upgrade(1);
@@ -49,7 +49,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public void Whoever_looks_after_the_nodes_gives_one_that_is_too_old_the_next_release()
+    public void An_operator_gives_a_node_that_is_too_old_the_next_release()
     {
         using var cluster = Started(restartStoppedNodes: true);
         cluster.UpgradeAll();
@@ -75,7 +75,7 @@ public sealed class UpgradeTests
         cluster.RunUntil(Converged);
     }
 
-    /// <summary>Greetings tell what a node knows.</summary>
+    /// <summary>Handshakes carry a node's capabilities.</summary>
     [Fact]
     public void What_a_member_is_known_to_lack_is_refused_in_every_format()
     {
@@ -91,9 +91,9 @@ public sealed class UpgradeTests
         cluster.RunUntil(Converged);
     }
 
-    /// <summary>Its next messages do not tell the release.</summary>
+    /// <summary>Its later messages do not carry its capabilities.</summary>
     [Fact]
-    public void A_member_whose_greeting_was_lost_is_asked_for_its_release()
+    public void A_member_whose_handshake_was_lost_is_asked_for_its_release()
     {
         using var cluster = Started();
         const int last = 3;
@@ -111,7 +111,9 @@ public sealed class UpgradeTests
         cluster.RunUntil(Upgraded);
     }
 
-    /// <summary>The leader keeps them during a hand-over; meanwhile a member may have been rolled back.</summary>
+    /// <summary>
+    /// The leader keeps them during a leadership transfer; meanwhile a member may have been rolled back.
+    /// </summary>
     [Fact]
     public void What_waited_at_the_leader_is_refused_if_a_member_lacks_it_by_then()
     {

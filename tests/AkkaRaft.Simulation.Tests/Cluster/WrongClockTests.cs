@@ -8,7 +8,8 @@ public sealed class WrongClockTests
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions
         {
-            Nodes = 3, Clients = 1, StateMachine = () => new Journaled(), Settings = settings => settings.WithSessionTimeout(1.Seconds()).WithMaxSessions(5),
+            Nodes = 3, Clients = 1, StateMachine = () => new Journaled(), Settings = settings =>
+                settings.WithSessionTimeout(1.Seconds()).WithMaxSessions(5),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -5,7 +5,8 @@ public sealed class InvariantTableTests
     [Fact]
     public void Every_invariant_is_in_the_set_once()
     {
-        var written = typeof(ClusterInvariant).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(ClusterInvariant)) && !type.IsAbstract);
+        var written = typeof(ClusterInvariant).Assembly.GetTypes()
+            .Where(type => type.IsSubclassOf(typeof(ClusterInvariant)) && !type.IsAbstract);
         ClusterInvariants.All().Select(invariant => invariant.GetType()).ShouldBe(written, ignoreOrder: true);
         ClusterInvariants.All()[0].ShouldNotBeSameAs(ClusterInvariants.All()[0]);
     }
@@ -19,7 +20,8 @@ public sealed class InvariantTableTests
         {
             var file = $"Invariants/{invariant.GetType().Name}.cs";
             File.Exists(Path.Combine(kit, file)).ShouldBeTrue(file);
-            rows.Count(row => row.StartsWith($"| {invariant.Name} |", StringComparison.Ordinal) && row.Contains($"| {invariant.Section} |", StringComparison.Ordinal)
+            rows.Count(row => row.StartsWith($"| {invariant.Name} |", StringComparison.Ordinal)
+                && row.Contains($"| {invariant.Section} |", StringComparison.Ordinal)
                 && row.Contains($"({file})", StringComparison.Ordinal)).ShouldBe(1, invariant.Name);
         }
     }
@@ -27,7 +29,8 @@ public sealed class InvariantTableTests
     static string Root()
     {
         var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "AkkaRaft.sln"))) folder = Path.GetDirectoryName(folder).ShouldNotBeNull("AkkaRaft.sln is above the tests");
+        while (!File.Exists(Path.Combine(folder, "AkkaRaft.sln")))
+            folder = Path.GetDirectoryName(folder).ShouldNotBeNull("AkkaRaft.sln is above the tests");
         return folder;
     }
 }

@@ -29,7 +29,7 @@ public sealed class LogMirrorTests
     }
 
     [Fact]
-    public void What_is_compacted_and_cut_has_changed_where_it_was_cut()
+    public void What_is_compacted_and_truncated_has_changed_where_it_was_truncated()
     {
         _log.CompactTo(new LogIndex(2));
         _log.AppendAfter(World.Entry(3, 2), [World.CommandAt(4, 3)], LogIndex.Zero);
@@ -37,7 +37,7 @@ public sealed class LogMirrorTests
     }
 
     [Fact]
-    public void A_log_that_begins_anew_has_changed_from_there_on()
+    public void A_log_that_is_reset_has_changed_from_there_on()
     {
         _log.Install(World.Entry(3, 3));
         _mirror.Follow(_log).ShouldBe(new LogIndex(4));

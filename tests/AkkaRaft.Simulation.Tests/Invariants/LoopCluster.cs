@@ -1,6 +1,9 @@
 namespace AkkaRaft.Simulation.Tests.Invariants;
 
-/// <summary>Any faults under both judges, oracles and invariants. None may complain without a <see cref="Lie"/>.</summary>
+/// <summary>
+/// Runs real cores under random faults, checked by both oracles and invariants. None may report a violation without a
+/// <see cref="Lie"/>.
+/// </summary>
 internal sealed class LoopCluster
 {
     readonly Random _random;
@@ -8,7 +11,8 @@ internal sealed class LoopCluster
     readonly Chaos _chaos;
     readonly Lie _lie;
 
-    public LoopCluster(int nodes, int seed, IReadOnlyList<ClusterInvariant> invariants, Lie lie = Lie.None, bool snapshots = false)
+    public LoopCluster(int nodes, int seed, IReadOnlyList<ClusterInvariant> invariants, Lie lie = Lie.None,
+        bool snapshots = false)
     {
         (_random, _world, _lie, Invariants) = (new Random(seed), new World(invariants, nodes), lie, invariants);
         var watched = new List<WatchedNode>();

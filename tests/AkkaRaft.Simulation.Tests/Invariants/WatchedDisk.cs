@@ -1,6 +1,8 @@
 namespace AkkaRaft.Simulation.Tests.Invariants;
 
-/// <summary>A disk of a <see cref="LoopCluster"/>. The invariants see what is written to it, as a <see cref="Lie"/> lets them.</summary>
+/// <summary>
+/// A disk of a <see cref="LoopCluster"/>. The invariants see what is written to it, as a <see cref="Lie"/> lets them.
+/// </summary>
 internal sealed class WatchedDisk(int node, World world, Lie lie) : Disk
 {
     Action _late = () => { };
@@ -10,7 +12,8 @@ internal sealed class WatchedDisk(int node, World world, Lie lie) : Disk
     public override void Write(PersistTerm write)
     {
         base.Write(write);
-        Show(lie == Lie.TermWrittenLater, () => Seen.Store(write.Term, lie == Lie.VoteNotStored ? null : write.VotedFor));
+        Show(lie == Lie.TermWrittenLater, () => Seen.Store(write.Term, lie == Lie.VoteNotStored ? null
+            : write.VotedFor));
     }
 
     public override void Write(AppendToLog write)
@@ -29,8 +32,9 @@ internal sealed class WatchedDisk(int node, World world, Lie lie) : Disk
     {
         base.Compact(upTo);
         Show(false, () => Seen.Compact(lie == Lie.LogForgottenBeyondTheSnapshot ? Seen.LogLast : LogBase));
-        // What nobody needs is deleted, as far as an event has nothing else.
-        var needed = Seen.OldestNeededEvent > 0 ? Math.Min(Seen.OldestNeededEvent, Seen.CompactionEvent) : Seen.CompactionEvent;
+        // Deletes the events that hold only compacted entries.
+        var needed = Seen.OldestNeededEvent > 0 ? Math.Min(Seen.OldestNeededEvent, Seen.CompactionEvent)
+            : Seen.CompactionEvent;
         world.Deletes(node, lie == Lie.OneEventTooManyDeleted ? needed : needed - 1);
     }
 
@@ -38,7 +42,8 @@ internal sealed class WatchedDisk(int node, World world, Lie lie) : Disk
     {
         base.Store(snapshot);
         Show(lie == Lie.SnapshotToldBeforeItIsStored, () => world.StoresSnapshot(
-            node, world.Snapshot(snapshot.Last, snapshot.Meta.Configuration), without: lie == Lie.ChunkNotStored ? 1 : 0));
+            node, world.Snapshot(snapshot.Last, snapshot.Meta.Configuration), without: lie == Lie.ChunkNotStored ? 1
+                : 0));
     }
 
     /// <summary>Shows a write at once, or only when the next one comes.</summary>

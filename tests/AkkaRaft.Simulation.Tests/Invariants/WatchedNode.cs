@@ -2,7 +2,10 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Simulation.Tests.Invariants;
 
-/// <summary>Tells the invariants what a node of a <see cref="LoopCluster"/> does, and what its clients hear. Its machine counts entries.</summary>
+/// <summary>
+/// Reports to the invariants what a node of a <see cref="LoopCluster"/> does, and what its clients receive. Its machine
+/// counts entries.
+/// </summary>
 internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObserver
 {
     readonly Dictionary<EntryId, int> _appended = [];
@@ -10,7 +13,8 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
     long _count;
 
     /// <summary>How many operations ended in which way.</summary>
-    public Dictionary<OperationOutcome, int> Ended { get; } = new() { [OperationOutcome.Done] = 0, [OperationOutcome.NotDone] = 0, [OperationOutcome.Unknown] = 0 };
+    public Dictionary<OperationOutcome, int> Ended { get; } = new()
+        { [OperationOutcome.Done] = 0, [OperationOutcome.NotDone] = 0, [OperationOutcome.Unknown] = 0 };
 
     public int Answered { get; private set; }
 
@@ -22,7 +26,7 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
     {
     }
 
-    // The disk tells it.
+    // The disk reports it.
     public void Stored(AppendToLog stored)
     {
     }
@@ -32,7 +36,8 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
         Steps++;
         if (input is Propose propose)
         {
-            foreach (var proposal in propose.Proposals) world.Begins(Operation(proposal.ProposalId), Entries.Text(proposal.Command!));
+            foreach (var proposal in propose.Proposals)
+                world.Begins(Operation(proposal.ProposalId), Entries.Text(proposal.Command!));
         }
         else if (input is Read read)
         {
@@ -52,7 +57,9 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
     {
         _count += lie == Lie.MachineUsesItsNodesName ? number : 1;
         world.Applies(number, entry, $"{_count}").IsIn(number, entry.Index.Value, $"{_count}");
-        if (_appended.Remove(entry.Id, out var operation)) End(operation, OperationOutcome.Done, lie == Lie.AnswersOneIndexTooLow ? entry.Index.Previous : entry.Index);
+        if (_appended.Remove(entry.Id, out var operation))
+            End(operation, OperationOutcome.Done, lie == Lie.AnswersOneIndexTooLow ? entry.Index.Previous
+            : entry.Index);
     }
 
     public void Restored(EntryId last)
@@ -94,7 +101,8 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
                 break;
             case RetainSnapshots { Kept: var kept }:
                 // What is newer stays: the core need not know of it yet.
-                var newer = world[number].Disk.Snapshots.Slots.Select(slot => slot.Snapshot.Last).Where(last => kept.All(entry => entry.Index < last.Index));
+                var newer = world[number].Disk.Snapshots.Slots.Select(slot => slot.Snapshot.Last)
+                    .Where(last => kept.All(entry => entry.Index < last.Index));
                 world.Keeps(number, [.. kept, .. newer]);
                 break;
         }

@@ -6,7 +6,8 @@ public sealed class WholeRunTests(ITestOutputHelper output)
 {
     /// <summary>Some runs with snapshots every few entries, some without any.</summary>
     [Theory, Trait("Category", "Properties")]
-    [InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true), InlineData(5, true)]
+    [InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true),
+        InlineData(5, true)]
     public void Nothing_is_wrong_with_real_cores_to_which_anything_happens(int nodes, bool snapshots)
     {
         var (elections, crashes, taken, installed, committed, unknown, answered) = (0, 0, 0, 0, 0, 0, 0);
@@ -28,7 +29,9 @@ public sealed class WholeRunTests(ITestOutputHelper output)
             answered += cluster.Watched.Sum(node => node.Answered);
         }
 
-        output.WriteLine($"{nodes} nodes: {elections} elections, {crashes} crashes, {taken} snapshots, {installed} installed, {committed} committed, "
+        output.WriteLine(
+            $"{nodes} nodes: {elections} elections, {crashes} crashes, {taken} snapshots, {installed} installed, "
+            + $"{committed} committed, "
             + $"{unknown} unknown, {answered} queries answered");
         elections.ShouldBeGreaterThan(20);
         crashes.ShouldBeGreaterThan(100);
@@ -51,7 +54,8 @@ public sealed class WholeRunTests(ITestOutputHelper output)
     {
         for (var seed = 1; seed <= 200; seed++)
         {
-            var cluster = new LoopCluster(3, seed, [.. ClusterInvariants.All().Where(invariant => invariant.Name == by)], lie, snapshots: true);
+            var cluster = new LoopCluster(3, seed,
+                [.. ClusterInvariants.All().Where(invariant => invariant.Name == by)], lie, snapshots: true);
             try
             {
                 for (var i = 0; i < 20_000 && cluster.View.Violation is null; i++) cluster.Next();
@@ -74,7 +78,8 @@ public sealed class WholeRunTests(ITestOutputHelper output)
     [InlineData(Lie.MachineKeepsItsState)]
     internal void A_wrong_state_after_a_snapshot_shows_in_the_results(Lie lie)
     {
-        var cluster = new LoopCluster(3, 1, [.. ClusterInvariants.All().Where(invariant => invariant is not SnapshotEqualsLog)], lie, snapshots: true);
+        var cluster = new LoopCluster(3, 1,
+            [.. ClusterInvariants.All().Where(invariant => invariant is not SnapshotEqualsLog)], lie, snapshots: true);
         for (var i = 0; i < 20_000 && cluster.View.Violation is null; i++) cluster.Next();
 
         cluster.View.Violation.ShouldNotBeNull().Invariant.ShouldBe("State Machine Safety");
@@ -98,7 +103,7 @@ public sealed class WholeRunTests(ITestOutputHelper output)
         violation.Invariant.ShouldBe(by);
     }
 
-    /// <summary>Each invariant alone: the first to complain must not hide that others are deaf.</summary>
+    /// <summary>Each invariant alone: the first one to report must not hide that others miss the violation.</summary>
     [Theory]
     [InlineData(Lie.VoteForgotten, typeof(ElectionSafety), 90)]   // earlier seeds do not show it
     [InlineData(Lie.EntriesWrittenLater, typeof(CommittedOnQuorum))]
@@ -108,7 +113,8 @@ public sealed class WholeRunTests(ITestOutputHelper output)
     {
         for (var seed = firstSeed; seed <= 200; seed++)
         {
-            var cluster = new LoopCluster(3, seed, [.. ClusterInvariants.All().Where(invariant => invariant.GetType() == by)], lie);
+            var cluster = new LoopCluster(3, seed,
+                [.. ClusterInvariants.All().Where(invariant => invariant.GetType() == by)], lie);
             try
             {
                 for (var i = 0; i < 20_000 && cluster.View.Violation is null; i++) cluster.Next();
@@ -127,7 +133,7 @@ public sealed class WholeRunTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Looking_costs_no_memory_while_nothing_changes()
+    public void Checking_costs_no_memory_while_nothing_changes()
     {
         var cluster = new LoopCluster(3, 1, ClusterInvariants.All());
         for (var i = 0; i < 3000; i++) cluster.Next();
@@ -146,7 +152,7 @@ public sealed class WholeRunTests(ITestOutputHelper output)
 
     /// <summary>Prints how long the invariants take.</summary>
     [Fact]
-    public void Looking_changes_nothing_of_a_run()
+    public void Checking_changes_nothing_of_a_run()
     {
         var watch = Stopwatch.StartNew();
         var without = Run([]);
@@ -155,9 +161,11 @@ public sealed class WholeRunTests(ITestOutputHelper output)
         var with = Run(ClusterInvariants.All());
         var watched = watch.Elapsed;
 
-        output.WriteLine($"{Steps(with)} steps: {alone.TotalMicroseconds / Steps(with):0.00} us each without invariants, "
+        output.WriteLine(
+            $"{Steps(with)} steps: {alone.TotalMicroseconds / Steps(with):0.00} us each without invariants, "
             + $"{watched.TotalMicroseconds / Steps(with):0.00} us with all");
-        (Steps(with), with.Committed, with.Elections, with.Crashes).ShouldBe((Steps(without), without.Committed, without.Elections, without.Crashes));
+        (Steps(with), with.Committed, with.Elections, with.Crashes)
+            .ShouldBe((Steps(without), without.Committed, without.Elections, without.Crashes));
     }
 
     static long Steps(LoopCluster cluster) => cluster.Watched.Sum(node => node.Steps);

@@ -13,7 +13,8 @@ internal sealed partial class World
     public StoredSnapshot Snapshot(EntryId last, Configuration? voters = null) =>
         new(new SnapshotMeta(last, voters ?? Voters), Bytes(last).Length, XxHash64.HashToUInt64(Bytes(last)));
 
-    public StoredSnapshot Snapshot(long index, long term, Configuration? voters = null) => Snapshot(Entry(index, term), voters);
+    public StoredSnapshot Snapshot(long index, long term, Configuration? voters = null) =>
+        Snapshot(Entry(index, term), voters);
 
     /// <summary>Chunks first, then a directory. <paramref name="without"/> is a missing chunk.</summary>
     public World StoresSnapshot(int node, StoredSnapshot snapshot, int without = 0)
@@ -24,11 +25,13 @@ internal sealed partial class World
         for (var number = 1; number <= pieces.Count; number++)
         {
             if (number == without) continue;
-            rows.Store(_slot, number, new StoredRow(number, pieces[number - 1], Crc32.HashToUInt32(pieces[number - 1])));
+            rows.Store(_slot, number,
+                new StoredRow(number, pieces[number - 1], Crc32.HashToUInt32(pieces[number - 1])));
             Tell(node);
         }
 
-        rows.Store(++_directory, new SnapshotDirectory(_directory, [.. rows.Slots, new SnapshotSlot(_slot, snapshot, pieces.Count, ChunkBytes)]));
+        rows.Store(++_directory, new SnapshotDirectory(_directory,
+            [.. rows.Slots, new SnapshotSlot(_slot, snapshot, pieces.Count, ChunkBytes)]));
         return Tell(node);
     }
 
@@ -36,7 +39,8 @@ internal sealed partial class World
     public World Keeps(int node, params EntryId[] kept)
     {
         var rows = this[node].Disk.Snapshots;
-        rows.Store(++_directory, new SnapshotDirectory(_directory, [.. rows.Slots.Where(slot => kept.Contains(slot.Snapshot.Last))]));
+        rows.Store(++_directory,
+            new SnapshotDirectory(_directory, [.. rows.Slots.Where(slot => kept.Contains(slot.Snapshot.Last))]));
         return Tell(node);
     }
 
@@ -77,7 +81,8 @@ internal sealed partial class World
     {
         var state = this[node].State!;
         state.Log.TryGetId(new LogIndex(index), out var last);
-        return Hands(node, index).Wants(node, new TakeSnapshot(Snapshot(last).Meta)).StoresSnapshot(node, Snapshot(last)).Changes(node, it => it.Snapshot = Snapshot(last));
+        return Hands(node, index).Wants(node, new TakeSnapshot(Snapshot(last).Meta))
+            .StoresSnapshot(node, Snapshot(last)).Changes(node, it => it.Snapshot = Snapshot(last));
     }
 
     public World Hands(int node, long upTo)
@@ -104,14 +109,16 @@ internal sealed partial class World
         return this;
     }
 
-    public World StartFrom(int node, long term, StoredSnapshot snapshot, EntryId @base, string log = "", int? vote = null)
+    public World StartFrom(int node, long term, StoredSnapshot snapshot, EntryId @base, string log = "",
+        int? vote = null)
     {
         Stores(node, term, vote);
         if (!this[node].Disk.Snapshots.Has(snapshot.Last)) StoresSnapshot(node, snapshot);
         RestartsDisk(node, @base);
         var entries = Log(log, @base.Index.Value);
         if (entries.Count > 0) Stores(node, @base, entries);
-        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, Voters, entries) { Base = @base, Snapshot = snapshot });
+        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, Voters, entries)
+            { Base = @base, Snapshot = snapshot });
     }
 
     public World IsIn(int node, long index, string state)

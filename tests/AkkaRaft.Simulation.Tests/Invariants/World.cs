@@ -2,7 +2,10 @@ using System.Text;
 
 namespace AkkaRaft.Simulation.Tests.Invariants;
 
-/// <summary>Can do what no correct node would. A log is its entries' terms, <c>"1 1 2"</c>.</summary>
+/// <summary>
+/// A scripted cluster for the invariants, which can do what no correct node would. A log is its entries' terms, <c>"1 1
+/// 2"</c>.
+/// </summary>
 internal sealed partial class World
 {
     readonly IReadOnlyList<ClusterInvariant> _invariants;
@@ -35,14 +38,17 @@ internal sealed partial class World
         new(Entry(index, term), DateTimeOffset.UnixEpoch, Entries.Command(text ?? $"{index}/{term}"));
 
     public static List<LogEntry> Log(string terms, long after = 0) =>
-        [.. terms.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select((term, place) => CommandAt(after + place + 1, long.Parse(term, CultureInfo.InvariantCulture)))];
+        [.. terms.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select((term, place) => CommandAt(after + place + 1, long.Parse(term, CultureInfo.InvariantCulture)))];
 
-    public World Start(int node, long term, int? vote = null, string log = "", IReadOnlyList<LogEntry>? entries = null, Configuration? initialMembers = null)
+    public World Start(int node, long term, int? vote = null, string log = "", IReadOnlyList<LogEntry>? entries = null,
+        Configuration? initialMembers = null)
     {
         Stores(node, term, vote);
         entries ??= Log(log);
         if (entries.Count > 0) Stores(node, EntryId.Zero, entries);
-        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, initialMembers ?? Voters, entries));
+        return Joins(node, new RecoveredState(new Term(term), vote is { } v ? Entries.Node(v) : null, initialMembers
+            ?? Voters, entries));
     }
 
     /// <summary>Whatever its disk holds.</summary>
@@ -51,7 +57,8 @@ internal sealed partial class World
         this[node].Incarnation++;
         this[node].Machines++;
         if (recovered.Snapshot is { } snapshot) Restores(node, snapshot.Last);
-        return Joins(node, new NodeState(this[node].Id, new CoreOptions(), recovered, 1, new Instant(TimeSpan.FromSeconds(10), DateTimeOffset.UnixEpoch)));
+        return Joins(node, new NodeState(this[node].Id, new CoreOptions(), recovered, 1,
+            new Instant(TimeSpan.FromSeconds(10), DateTimeOffset.UnixEpoch)));
     }
 
     public World Joins(int node, NodeState state)
@@ -115,13 +122,16 @@ internal sealed partial class World
 
     public World Applies(int node, LogEntry entry, string result = "")
     {
-        foreach (var invariant in _invariants) invariant.OnApplied(this[node], entry, Encoding.UTF8.GetBytes(result), View);
+        foreach (var invariant in _invariants)
+            invariant.OnApplied(this[node], entry, Encoding.UTF8.GetBytes(result), View);
         return this;
     }
 
     public World Runs(int node, long index, long session, long sequence)
     {
-        foreach (var invariant in _invariants) invariant.OnHandlerRuns(this[node], CommandAt(index, 1) with { Stamp = new SessionStamp(new LogIndex(session), sequence, 1) }, View);
+        foreach (var invariant in _invariants)
+            invariant.OnHandlerRuns(this[node], CommandAt(index, 1) with
+            { Stamp = new SessionStamp(new LogIndex(session), sequence, 1) }, View);
         return this;
     }
 
@@ -133,7 +143,8 @@ internal sealed partial class World
 
     public World Ends(int operation, OperationOutcome outcome, long index = 0, bool isQuery = false)
     {
-        var ended = new Operation(operation, 1, $"op {operation}", isQuery, TimeSpan.Zero, TimeSpan.Zero, outcome, null, new LogIndex(index));
+        var ended = new Operation(operation, 1, $"op {operation}", isQuery, TimeSpan.Zero, TimeSpan.Zero, outcome,
+            null, new LogIndex(index));
         View.Clients.Add(ended);
         foreach (var invariant in _invariants) invariant.OnEnded(ended, View);
         return this;

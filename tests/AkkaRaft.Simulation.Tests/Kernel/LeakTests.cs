@@ -30,12 +30,14 @@ public sealed class LeakTests
     public void A_message_between_hosts_that_does_not_pass_the_network_ends_the_run()
     {
         IActorRef? stranger = null;
-        Failing(self => (stranger ??= self).Tell("past the network"), watch: false, nodes: 2).ShouldContain("without the network");
+        Failing(self => (stranger ??= self).Tell("past the network"), watch: false, nodes: 2)
+            .ShouldContain("without the network");
     }
 
     static string Failing(Action<IActorRef> onApply, bool watch, int nodes = 1)
     {
-        using var cluster = new SimulatedCluster(1, new ClusterOptions { Nodes = nodes, StateMachine = () => new LeakingMachine(onApply), WatchThreads = watch });
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+            { Nodes = nodes, StateMachine = () => new LeakingMachine(onApply), WatchThreads = watch });
         cluster.Start();
         return Should.Throw<SimulationFailedException>(() =>
         {

@@ -13,7 +13,8 @@ internal static class BruteForce
             if (left.TrueForAll(o => o.Outcome == OperationOutcome.Unknown)) return true;
             foreach (var next in left)
             {
-                if (left.Exists(other => other.Outcome == OperationOutcome.Done && other.Returned < next.Invoked)) continue;
+                if (left.Exists(other => other.Outcome == OperationOutcome.Done && other.Returned < next.Invoked))
+                    continue;
                 var (after, output) = model.Apply(state, next.Input);
                 if (next.Outcome == OperationOutcome.Done && !Equals(output, next.Output)) continue;
                 if (From(after, [.. left.Where(o => o != next)])) return true;

@@ -7,7 +7,7 @@ public sealed class CounterexampleTests
     static readonly RegisterInput.Get s_get = new();
 
     [Fact]
-    public void Stale_read_is_told_with_the_two_writes_that_refute_it_and_the_right_answer()
+    public void Stale_read_is_explained_with_the_two_writes_that_refute_it_and_the_right_answer()
     {
         var verdict = StaleRead().Judge(RegisterModel.Instance);
 
@@ -32,13 +32,16 @@ public sealed class CounterexampleTests
     }
 
     [Fact]
-    public void Picture_has_a_lane_for_each_client_a_bar_for_each_shown_operation_and_marks_the_one_that_cannot_be_placed()
+    public void Picture_has_a_lane_for_each_client_a_bar_for_each_shown_operation_and_marks_the_offender()
     {
         var svg = XDocument.Parse(StaleRead().Judge(RegisterModel.Instance).Picture.ShouldNotBeNull());
 
-        var texts = svg.Descendants().Where(element => element.Name.LocalName == "text").Select(element => element.Value).ToList();
-        texts.Where(text => text.StartsWith("client", StringComparison.Ordinal)).ShouldBe(["client 1", "client 2", "client 3", "client 4"]);
-        foreach (var bar in new[] { "#1 set 1", "#3 set 2", "#4 set 3", "#7 get", "#8 set 4" }) texts.ShouldContain(bar);
+        var texts = svg.Descendants().Where(element => element.Name.LocalName == "text")
+            .Select(element => element.Value).ToList();
+        texts.Where(text => text.StartsWith("client", StringComparison.Ordinal))
+            .ShouldBe(["client 1", "client 2", "client 3", "client 4"]);
+        foreach (var bar in new[] { "#1 set 1", "#3 set 2", "#4 set 3", "#7 get", "#8 set 4" })
+            texts.ShouldContain(bar);
         texts.ShouldContain("!");
         texts.ShouldNotContain("#2 get");
     }
@@ -47,7 +50,8 @@ public sealed class CounterexampleTests
     public void Picture_is_well_formed_whatever_the_values_hold()
     {
         var verdict = new HistoryBuilder()
-            .Command(1, new RegisterInput.Set("<\u0001&\"\ud800 ü 日本 😀>"), 0, 1).Query(2, s_get, 2, 3, "]]>").Judge(RegisterModel.Instance);
+            .Command(1, new RegisterInput.Set("<\u0001&\"\ud800 ü 日本 😀>"), 0, 1).Query(2, s_get, 2, 3, "]]>")
+            .Judge(RegisterModel.Instance);
 
         XDocument.Parse(verdict.Picture.ShouldNotBeNull()).Root.ShouldNotBeNull().Name.LocalName.ShouldBe("svg");
     }
@@ -55,7 +59,8 @@ public sealed class CounterexampleTests
     [Fact]
     public void Write_that_would_explain_the_read_had_it_begun_earlier_is_shown()
     {
-        var failure = new HistoryBuilder().Command(1, new RegisterInput.Set(4), 0, 1).Query(2, s_get, 2, 3, 5).Command(1, new RegisterInput.Set(5), 4, 6)
+        var failure = new HistoryBuilder().Command(1, new RegisterInput.Set(4), 0, 1).Query(2, s_get, 2, 3, 5)
+            .Command(1, new RegisterInput.Set(5), 4, 6)
             .Judge(RegisterModel.Instance).Failure.ShouldNotBeNull().ReplaceLineEndings("\n");
 
         failure.ShouldContain("""
@@ -68,14 +73,17 @@ public sealed class CounterexampleTests
 
     [Fact]
     public void Answer_that_is_right_but_for_its_type_says_so() =>
-        new HistoryBuilder().Command(1, new CounterInput.Add(1), 0, 1, 1).Judge(CounterModel.Instance).Failure.ShouldNotBeNull()
-            .ShouldContain("would have had to answer 1 (Int64) (it answered 1 (Int32): mind the types, or override SameOutput)");
+        new HistoryBuilder().Command(1, new CounterInput.Add(1), 0, 1, 1)
+            .Judge(CounterModel.Instance).Failure.ShouldNotBeNull()
+            .ShouldContain("would have had to answer 1 (Int64) (it answered 1 (Int32): mind the types, or override "
+            + "SameOutput)");
 
     [Fact]
-    public void Long_history_without_choice_is_told_from_the_state_that_every_order_leads_to()
+    public void Long_history_without_choice_is_explained_from_the_state_that_every_order_leads_to()
     {
         var history = new HistoryBuilder();
-        for (var i = 0; i < 3_000; i++) history.Command(1 + i % 3, new CounterInput.Add(1 + i % 7), 10 * i, 10 * i + 15, Total(i));
+        for (var i = 0; i < 3_000; i++)
+            history.Command(1 + i % 3, new CounterInput.Add(1 + i % 7), 10 * i, 10 * i + 15, Total(i));
         history.Query(4, new CounterInput.Get(), 40_000, 40_001, Total(2_990));
 
         var failure = history.Judge(CounterModel.Instance).Failure.ShouldNotBeNull();
@@ -89,7 +97,9 @@ public sealed class CounterexampleTests
     static long Total(int last) => Enumerable.Range(0, last + 1).Sum(i => 1L + i % 7);
 
     static HistoryBuilder StaleRead() => new HistoryBuilder()
-        .Command(1, new RegisterInput.Set(1), 0, 10).Query(3, s_get, 11, 19, 1).Command(2, new RegisterInput.Set(2), 20, 30)
+        .Command(1, new RegisterInput.Set(1), 0, 10).Query(3, s_get, 11, 19, 1)
+        .Command(2, new RegisterInput.Set(2), 20, 30)
         .Unknown(4, new RegisterInput.Set(3), 25, 50)
-        .Query(5, s_get, 31, 35, 2).NotDone(5, new RegisterInput.Set(9), 36, 40).Query(3, s_get, 60, 70, 1).Command(1, new RegisterInput.Set(4), 65, 80);
+        .Query(5, s_get, 31, 35, 2).NotDone(5, new RegisterInput.Set(9), 36, 40).Query(3, s_get, 60, 70, 1)
+        .Command(1, new RegisterInput.Set(4), 65, 80);
 }

@@ -13,11 +13,14 @@ internal sealed class HistoryBuilder
     public HistoryBuilder Query(int client, object input, int from, int to, object? output) =>
         Add(client, input, true, from, to, OperationOutcome.Done, output);
 
-    public HistoryBuilder Unknown(int client, object input, int from, int? to = null) => Add(client, input, false, from, to, OperationOutcome.Unknown, null);
+    public HistoryBuilder Unknown(int client, object input, int from, int? to = null) =>
+        Add(client, input, false, from, to, OperationOutcome.Unknown, null);
 
-    public HistoryBuilder UnknownQuery(int client, object input, int from) => Add(client, input, true, from, null, OperationOutcome.Unknown, null);
+    public HistoryBuilder UnknownQuery(int client, object input, int from) =>
+        Add(client, input, true, from, null, OperationOutcome.Unknown, null);
 
-    public HistoryBuilder NotDone(int client, object input, int from, int to) => Add(client, input, false, from, to, OperationOutcome.NotDone, null);
+    public HistoryBuilder NotDone(int client, object input, int from, int to) =>
+        Add(client, input, false, from, to, OperationOutcome.NotDone, null);
 
     public History Build() => new(_operations);
 
@@ -31,10 +34,12 @@ internal sealed class HistoryBuilder
         return CounterexampleShrinking.Of(space, null, calls, Linearizability.DefaultConfigurationLimit);
     }
 
-    HistoryBuilder Add(int client, object input, bool isQuery, int from, int? to, OperationOutcome outcome, object? output)
+    HistoryBuilder Add(int client, object input, bool isQuery, int from, int? to, OperationOutcome outcome,
+        object? output)
     {
         TimeSpan? returned = to is { } time ? TimeSpan.FromMilliseconds(time) : null;
-        _operations.Add(new Operation(_operations.Count + 1, client, input, isQuery, TimeSpan.FromMilliseconds(from), returned, outcome, output));
+        _operations.Add(new Operation(_operations.Count + 1, client, input, isQuery, TimeSpan.FromMilliseconds(from),
+            returned, outcome, output));
         return this;
     }
 }

@@ -9,12 +9,12 @@ public sealed class LinearizabilityTests
     static HistoryBuilder History => new();
 
     [Fact]
-    public void Answers_of_one_client_after_the_other_are_right() => Right(RegisterModel.Instance, History
+    public void Answers_of_one_client_after_the_other_are_accepted() => Right(RegisterModel.Instance, History
         .Query(1, s_get, 0, 1, null).Command(1, Set(1), 2, 3).Query(2, s_get, 4, 5, 1).Command(2, Cas(1, 2), 6, 7, true)
         .Command(1, Cas(1, 3), 8, 9, false).Query(1, s_get, 10, 11, 2));
 
     [Fact]
-    public void Empty_history_is_right() => Right(RegisterModel.Instance, History);
+    public void Empty_history_is_accepted() => Right(RegisterModel.Instance, History);
 
     [Fact]
     public void Read_of_an_overwritten_value_is_refused() => Wrong(RegisterModel.Instance, History
@@ -31,12 +31,15 @@ public sealed class LinearizabilityTests
     [Fact]
     public void Reads_during_a_write_may_see_either_value_but_never_go_back()
     {
-        Right(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).Command(1, Set(2), 2, 9).Query(2, s_get, 3, 4, 1).Query(2, s_get, 5, 6, 2));
-        Wrong(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).Command(1, Set(2), 2, 9).Query(2, s_get, 3, 4, 2).Query(3, s_get, 5, 6, 1));
+        Right(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).Command(1, Set(2), 2, 9)
+            .Query(2, s_get, 3, 4, 1).Query(2, s_get, 5, 6, 2));
+        Wrong(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).Command(1, Set(2), 2, 9)
+            .Query(2, s_get, 3, 4, 2).Query(3, s_get, 5, 6, 1));
     }
 
     [Fact]
-    public void Two_readers_that_see_two_writes_in_opposite_orders_are_refused() => Wrong(RegisterModel.Instance, History
+    public void Two_readers_that_see_two_writes_in_opposite_orders_are_refused() =>
+        Wrong(RegisterModel.Instance, History
         .Command(1, Set(1), 0, 20).Command(2, Set(2), 0, 20)
         .Query(3, s_get, 1, 2, 1).Query(4, s_get, 3, 4, 2).Query(3, s_get, 5, 6, 1));
 
@@ -62,9 +65,12 @@ public sealed class LinearizabilityTests
     [Fact]
     public void Unknown_command_may_take_effect_at_any_time_or_never_but_once()
     {
-        Right(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 0L).Query(2, s_total, 5, 6, 0L));
-        Right(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 0L).Query(2, s_total, 5, 6, 1L));
-        Wrong(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 1L).Query(2, s_total, 5, 6, 0L));
+        Right(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 0L)
+            .Query(2, s_total, 5, 6, 0L));
+        Right(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 0L)
+            .Query(2, s_total, 5, 6, 1L));
+        Wrong(CounterModel.Instance, History.Unknown(1, Add(1), 0, 2).Query(2, s_total, 3, 4, 1L)
+            .Query(2, s_total, 5, 6, 0L));
         Wrong(CounterModel.Instance, History.Query(2, s_total, 0, 1, 1L).Unknown(1, Add(1), 2));
     }
 
@@ -83,15 +89,19 @@ public sealed class LinearizabilityTests
     [Fact]
     public void Command_that_was_not_done_has_no_effect()
     {
-        Right(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).NotDone(2, Set(2), 2, 3).Query(1, s_get, 4, 5, 1));
-        Wrong(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).NotDone(2, Set(2), 2, 3).Query(1, s_get, 4, 5, 2));
+        Right(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).NotDone(2, Set(2), 2, 3)
+            .Query(1, s_get, 4, 5, 1));
+        Wrong(RegisterModel.Instance, History.Command(1, Set(1), 0, 1).NotDone(2, Set(2), 2, 3)
+            .Query(1, s_get, 4, 5, 2));
     }
 
     [Fact]
-    public void Keys_are_judged_apart_and_the_wrong_one_is_named()
+    public void Keys_are_checked_separately_and_the_wrong_one_is_named()
     {
-        var history = History.Command(1, new KeyValueInput.Put("a", 1), 0, 1).Command(1, new KeyValueInput.Put("b", 2), 2, 3)
-            .Query(2, new KeyValueInput.Get("a"), 4, 5, 1).Command(3, new KeyValueInput.CompareAndSet("a", 1, 3), 6, 7, true)
+        var history = History.Command(1, new KeyValueInput.Put("a", 1), 0, 1)
+            .Command(1, new KeyValueInput.Put("b", 2), 2, 3)
+            .Query(2, new KeyValueInput.Get("a"), 4, 5, 1).Command(3, new KeyValueInput.CompareAndSet("a", 1, 3), 6, 7,
+            true)
             .Command(3, new KeyValueInput.Delete("b"), 6, 7, true);
         Right(KeyValueModel.Instance, history);
 
@@ -110,20 +120,23 @@ public sealed class LinearizabilityTests
 
     [Fact]
     public void Model_whose_query_changes_the_state_is_refused() => Should.Throw<InvalidOperationException>(() =>
-        History.Query(1, Add(1), 0, 1, 1L).Judge(CounterModel.Instance)).Message.ShouldContain("#1 is a query, which changes nothing");
+        History.Query(1, Add(1), 0, 1, 1L)
+            .Judge(CounterModel.Instance)).Message.ShouldContain("#1 is a query, which changes nothing");
 
     [Fact]
-    public void Commands_of_ones_own_are_said_in_the_models_words()
+    public void Custom_commands_are_described_by_the_model()
     {
-        var model = new CounterModel(input => input is Deposit deposit ? new CounterInput.Add(deposit.Amount) : new CounterInput.Get());
+        var model = new CounterModel(input => input is Deposit deposit ? new CounterInput.Add(deposit.Amount)
+            : new CounterInput.Get());
         Right(model, History.Command(1, new Deposit(5), 0, 1, 5L).Query(1, "balance", 2, 3, 5L));
         Wrong(model, History.Command(1, new Deposit(5), 0, 1, 5L).Query(1, "balance", 2, 3, 0L));
-        Should.Throw<ArgumentException>(() => Right(CounterModel.Instance, History.Command(1, new Deposit(5), 0, 1, 5L)))
+        Should.Throw<ArgumentException>(() => Right(CounterModel.Instance,
+            History.Command(1, new Deposit(5), 0, 1, 5L)))
             .Message.ShouldContain("does not know Deposit");
     }
 
     [Fact]
-    public void Limit_that_is_reached_is_no_pass()
+    public void Limit_that_is_reached_does_not_pass()
     {
         // Hard: do some of 40 different amounts make up the answer?
         var history = History;

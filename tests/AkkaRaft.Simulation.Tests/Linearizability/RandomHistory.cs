@@ -11,7 +11,8 @@ internal sealed class RandomHistory(ulong seed)
     public bool WithIndexes { get; init; }
 
     /// <summary>Each client has one operation at a time.</summary>
-    public List<Operation> Make<TState>(int count, int clients, SequentialModel<TState> model, Func<SimulationRandom, int, (object Input, bool IsQuery)> input)
+    public List<Operation> Make<TState>(int count, int clients, SequentialModel<TState> model,
+        Func<SimulationRandom, int, (object Input, bool IsQuery)> input)
     {
         var free = new TimeSpan[clients];
         var drafts = new List<(Operation Operation, TimeSpan Effect)>();
@@ -48,8 +49,10 @@ internal sealed class RandomHistory(ulong seed)
                 : operation with { Output = output, Index = new LogIndex(WithIndexes ? index : 0) });
         }
 
-        return [.. ended.OrderBy(operation => operation.Invoked).Select((operation, i) => operation with { Number = i + 1 })];
+        return [.. ended.OrderBy(operation => operation.Invoked).Select((operation, i) => operation with
+            { Number = i + 1 })];
     }
 
-    TimeSpan Milliseconds(int min, int max) => _random.Between(TimeSpan.FromMilliseconds(min), TimeSpan.FromMilliseconds(max));
+    TimeSpan Milliseconds(int min, int max) =>
+        _random.Between(TimeSpan.FromMilliseconds(min), TimeSpan.FromMilliseconds(max));
 }

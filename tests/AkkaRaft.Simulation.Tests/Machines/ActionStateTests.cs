@@ -91,7 +91,7 @@ public sealed class ActionStateTests
     }
 
     [Fact]
-    public void The_tester_names_a_result_that_is_no_command_and_a_feed_of_another_type()
+    public void The_tester_names_a_result_that_is_not_a_command_and_a_feed_of_another_type()
     {
         using var tester = new MachineTester<Actor>();
         tester.Apply(new Do("keyed"));

@@ -12,7 +12,7 @@ public sealed class MigrationTests
     public void The_simple_form_of_snapshots_moves_to_the_streaming_form() => Migrates<NamesInFields, StreamedNames>();
 
     [Fact]
-    public void Another_form_without_a_version_is_refused_with_the_way_out() =>
+    public void Another_form_without_a_version_is_refused_with_the_remedy() =>
         Should.Throw<Exception>(() => Restored<NamesInFields, Guests>()).Message.ShouldContain("new Version");
 
     [Fact]

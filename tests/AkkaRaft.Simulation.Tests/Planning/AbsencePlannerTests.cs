@@ -9,7 +9,7 @@ public sealed class AbsencePlannerTests
     static readonly Faults Absences = Faults.Calm.With(FaultKinds.LongAbsence);
 
     [Fact]
-    public void Whoever_goes_comes_back_and_one_at_a_time_is_away()
+    public void Each_absent_node_returns_and_only_one_is_absent_at_a_time()
     {
         for (var seed = 1UL; seed <= 200; seed++)
         {
@@ -26,21 +26,25 @@ public sealed class AbsencePlannerTests
     [Fact]
     public void All_kinds_of_absence_are_drawn()
     {
-        var code = Enumerable.Range(1, 100).SelectMany(seed => new FaultPlanner((ulong)seed, Absences, 3, 1, Duration).Plan()).Select(action => action.Code.Split('(')[0]).ToHashSet();
+        var code = Enumerable.Range(1, 100).SelectMany(seed => new FaultPlanner((ulong)seed, Absences, 3, 1, Duration)
+            .Plan()).Select(action => action.Code.Split('(')[0]).ToHashSet();
 
-        string[] absences = ["cluster.Crash", "cluster.Restart", "cluster.CrashInInstall", "cluster.Isolate", "cluster.Heal"];
+        string[] absences = ["cluster.Crash", "cluster.Restart", "cluster.CrashInInstall", "cluster.Isolate",
+            "cluster.Heal"];
         absences.Except(code).ShouldBeEmpty();
     }
 
     [Fact]
     public void A_late_first_start_comes_before_anything_is_written()
     {
-        var late = Enumerable.Range(1, 50).Select(seed => new AbsencePlanner(new SimulationRandom((ulong)seed, "absences"), 3, Duration).Plan().First()).Count(episode => episode[0].At == TimeSpan.Zero);
+        var late = Enumerable.Range(1, 50).Select(seed => new AbsencePlanner(new SimulationRandom((ulong)seed,
+            "absences"), 3, Duration).Plan().First()).Count(episode => episode[0].At == TimeSpan.Zero);
         late.ShouldBeInRange(10, 30);
     }
 
     [Fact]
-    public void A_single_node_is_never_away() => new AbsencePlanner(new SimulationRandom(1, "absences"), 1, Duration).Plan().ShouldBeEmpty();
+    public void A_single_node_is_never_away() => new AbsencePlanner(new SimulationRandom(1, "absences"), 1, Duration)
+        .Plan().ShouldBeEmpty();
 
     /// <summary>Keeps the meaning of earlier seeds.</summary>
     [Fact]
@@ -50,8 +54,10 @@ public sealed class AbsencePlannerTests
         var more = 0;
         for (var seed = 1UL; seed <= 40; seed++)
         {
-            var expected = new FaultPlanner(seed, without, 3, 2, Duration).Plan().Select(action => (action.At, action.Code)).ToList();
-            var all = new FaultPlanner(seed, Faults.All, 3, 2, Duration).Plan().Select(action => (action.At, action.Code)).ToList();
+            var expected = new FaultPlanner(seed, without, 3, 2, Duration).Plan()
+                .Select(action => (action.At, action.Code)).ToList();
+            var all = new FaultPlanner(seed, Faults.All, 3, 2, Duration).Plan()
+                .Select(action => (action.At, action.Code)).ToList();
             all.Take(expected.Count).ShouldBe(expected);
             if (all.Count > expected.Count) more++;
         }

@@ -7,7 +7,7 @@ public sealed class RecoveryPlannerTests
     static readonly TimeSpan Duration = TimeSpan.FromSeconds(10);
 
     [Fact]
-    public void Whoever_is_lost_comes_back_empty_and_is_added()
+    public void A_lost_node_comes_back_empty_and_is_added()
     {
         var twice = 0;
         for (var seed = 1UL; seed <= 200; seed++)
@@ -21,7 +21,8 @@ public sealed class RecoveryPlannerTests
                 {
                     var anew = episode.Single(action => action.Code == $"cluster.StartAnew({lost});");
                     anew.At.ShouldBeGreaterThan(recovery.At);
-                    episode.Last(action => action.Code == $"cluster.AddMember({lost});").At.ShouldBeGreaterThan(anew.At);
+                    episode.Last(action => action.Code == $"cluster.AddMember({lost});").At.ShouldBeGreaterThan(
+                        anew.At);
                 }
 
                 episode.Select(action => action.At).ShouldBeInOrder();

@@ -24,11 +24,12 @@ public sealed partial class HtmlPageTests
     }
 
     [Fact]
-    public void The_page_has_no_place_left_open_and_each_element_that_its_script_asks_for()
+    public void The_page_has_no_placeholder_left_and_each_element_that_its_script_asks_for()
     {
         var page = PageOf(Small());
         // The script makes "find" itself.
-        var asked = AskedFor().Matches(page).Select(match => match.Groups[1].Value).Where(id => id != "find").Distinct().ToList();
+        var asked = AskedFor().Matches(page).Select(match => match.Groups[1].Value).Where(id => id != "find")
+            .Distinct().ToList();
 
         Has(page, "<!--").ShouldBeFalse();
         asked.Count.ShouldBeGreaterThan(20);
@@ -47,7 +48,8 @@ public sealed partial class HtmlPageTests
         Colours("fateTexts").ShouldBe(Enum.GetNames<MessageFate>(), ignoreOrder: true);
 
         IEnumerable<string> Colours(string table) =>
-            Keys().Matches(Regex.Match(page, $@"const {table} = \{{(.*?)\}};", RegexOptions.Singleline).Groups[1].Value).Select(match => match.Groups[1].Value);
+            Keys().Matches(Regex.Match(page, $@"const {table} = \{{(.*?)\}};", RegexOptions.Singleline).Groups[1].Value)
+                .Select(match => match.Groups[1].Value);
     }
 
     [Fact]
@@ -62,8 +64,10 @@ public sealed partial class HtmlPageTests
         var kinds = Strings(data.GetProperty("kinds"));
         var sent = Summed(messages.GetProperty("sent"));
         var (took, from, to) = (Column(messages, "took"), Column(messages, "from"), Column(messages, "to"));
-        var (kind, text, fate, copy) = (Column(messages, "kind"), Column(messages, "text"), Column(messages, "fate"), Column(messages, "copy"));
-        var read = sent.Select((at, i) => (at, took[i], (int)from[i], (int)to[i], kinds[kind[i]], texts[text[i]], (MessageFate)fate[i], copy[i] == 1));
+        var (kind, text, fate, copy) = (Column(messages, "kind"), Column(messages, "text"), Column(messages, "fate"),
+            Column(messages, "copy"));
+        var read = sent.Select((at, i) => (at, took[i], (int)from[i], (int)to[i], kinds[kind[i]], texts[text[i]],
+            (MessageFate)fate[i], copy[i] == 1));
         record.Messages.Length.ShouldBeGreaterThan(100);
         read.ShouldBe(record.Messages.ToArray().OrderBy(row => row.Sent).Select(row => (Micros(row.Sent), Lasted(row),
             row.From.Value, row.To.Value, row.Kind, row.Text, row.Fate, row.IsCopy)));
@@ -82,12 +86,14 @@ public sealed partial class HtmlPageTests
         Summed(samples.GetProperty("at")).ShouldBe(record.Samples.ToArray().Select(row => Micros(row.At)));
         Column(samples, "condition").ShouldBe(record.Samples.ToArray().Select(row => (long)row.Sample.Condition));
         Column(samples, "term").ShouldBe(record.Samples.ToArray().Select(row => row.Sample.Term.Value));
-        Column(samples, "leader").ShouldBe(record.Samples.ToArray().Select(row => (long)(row.Sample.Leader?.Value ?? -1)));
+        Column(samples, "leader")
+            .ShouldBe(record.Samples.ToArray().Select(row => (long)(row.Sample.Leader?.Value ?? -1)));
         Column(samples, "last").ShouldBe(record.Samples.ToArray().Select(row => row.Sample.Last.Index.Value));
         Column(samples, "commit").ShouldBe(record.Samples.ToArray().Select(row => row.Sample.Commit.Value));
         var faults = data.GetProperty("faults");
         Column(faults, "kind").ShouldBe(record.Faults.ToArray().Select(row => (long)row.Kind));
-        faults.GetProperty("cut").EnumerateArray().Select(cut => cut.GetArrayLength() / 2).ShouldBe(record.Faults.ToArray().Select(row => row.Cut.Count));
+        faults.GetProperty("cut").EnumerateArray().Select(cut => cut.GetArrayLength() / 2)
+            .ShouldBe(record.Faults.ToArray().Select(row => row.Cut.Count));
         Strings(data.GetProperty("conditions")).ShouldBe(Enum.GetNames<NodeCondition>());
     }
 
@@ -95,8 +101,10 @@ public sealed partial class HtmlPageTests
     public void Operations_come_in_the_order_of_invocation_with_what_their_clients_know()
     {
         var record = new RunRecord(1, "operations", [new NodeId("a")], clients: 2);
-        record.Add(new Operation(2, 2, "late", IsQuery: true, Second * 2, Second * 3, OperationOutcome.Done, 7, new LogIndex(4)));
-        record.Add(new Operation(1, 1, "early", IsQuery: false, Second, null, OperationOutcome.Unknown, null) { Error = "timed out" });
+        record.Add(new Operation(2, 2, "late", IsQuery: true, Second * 2, Second * 3, OperationOutcome.Done, 7,
+            new LogIndex(4)));
+        record.Add(new Operation(1, 1, "early", IsQuery: false, Second, null, OperationOutcome.Unknown, null)
+            { Error = "timed out" });
 
         var data = DataOf(PageOf(record));
 
@@ -139,9 +147,11 @@ public sealed partial class HtmlPageTests
         ScriptBegins().Count(page).ShouldBe(2);
         page.Split("</script>").Length.ShouldBe(3);
         Has(page, "<img src=x").ShouldBeFalse();
-        Has(page[page.IndexOf("<script", StringComparison.Ordinal)..], "\u2028").ShouldBeFalse("it ends a line of JavaScript");
+        Has(page[page.IndexOf("<script", StringComparison.Ordinal)..], "\u2028")
+            .ShouldBeFalse("it ends a line of JavaScript");
         var data = DataOf(page);
-        new[] { "title", "replay", "failure", "picture" }.Select(name => data.GetProperty(name).GetString()).ShouldAllBe(text => text == hostile);
+        new[] { "title", "replay", "failure", "picture" }.Select(name => data.GetProperty(name).GetString())
+            .ShouldAllBe(text => text == hostile);
         Strings(data.GetProperty("nodes")).ShouldBe([hostile]);
         Strings(data.GetProperty("texts")).ShouldBe([hostile]);
         Strings(data.GetProperty("kinds")).ShouldBe([hostile]);
@@ -230,7 +240,8 @@ public sealed partial class HtmlPageTests
         }
     }
 
-    static RunRecord Small() => InventedRun.Of(3, nodes: 3, clients: 2, Second * 5, heartbeat: TimeSpan.FromMilliseconds(50));
+    static RunRecord Small() =>
+        InventedRun.Of(3, nodes: 3, clients: 2, Second * 5, heartbeat: TimeSpan.FromMilliseconds(50));
 
     static string PageOf(RunRecord record)
     {
@@ -269,7 +280,8 @@ public sealed partial class HtmlPageTests
     }
 
     // Elements that load something by themselves, except the script's own data: address.
-    [GeneratedRegex(@"<link|<iframe|<object|<embed|<base|<(img|script|audio|video|source)[^>]*\s(src|href)\s*=", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"<link|<iframe|<object|<embed|<base|<(img|script|audio|video|source)[^>]*\s(src|href)\s*=",
+        RegexOptions.IgnoreCase)]
     private static partial Regex Loads();
 
     [GeneratedRegex("<script")]

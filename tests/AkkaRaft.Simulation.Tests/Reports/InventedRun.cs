@@ -27,7 +27,8 @@ sealed class InventedRun
         _nodes = [.. _record.Nodes.Select(_record.NodeLane)];
         _state = new NodeSample[nodes];
         _lives = new int[nodes];
-        _record.Replay = string.Create(CultureInfo.InvariantCulture, $"dotnet run --project tests/soak -- --seed {seed} --html run.html");
+        _record.Replay = string.Create(CultureInfo.InvariantCulture,
+            $"dotnet run --project tests/soak -- --seed {seed} --html run.html");
     }
 
     public static RunRecord Of(ulong seed, int nodes, int clients, TimeSpan length, TimeSpan heartbeat)
@@ -104,7 +105,8 @@ sealed class InventedRun
         After(_random.Chance(0.01) ? Soon(50_000, 400_000) : Soon(300, 6000), () =>
         {
             if (_cut.Contains(new LaneLink(from, to))) _record.Lost(message, _now, MessageFate.Cut);
-            else if (to.Value < _lives.Length && (!IsUp(to) || life != _lives[to.Value])) _record.Lost(message, _now, MessageFate.ReceiverDown);
+            else if (to.Value < _lives.Length && (!IsUp(to) || life != _lives[to.Value]))
+                _record.Lost(message, _now, MessageFate.ReceiverDown);
             else
             {
                 _record.Delivered(message, _now);
@@ -117,18 +119,22 @@ sealed class InventedRun
     {
         var term = new Term(++_term);
         Change(candidate, state => state with { Condition = NodeCondition.PreCandidate, Leader = null });
-        After(Soon(4000, 9000), () => Change(candidate, state => state with { Condition = NodeCondition.Candidate, Term = term }));
+        After(Soon(4000, 9000), () => Change(candidate, state => state with
+            { Condition = NodeCondition.Candidate, Term = term }));
         foreach (var voter in _nodes.Where(node => node != candidate))
         {
-            After(Millisecond * 10, () => Send(candidate, voter, "VoteRequest", $"t{term} r{_order} last {_state[candidate.Value].Last}", () =>
+            After(Millisecond * 10, () => Send(candidate, voter, "VoteRequest",
+                $"t{term} r{_order} last {_state[candidate.Value].Last}", () =>
             {
                 if (_state[voter.Value].Term >= term) return;
                 Change(voter, state => state with { Condition = NodeCondition.Follower, Term = term, Leader = null });
-                Write(voter, $"term {term}, vote {candidate.Value + 1}", () => Send(voter, candidate, "VoteReply", $"t{term} granted"));
+                Write(voter, $"term {term}, vote {candidate.Value + 1}",
+                    () => Send(voter, candidate, "VoteReply", $"t{term} granted"));
             }));
         }
 
-        After(Millisecond * 30, () => Change(candidate, state => state with { Condition = NodeCondition.Leader, Leader = candidate }));
+        After(Millisecond * 30, () => Change(candidate, state => state with
+            { Condition = NodeCondition.Leader, Leader = candidate }));
     }
 
     void Write(Lane node, string text, Action stored)
@@ -146,7 +152,8 @@ sealed class InventedRun
 
     void Replicate(TimeSpan heartbeat)
     {
-        foreach (var leader in _nodes.Where(node => _state[node.Value].Condition == NodeCondition.Leader)) Replicate(leader);
+        foreach (var leader in _nodes.Where(node => _state[node.Value].Condition == NodeCondition.Leader))
+            Replicate(leader);
         After(heartbeat, () => Replicate(heartbeat));
     }
 
@@ -156,7 +163,8 @@ sealed class InventedRun
         foreach (var follower in _nodes.Where(node => node != leader))
         {
             var more = mine.Last.Index - _state[follower.Value].Last.Index;
-            var text = $"t{mine.Term} r{_order} prev {_state[follower.Value].Last} +{Math.Max(0, more)} commit {mine.Commit}";
+            var text = $"t{mine.Term} r{_order} prev {_state[follower.Value].Last} +{Math.Max(0, more)} commit "
+                + $"{mine.Commit}";
             Send(leader, follower, "AppendEntries", text, () => Follow(follower, leader, mine));
         }
     }
@@ -166,7 +174,8 @@ sealed class InventedRun
         var mine = _state[follower.Value];
         if (mine.Term > sent.Term || (mine.Condition == NodeCondition.Leader && mine.Term == sent.Term)) return;
 
-        Change(follower, state => state with { Condition = NodeCondition.Follower, Term = sent.Term, Leader = leader, Last = sent.Last });
+        Change(follower, state => state with
+            { Condition = NodeCondition.Follower, Term = sent.Term, Leader = leader, Last = sent.Last });
         void Answer()
         {
             var durable = LogIndex.Max(sent.Last.Index, _state[follower.Value].Durable);
@@ -194,16 +203,20 @@ sealed class InventedRun
         Send(lane, leader, "ProposeBatch", $"1 request {number}");
         var index = _state[leader.Value].Last.Index.Next;
         if (IsUp(leader)) Change(leader, state => state with { Last = new EntryId(index, state.Term) });
-        Write(leader, $"entry {index}", () => Change(leader, state => state with { Durable = LogIndex.Max(state.Durable, index) }));
+        Write(leader, $"entry {index}", () => Change(leader, state => state with
+            { Durable = LogIndex.Max(state.Durable, index) }));
         var dice = _random.Between(1, 100);
         After(dice > 95 ? Millisecond * 900 : Soon(9000, 60_000), () =>
         {
-            var outcome = dice > 95 ? OperationOutcome.Unknown : dice > 90 ? OperationOutcome.NotDone : OperationOutcome.Done;
-            if (outcome == OperationOutcome.Done) Send(leader, lane, "ClientReplyBatch", $"request {number} applied at {index}");
+            var outcome = dice > 95 ? OperationOutcome.Unknown : dice > 90 ? OperationOutcome.NotDone
+                : OperationOutcome.Done;
+            if (outcome == OperationOutcome.Done)
+                Send(leader, lane, "ClientReplyBatch", $"request {number} applied at {index}");
             object? output = outcome == OperationOutcome.Done ? index.Value * 7 : null;
             _record.Add(new Operation(number, client, input, input == "Balance", invoked, _now, outcome, output, index)
             {
-                Error = outcome switch { OperationOutcome.Done => null, OperationOutcome.NotDone => "NotLeaderException", _ => "OutcomeUnknownException" },
+                Error = outcome switch { OperationOutcome.Done => null,
+                    OperationOutcome.NotDone => "NotLeaderException", _ => "OutcomeUnknownException" },
             });
             ClientLoop(client);
         });
@@ -234,7 +247,8 @@ sealed class InventedRun
     void Crash(Lane node, TimeSpan length)
     {
         _lives[node.Value]++;
-        _state[node.Value] = _state[node.Value] with { Condition = NodeCondition.Down, Commit = LogIndex.Zero, Applied = LogIndex.Zero, Leader = null };
+        _state[node.Value] = _state[node.Value] with
+            { Condition = NodeCondition.Down, Commit = LogIndex.Zero, Applied = LogIndex.Zero, Leader = null };
         _record.Crashed(_now, node, _state[node.Value], "crash, 2 writes lost");
         After(length, () =>
         {

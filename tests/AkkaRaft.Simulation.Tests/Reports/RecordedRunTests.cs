@@ -59,7 +59,8 @@ public sealed class RecordedRunTests
             messages.ShouldAllBe(row => row.From != row.To);
             var faults = record.Faults.ToArray();
             faults.Count(row => row.Kind == FaultKind.Crash).ShouldBe((int)counters.Crashes);
-            faults.Count(row => row.Kind == FaultKind.Restart).ShouldBe((int)counters.Crashes, "in the end all nodes are up");
+            faults.Count(row => row.Kind == FaultKind.Restart)
+                .ShouldBe((int)counters.Crashes, "in the end all nodes are up");
             faults.Count(row => row.Kind == FaultKind.Pause).ShouldBe((int)counters.Pauses);
             faults.Count(row => row.Kind == FaultKind.Heal).ShouldBe(1);
             Leaderships(record).ShouldBe((int)counters.Elections);
@@ -71,13 +72,15 @@ public sealed class RecordedRunTests
         }
 
         // Faults that did not happen were not tested.
-        foreach (var count in new[] { all.Crashes, all.Pauses, all.Cuts, all.Elections, all.MessagesLost, all.MessagesDuplicated }) count.ShouldBeGreaterThan(0);
+        foreach (var count in new[] { all.Crashes, all.Pauses, all.Cuts, all.Elections, all.MessagesLost,
+            all.MessagesDuplicated }) count.ShouldBeGreaterThan(0);
     }
 
     [Fact]
     public void A_cut_in_the_record_is_what_the_network_really_cut()
     {
-        using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new Journaled(), Clients = 3 });
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+            { StateMachine = () => new Journaled(), Clients = 3 });
         var record = new RunRecorder(cluster, "test").Record;
         Lane One() => record.NodeLane(new NodeId("1"));
         Lane Two() => record.NodeLane(new NodeId("2"));
@@ -93,22 +96,25 @@ public sealed class RecordedRunTests
         var cuts = record.Faults.ToArray();
         cuts.Select(cut => (cut.Kind, cut.Begin, cut.End)).ShouldBe(
         [
-            (FaultKind.Cut, TimeSpan.Zero, 1.Seconds()),      // the partition mends it: 1 and 2 are together
+            (FaultKind.Cut, TimeSpan.Zero, 1.Seconds()),      // the partition heals it: 1 and 2 are together
             (FaultKind.Cut, 1.Seconds(), 3.Seconds()),
             (FaultKind.Cut, 2.Seconds(), 3.Seconds()),
         ]);
         cuts[0].Cut.ShouldBe([new LaneLink(One(), Two())]);
         cuts[1].Cut.ShouldNotContain(new LaneLink(One(), Two()));
         cuts[1].Cut.Count.ShouldBe(2 * (2 + 3), "node 3 and two nodes, node 3 and three clients, both directions");
-        cuts[2].Cut.Count.ShouldBe(2 * (1 + 3), "node 1 and node 2, node 1 and three clients; 1 and 3 were cut already");
+        cuts[2].Cut.Count.ShouldBe(2 * (1 + 3),
+            "node 1 and node 2, node 1 and three clients; 1 and 3 were cut already");
     }
 
     [Fact]
     public void A_failure_is_shown_with_its_moment()
     {
-        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Forgetful()).Nodes(3).Clients(1, _ => new AddLine("x")).Faults(Faults.Calm));
+        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Forgetful()).Nodes(3)
+            .Clients(1, _ => new AddLine("x")).Faults(Faults.Calm));
         RunRecorder? recorder = null;
-        var result = new ScenarioRun(scenario, RunPlanner.Plan(scenario, 1)) { Made = cluster => recorder = new RunRecorder(cluster, "test"), ReplayCommand = "again" }.Go();
+        var result = new ScenarioRun(scenario, RunPlanner.Plan(scenario, 1))
+            { Made = cluster => recorder = new RunRecorder(cluster, "test"), ReplayCommand = "again" }.Go();
 
         recorder!.Finish(result.History, result.Counters.VirtualTime, result.Verdict);
 
@@ -122,14 +128,17 @@ public sealed class RecordedRunTests
     [Fact]
     public void A_history_that_is_wrong_has_a_picture_and_no_moment()
     {
-        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Journaled()).Clients(1, _ => new AddLine("x")).Faults(Faults.Calm)
+        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Journaled())
+            .Clients(1, _ => new AddLine("x")).Faults(Faults.Calm)
             .Check(_ => Verdict.Failed("it cannot be", "<svg/>")));
         RunRecorder? recorder = null;
-        var result = new ScenarioRun(scenario, RunPlanner.Plan(scenario, 1)) { Made = cluster => recorder = new RunRecorder(cluster, "test") }.Go();
+        var result = new ScenarioRun(scenario, RunPlanner.Plan(scenario, 1))
+            { Made = cluster => recorder = new RunRecorder(cluster, "test") }.Go();
 
         recorder!.Finish(result.History, result.Counters.VirtualTime, result.Verdict);
 
-        (recorder.Record.Failure, recorder.Record.FailedAt, recorder.Record.Picture).ShouldBe(("history: it cannot be", null, "<svg/>"));
+        (recorder.Record.Failure, recorder.Record.FailedAt, recorder.Record.Picture)
+            .ShouldBe(("history: it cannot be", null, "<svg/>"));
     }
 
     static int Leaderships(RunRecord record)

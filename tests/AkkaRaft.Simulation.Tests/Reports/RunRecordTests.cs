@@ -28,7 +28,8 @@ public sealed class RunRecordTests
         _record.Sample(At(4), A, Leader(last: 6, durable: 5));
         _record.Sample(At(5), A, Leader(last: 5, durable: 5));
 
-        _record.Samples.ToArray().Select(row => (row.At, row.Node)).ShouldBe([(At(1), A), (At(2), B), (At(4), A), (At(5), A)]);
+        _record.Samples.ToArray().Select(row => (row.At, row.Node))
+            .ShouldBe([(At(1), A), (At(2), B), (At(4), A), (At(5), A)]);
     }
 
     [Fact]
@@ -53,13 +54,15 @@ public sealed class RunRecordTests
         _record.Paused(At(2), A);
         var lost = _record.WriteBegan(At(2), A, "entries 6 to 7");
         var others = _record.WriteBegan(At(2), B, "entries 6 to 7");
-        var left = new NodeSample(NodeCondition.Down, new Term(3), null, new EntryId(new LogIndex(6), new Term(3)), new LogIndex(6), LogIndex.Zero, LogIndex.Zero);
+        var left = new NodeSample(NodeCondition.Down, new Term(3), null, new EntryId(new LogIndex(6), new Term(3)),
+            new LogIndex(6), LogIndex.Zero, LogIndex.Zero);
         _record.Crashed(At(4), A, left);
         _record.WriteEnded(lost, At(5), WriteOutcome.Durable);
         _record.WriteEnded(others, At(5), WriteOutcome.Durable);
 
         _record.Samples[^1].Sample.ShouldBe(left);
-        _record.Writes.ToArray().Select(row => (row.Outcome, row.End)).ShouldBe([(WriteOutcome.Interrupted, At(4)), (WriteOutcome.Durable, At(5))]);
+        _record.Writes.ToArray().Select(row => (row.Outcome, row.End))
+            .ShouldBe([(WriteOutcome.Interrupted, At(4)), (WriteOutcome.Durable, At(5))]);
         _record.Faults.ToArray().Select(row => (row.Kind, row.Begin, row.End)).ShouldBe(
             [(FaultKind.Pause, At(2), At(4)), (FaultKind.Crash, At(4), At(4))], ignoreOrder: true);
     }
@@ -89,5 +92,6 @@ public sealed class RunRecordTests
 
     [Fact]
     public void An_operation_of_a_client_that_the_record_does_not_have_is_refused() =>
-        Should.Throw<ArgumentOutOfRangeException>(() => _record.Add(new Operation(1, 3, "x", false, At(1), null, OperationOutcome.Unknown, null)));
+        Should.Throw<ArgumentOutOfRangeException>(
+            () => _record.Add(new Operation(1, 3, "x", false, At(1), null, OperationOutcome.Unknown, null)));
 }

@@ -6,8 +6,10 @@ public sealed class PublicApiTests
     const string Folder = "tests/AkkaRaft.Simulation.Tests/Repository";
 
     [Fact]
-    public void The_public_API_is_the_approved_one() => PublicApi.ShouldBeAsApproved(typeof(SimulatedCluster).Assembly, Folder);
+    public void The_public_API_is_the_approved_one() =>
+        PublicApi.ShouldBeAsApproved(typeof(SimulatedCluster).Assembly, Folder);
 
     [Fact]
-    public void All_that_was_released_is_still_there() => PublicApi.MissingSinceRelease(typeof(SimulatedCluster).Assembly, Folder).ShouldBeEmpty();
+    public void All_that_was_released_is_still_there() =>
+        PublicApi.MissingSinceRelease(typeof(SimulatedCluster).Assembly, Folder).ShouldBeEmpty();
 }

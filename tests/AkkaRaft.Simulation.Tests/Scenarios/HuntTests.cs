@@ -7,10 +7,12 @@ namespace AkkaRaft.Simulation.Tests.Scenarios;
 [Trait("Category", "Hunt")]
 public sealed class HuntTests(ITestOutputHelper output)
 {
-    /// <summary>Enough for each seldom fault to happen.</summary>
+    /// <summary>Enough for each rare fault to happen.</summary>
     const int ManyRuns = 500;
 
-    /// <summary>A short hunt ends with the round in which it has met everything, usually the first.</summary>
+    /// <summary>
+    /// A short hunt ends with the round in which every required event has occurred, usually the first.
+    /// </summary>
     const int MostRounds = 3;
 
     static readonly (string Machine, string Faults)[] Hunted =
@@ -51,7 +53,7 @@ public sealed class HuntTests(ITestOutputHelper output)
 
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
     [Fact, Trait("Category", "Properties")]
-    public void Seldom_faults_happen_too()
+    public void Rare_faults_happen_too()
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
         // No earlier seed refuses a wiped disk.
@@ -73,7 +75,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>What a hunt must have met, and has not.</summary>
+    /// <summary>The required events that have not occurred.</summary>
     static List<string> Missing(RunCounters total)
     {
         (string What, bool IsMet)[] events =
@@ -96,7 +98,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             ("failed commands", total.FailedCommands > 0),
             ("large commands", total.LargeCommands > 0),
             ("state checks", total.StateChecks > 0),
-            ("reconfigurations beyond the founders' storages", total.Reconfigurations > total.Runs),
+            ("reconfigurations beyond the initial members' storages", total.Reconfigurations > total.Runs),
         ];
         return [.. events.Where(one => !one.IsMet).Select(one => one.What)];
     }

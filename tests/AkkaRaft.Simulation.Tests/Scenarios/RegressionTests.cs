@@ -139,7 +139,7 @@ public sealed class RegressionTests
 
         cluster.RunUntil(new Condition("the older slot is deleted", _ =>
         {
-            foreach (var slot in snapshots.Slots) snapshots.WhyNotWhole(slot).ShouldBeNull();
+            foreach (var slot in snapshots.Slots) snapshots.WhyNotIntact(slot).ShouldBeNull();
             return !SharesFile();
         }));
         cluster.RunUntil(OperationsEnded);

@@ -11,7 +11,7 @@ public sealed class ExactlyOnceTests
 
     /// <summary>No session ends, so every command is applied in the end.</summary>
     [Fact, Trait("RaftBug", "B85")]
-    public void Under_lost_and_doubled_messages_and_crashing_leaders_the_sum_is_what_was_asked_for()
+    public void Under_lost_and_duplicated_messages_and_crashing_leaders_the_sum_is_what_was_asked_for()
     {
         const int Clients = 3;
         const int Rounds = 15;
@@ -21,12 +21,14 @@ public sealed class ExactlyOnceTests
             using var cluster = new SimulatedCluster(seed, Counters(Clients));
             cluster.Start();
             cluster.RunUntil(LeaderElected);
-            cluster.NetworkFaults = new NetworkFaults { Loss = 0.05, Duplication = 0.3, Stragglers = 0.05, StragglerDelay = 1.Seconds(), Ordered = seed % 2 == 0 };
+            cluster.NetworkFaults = new NetworkFaults { Loss = 0.05, Duplication = 0.3, Stragglers = 0.05,
+                StragglerDelay = 1.Seconds(), Ordered = seed % 2 == 0 };
 
             var operations = new List<SimulatedOperation>();
             for (var round = 0; round < Rounds; round++)
             {
-                for (var client = 1; client <= Clients; client++) operations.Add(cluster.Propose(new Increase(1), client, Patience));
+                for (var client = 1; client <= Clients; client++)
+                    operations.Add(cluster.Propose(new Increase(1), client, Patience));
                 cluster.RunFor(500.Milliseconds());
                 if (round % 4 == 3 && cluster.Leader is { } leader)
                 {
@@ -36,9 +38,11 @@ public sealed class ExactlyOnceTests
                 }
             }
 
-            cluster.RunUntil(new Condition("all done", _ => operations.All(operation => operation.Result is not null)), Patience);
+            cluster.RunUntil(new Condition("all done", _ => operations.All(operation => operation.Result is not null)),
+                Patience);
             operations.Select(operation => operation.Result!.Error).ShouldAllBe(error => error == null);
-            operations.Select(operation => (long)operation.Result!.Output!).Order().ShouldBe(Enumerable.Range(1, Clients * Rounds).Select(sum => (long)sum));
+            operations.Select(operation => (long)operation.Result!.Output!).Order()
+                .ShouldBe(Enumerable.Range(1, Clients * Rounds).Select(sum => (long)sum));
             cluster.EndFaults();
             cluster.RunUntil(Converged);
             cluster.SendUntilDone(new Read()).Result!.Output.ShouldBe((long)(Clients * Rounds));
@@ -51,7 +55,7 @@ public sealed class ExactlyOnceTests
     }
 
     [Fact, Trait("RaftBug", "B85")]
-    public void A_command_whose_answer_is_lost_is_sent_again_and_answered_with_the_first_result()
+    public void A_command_whose_answer_is_lost_is_retried_and_answered_with_the_first_result()
     {
         using var cluster = new SimulatedCluster(7, Counters(clients: 2));
         cluster.Start();
@@ -110,7 +114,8 @@ public sealed class ExactlyOnceTests
             cluster.RunUntil(LeaderElected);
             var old = cluster.Leader!.Value;
             for (var client = 1; client <= 2; client++) cluster.SendUntilDone(new Increase(1), client);
-            foreach (var other in Enumerable.Range(1, 3).Where(node => node != old)) cluster.SetClockSkew(other, TimeSpan.FromHours(1));
+            foreach (var other in Enumerable.Range(1, 3).Where(node => node != old))
+                cluster.SetClockSkew(other, TimeSpan.FromHours(1));
 
             var pending = cluster.Propose(new Increase(10), client: 1, Patience);
             cluster.CrashAfter(old, 4);
@@ -121,12 +126,13 @@ public sealed class ExactlyOnceTests
             sum.ShouldBeOneOf(2L, 12L);
             if (pending.Result!.Outcome == OperationOutcome.Done) pending.Result.Output.ShouldBe(12L);
             else pending.Result.Error.ShouldNotBeNull().ShouldContain("session");
-            cluster.SendUntilDone(new Increase(100), client: 1).Result!.Output.ShouldBe(sum + 100);   // in another session
+            // in another session
+            cluster.SendUntilDone(new Increase(100), client: 1).Result!.Output.ShouldBe(sum + 100);
             cluster.RunUntil(Converged);
         }
     }
 
-    /// <summary>By an hour: the log's time stands still.</summary>
+    /// <summary>By an hour: the log's time stops advancing.</summary>
     [Fact, Trait("RaftBug", "B84")]
     public void A_leader_change_to_a_clock_far_behind_ends_no_session()
     {
@@ -135,7 +141,8 @@ public sealed class ExactlyOnceTests
         cluster.RunUntil(LeaderElected);
         var old = cluster.Leader!.Value;
         cluster.SendUntilDone(new Increase(1));
-        foreach (var other in Enumerable.Range(1, 3).Where(node => node != old)) cluster.SetClockSkew(other, TimeSpan.FromHours(-1));
+        foreach (var other in Enumerable.Range(1, 3).Where(node => node != old))
+            cluster.SetClockSkew(other, TimeSpan.FromHours(-1));
 
         cluster.Crash(old);
         var pending = cluster.Propose(new Increase(10), timeout: Patience);
@@ -144,5 +151,6 @@ public sealed class ExactlyOnceTests
         pending.Result!.Output.ShouldBe(11L);
     }
 
-    static ClusterOptions Counters(int clients) => new() { Nodes = 3, Clients = clients, StateMachine = () => new CounterMachine() };
+    static ClusterOptions Counters(int clients) =>
+        new() { Nodes = 3, Clients = clients, StateMachine = () => new CounterMachine() };
 }

@@ -32,7 +32,8 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
         var (failed, failure) = Report("stale reads", new ShrinkBudget());
 
         var name = $"Account_survives-{failed.Plan.Seed}";
-        string[] files = [.. new[] { ".txt", ".cs", ".svg" }.Select(extension => Path.Combine(_folder, name + extension))];
+        string[] files = [.. new[]
+            { ".txt", ".cs", ".svg" }.Select(extension => Path.Combine(_folder, name + extension))];
         Directory.GetFiles(_folder).ShouldBe(files, ignoreOrder: true);
         foreach (var file in files) failure.Message.ShouldContain(file);
         var whole = File.ReadAllText(files[0]);
@@ -43,7 +44,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void Without_shrinking_the_report_tells_the_original_run()
+    public void Without_shrinking_the_report_shows_the_original_run()
     {
         var (failed, failure) = Report("throwing machine", budget: null);
 
@@ -53,7 +54,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void A_budget_that_was_too_small_is_confessed()
+    public void A_budget_that_was_too_small_is_reported()
     {
         var (_, failure) = Report("stale reads", new ShrinkBudget(maxRuns: 3));
 
@@ -61,7 +62,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void A_run_that_does_not_repeat_is_told_so()
+    public void A_run_that_does_not_repeat_is_reported_as_such()
     {
         var hasThrown = false;
         var bug = new PlantedBug("only once", "node stopped", cluster => cluster
@@ -69,7 +70,8 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
 
         var failure = FailureReport.Of(bug.Scenario, bug.Fail(), "Account_survives", _folder, new ShrinkBudget());
 
-        failure.Message.ShouldContain("when it was repeated with the same seed it did not fail. Something in it depends on more than the seed");
+        failure.Message.ShouldContain("when it was repeated with the same seed it did not fail. Something in it "
+            + "depends on more than the seed");
     }
 
     [Fact]
@@ -88,18 +90,21 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     public void A_test_that_passes_writes_nothing_and_one_that_fails_throws_the_report()
     {
         var name = $"test-{Guid.NewGuid():N}";
-        Simulate.Seeds(1, cluster => cluster.For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Journaled()).Clients(1, _ => new AddLine("a")), name);
+        Simulate.Seeds(1, cluster => cluster.For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Journaled())
+            .Clients(1, _ => new AddLine("a")), name);
         Files().ShouldBeEmpty();
 
         var failure = Should.Throw<SimulationFailedException>(() => Simulate.Seeds(1, cluster => cluster
-            .For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Throwing()).Clients(1, _ => new AddLine("a")), name));
+            .For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Throwing()).Clients(1, _ => new AddLine("a")),
+            name));
 
         failure.Message.ShouldContain("Made smaller");
         failure.Message.ShouldContain($"AKKARAFT_SEED=1 dotnet test --filter \"FullyQualifiedName~{name}\"");
         Files().Length.ShouldBe(2);
         foreach (var file in Files()) File.Delete(file);
 
-        string[] Files() => Directory.Exists(FailureFiles.DefaultFolder) ? Directory.GetFiles(FailureFiles.DefaultFolder, $"{name}*") : [];
+        string[] Files() => Directory.Exists(FailureFiles.DefaultFolder)
+            ? Directory.GetFiles(FailureFiles.DefaultFolder, $"{name}*") : [];
     }
 
     [Fact]
@@ -110,7 +115,8 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
         try
         {
             var failure = Should.Throw<SimulationFailedException>(() => Simulate.Seed(1, cluster => cluster
-                .For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Throwing()).Clients(1, _ => new AddLine("a")), name));
+                .For(1.Seconds()).Faults(Faults.Calm).StateMachine(() => new Throwing())
+                .Clients(1, _ => new AddLine("a")), name));
 
             failure.Message.ShouldNotContain("Made smaller");
         }

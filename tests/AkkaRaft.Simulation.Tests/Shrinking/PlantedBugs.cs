@@ -34,7 +34,8 @@ public sealed record PlantedBug(string Name, string Problem, Action<Scenario> De
     internal Scenario Scenario => Simulate.Defined(cluster => Define(cluster
         .Nodes(3)
         .For(5.Seconds())
-        .Clients(3, random => random.Chance(0.3) ? new ReadLines() : new AddLine($"line {random.Between(1, 9)}"), operationsPerSecond: 10)));
+        .Clients(3, random => random.Chance(0.3) ? new ReadLines() : new AddLine($"line {random.Between(1, 9)}"),
+        operationsPerSecond: 10)));
 
     /// <summary>Shrinking takes seconds, so the tests share one result.</summary>
     internal ShrinkResult Shrunk => s_shrunk.GetOrAdd(this, _ =>
@@ -44,7 +45,8 @@ public sealed record PlantedBug(string Name, string Problem, Action<Scenario> De
     {
         for (var seed = 1UL; seed <= 20; seed++)
         {
-            var result = new ScenarioRun(Scenario, RunPlanner.Plan(Scenario, seed)) { ReplayCommand = $"repeat {seed}" }.Go();
+            var result = new ScenarioRun(Scenario, RunPlanner.Plan(Scenario, seed))
+                { ReplayCommand = $"repeat {seed}" }.Go();
             if (result.Failure?.Problem == Problem) return result;
         }
 
@@ -103,5 +105,6 @@ public sealed class Forgetful : RaftStateMachine
         Query<ReadLines, string?>(_ => _before);
     }
 
-    public static SequentialModel Model { get; } = new RegisterModel(input => input is AddLine add ? new RegisterInput.Set(add.Text) : new RegisterInput.Get());
+    public static SequentialModel Model { get; } = new RegisterModel(input => input is AddLine add
+        ? new RegisterInput.Set(add.Text) : new RegisterInput.Get());
 }

@@ -13,14 +13,16 @@ static class ScriptCompiler
 {
     static readonly IReadOnlyList<MetadataReference> References =
     [
-        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(path => MetadataReference.CreateFromFile(path)),
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+        .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 
     /// <summary>Null if the test passed.</summary>
     public static SimulationFailedException? Run(string file)
     {
         var type = Compile(file).GetExportedTypes().Single();
-        return Failure(() => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly).Single().Invoke(Activator.CreateInstance(type), null));
+        return Failure(() => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+            .Single().Invoke(Activator.CreateInstance(type), null));
     }
 
     /// <summary>The hash of all steps.</summary>
@@ -59,11 +61,14 @@ static class ScriptCompiler
 
     static Assembly Compile(string code)
     {
-        var options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable);
+        var options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary,
+            nullableContextOptions: NullableContextOptions.Enable);
         var tree = CSharpSyntaxTree.ParseText(code, new CSharpParseOptions(LanguageVersion.Latest));
         using var image = new MemoryStream();
         var result = CSharpCompilation.Create($"script-{Guid.NewGuid():N}", [tree], References, options).Emit(image);
-        if (!result.Success) throw new InvalidOperationException($"The script does not compile:\n{string.Join('\n', result.Diagnostics)}\n\n{code}");
+        if (!result.Success)
+            throw new InvalidOperationException(
+            $"The script does not compile:\n{string.Join('\n', result.Diagnostics)}\n\n{code}");
         image.Position = 0;
         return AssemblyLoadContext.Default.LoadFromStream(image);
     }

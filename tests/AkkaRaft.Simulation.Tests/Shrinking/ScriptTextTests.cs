@@ -32,7 +32,8 @@ public sealed class ScriptTextTests
             .For(6.Seconds())
             .StateMachine(() => new Journaled())
             .Fingerprint(machine => ((Journaled)machine).State)
-            .Clients(3, random => random.Chance(0.3) ? new ReadLines() : new AddLine($"\"{random.Between(1, 9)}\"\n"), operationsPerSecond: 20));
+            .Clients(3, random => random.Chance(0.3) ? new ReadLines() : new AddLine($"\"{random.Between(1, 9)}\"\n"),
+            operationsPerSecond: 20));
         var run = new ScenarioRun(scenario, RunPlanner.Plan(scenario, seed)).Go();
         run.Failure.ShouldBeNull();
 
@@ -68,7 +69,8 @@ public sealed class ScriptTextTests
             .Faults(Faults.Upgrades)
             .StateMachine(() => new MapMachine())
             .NextStateMachine(() => new MapInCents())
-            .Clients(3, random => random.Pick(new Put("a", random.Between(1, 9)), new Raise("a", 1)), operationsPerSecond: 20));
+            .Clients(3, random => random.Pick(new Put("a", random.Between(1, 9)), new Raise("a", 1)),
+            operationsPerSecond: 20));
         var run = new ScenarioRun(scenario, RunPlanner.Plan(scenario, seed)).Go();
         run.Failure.ShouldBeNull();
         run.Counters.Upgrades.ShouldBeGreaterThan(0);
@@ -96,8 +98,10 @@ public sealed class ScriptTextTests
             Actions =
             [
                 PlannedAction.Network(TimeSpan.Zero, lossy),
-                PlannedAction.Of(1500.Milliseconds(), new PlannedOperation(new AddLine("say \"a\""), 2, 200.Milliseconds())),
-                new PlannedAction(1500.Milliseconds(), "cluster.Crash(2);", cluster => cluster.Crash(2)) { Nodes = [2] },
+                PlannedAction.Of(1500.Milliseconds(),
+                    new PlannedOperation(new AddLine("say \"a\""), 2, 200.Milliseconds())),
+                new PlannedAction(1500.Milliseconds(), "cluster.Crash(2);", cluster => cluster.Crash(2))
+                    { Nodes = [2] },
             ],
             Settings = [new PlannedSetting("WithApplyMaxEntries(3)", settings => settings.WithApplyMaxEntries(3))],
             LastOperations = [new PlannedOperation(new ReadLines(), 1, PlannedOperation.UsualTimeout)],
@@ -140,9 +144,12 @@ public sealed class ScriptTextTests
     }
 
     [Theory]
-    [InlineData(5L, "5L"), InlineData(5, "5"), InlineData(2.0, "2.0"), InlineData(0.1f, "0.1f"), InlineData('\'', "'\\''"), InlineData("a\n\"\\", "\"a\\u000a\\\"\\\\\"")]
-    [InlineData(OperationOutcome.Done, "OperationOutcome.Done"), InlineData(FaultKinds.Loss | FaultKinds.Delay, "FaultKinds.Delay | FaultKinds.Loss"), InlineData(null, "null")]
-    public void Values_are_printed_as_the_code_that_makes_them(object? value, string code) => CodeText.Of(value).ShouldBe(code);
+    [InlineData(5L, "5L"), InlineData(5, "5"), InlineData(2.0, "2.0"), InlineData(0.1f, "0.1f"),
+        InlineData('\'', "'\\''"), InlineData("a\n\"\\", "\"a\\u000a\\\"\\\\\"")]
+    [InlineData(OperationOutcome.Done, "OperationOutcome.Done"),
+        InlineData(FaultKinds.Loss | FaultKinds.Delay, "FaultKinds.Delay | FaultKinds.Loss"), InlineData(null, "null")]
+    public void Values_are_printed_as_the_code_that_makes_them(object? value, string code) =>
+        CodeText.Of(value).ShouldBe(code);
 
     [Fact]
     public void Records_are_printed_as_the_code_that_makes_them()

@@ -68,7 +68,8 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
     {
         var bug = new PlantedBug("five operations", "history", cluster => cluster
             .StateMachine(() => new Journaled())
-            .Check(history => history.Operations.Count >= 5 ? Verdict.Failed("At least five.") : throw new InvalidOperationException("Another problem.")));
+            .Check(history => history.Operations.Count >= 5 ? Verdict.Failed("At least five.")
+            : throw new InvalidOperationException("Another problem.")));
 
         Shrink(bug).Plan.Operations().ShouldBe(5);
     }
@@ -102,7 +103,8 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         var bug = Bug("stale reads");
         var clock = new SteppingClock(TimeSpan.FromSeconds(1));
 
-        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget(maxTime: TimeSpan.FromSeconds(6), clock: clock));
+        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(),
+            new ShrinkBudget(maxTime: TimeSpan.FromSeconds(6), clock: clock));
 
         shrunk.Budget.Runs.ShouldBe(5);
         shrunk.Budget.Reached.ShouldBe("the limit of 6 seconds was reached, after 5 runs");

@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.Simulation.Tests.Storage;
 
-/// <summary>As a user's persistent actor and its next life meet them.</summary>
+/// <summary>Disk faults as a user's persistent actor and its next incarnation see them.</summary>
 public sealed class DiskFaultTests : IDisposable
 {
     readonly SimulatedNode _node = new();
@@ -13,7 +13,7 @@ public sealed class DiskFaultTests : IDisposable
     [Theory]
     [InlineData(0, "recovered 1 at 1")]
     [InlineData(1, "recovered 1+2+3 at 3")]
-    public void A_failed_write_stops_the_actor_and_may_be_on_disk_all_the_same(double stored, string found)
+    public void A_failed_write_stops_the_actor_and_may_be_on_disk_anyway(double stored, string found)
     {
         var ledger = Ready(new Add(1));
         _node.Disk.Faults = new DiskFaults { FailProbability = 1, FailedButStored = stored };
@@ -111,13 +111,13 @@ public sealed class DiskFaultTests : IDisposable
     [InlineData(0, 0, "recovered 1 at 1")]
     [InlineData(1, 0, "recovered 1+2+3 at 3")]
     [InlineData(0, 1, "recovered 1 at 1")]
-    public void A_crash_loses_or_keeps_a_write_under_way_as_a_whole(double whole, double prefix, string found)
+    public void A_crash_loses_or_keeps_a_write_in_flight_as_a_whole(double whole, double prefix, string found)
     {
         var ledger = Ready(new Add(1));
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = whole, CrashKeepsPrefix = prefix };
         ledger.Tell(new AddAll(2, 3));
         _node.Settle();
-        _node.Disk.UnderWay.ShouldBe(1);
+        _node.Disk.InFlight.ShouldBe(1);
         var heard = ledger.Heard.Count;
 
         NextLife().ShouldBe(found);
@@ -138,11 +138,12 @@ public sealed class DiskFaultTests : IDisposable
         // The first event goes alone, the others after it.
         _node.StepUntil(() => _node.Stored.Count > 0);
         _node.Settle();
-        _node.Disk.UnderWay.ShouldBe(1);
+        _node.Disk.InFlight.ShouldBe(1);
 
         var found = NextLife();
 
-        found.ShouldBeOneOf("recovered 1+2 at 2", "recovered 1+2+3 at 3", "recovered 1+2+3+4 at 4", "recovered 1+2+3+4+5 at 5");
+        found.ShouldBeOneOf("recovered 1+2 at 2", "recovered 1+2+3 at 3", "recovered 1+2+3+4 at 4",
+            "recovered 1+2+3+4+5 at 5");
         _node.Disk.Counters.KeptPrefix.ShouldBe(1);
     }
 
@@ -166,7 +167,8 @@ public sealed class DiskFaultTests : IDisposable
         for (var i = 1; i <= 300; i++)
         {
             NewAtomicWrite[] writes = [One(i, 1), One(i, 2)];
-            disk.Connect(TimeSpan.FromSeconds(10)).Write($"id-{i}", writes, _ => throw new InvalidOperationException("A crash answers nothing."));
+            disk.Connect(TimeSpan.FromSeconds(10))
+                .Write($"id-{i}", writes, _ => throw new InvalidOperationException("A crash answers nothing."));
             disk.Crash();
             _node.RunOn();
         }
@@ -190,7 +192,9 @@ public sealed class DiskFaultTests : IDisposable
         {
             var session = _node.Disk.Connect(TimeSpan.FromSeconds(10));
             foreach (var number in new[] { 1L, 2L })
-                session.Write($"id-{i}", [new NewAtomicWrite([new NewEvent(new StoredEvent(number, "w", 0, "", StoredPayload.AsObject(i)), i)], null)], _ => { });
+                session.Write($"id-{i}",
+                    [new NewAtomicWrite([new NewEvent(new StoredEvent(number, "w", 0, "", StoredPayload.AsObject(i)),
+                    i)], null)], _ => { });
             _node.Crash();
             seen.Add((_node.Disk.Contents.Holds($"id-{i}", 1), _node.Disk.Contents.Holds($"id-{i}", 2)));
         }
@@ -198,9 +202,9 @@ public sealed class DiskFaultTests : IDisposable
         seen.ShouldBe([(false, false), (true, false), (true, true)], ignoreOrder: true);
     }
 
-    /// <summary>Its messages may still be under way to the disk.</summary>
+    /// <summary>Its messages may still be in flight to the disk.</summary>
     [Fact]
-    public void An_earlier_life_can_write_nothing_more()
+    public void An_earlier_incarnation_can_write_nothing_more()
     {
         var ledger = Ready();
         _node.CrashAndBoot();
@@ -210,14 +214,15 @@ public sealed class DiskFaultTests : IDisposable
 
         ledger.Last.ShouldBe("recovered  at 0");
         _node.Stored.ShouldBeEmpty();
-        _node.Disk.UnderWay.ShouldBe(0);
+        _node.Disk.InFlight.ShouldBe(0);
     }
 
     [Fact]
     public void A_slow_write_takes_its_time()
     {
         var ledger = Ready();
-        _node.Disk.Faults = new DiskFaults { SlowProbability = 1, SlowMin = TimeSpan.FromMilliseconds(100), SlowMax = TimeSpan.FromMilliseconds(200) };
+        _node.Disk.Faults = new DiskFaults
+            { SlowProbability = 1, SlowMin = TimeSpan.FromMilliseconds(100), SlowMax = TimeSpan.FromMilliseconds(200) };
         ledger.Tell(new Add(1));
 
         _node.RunFor(TimeSpan.FromMilliseconds(100));
@@ -229,7 +234,7 @@ public sealed class DiskFaultTests : IDisposable
     }
 
     [Fact]
-    public void A_stalled_disk_does_nothing_until_it_goes_on()
+    public void A_stalled_disk_does_nothing_until_the_stall_ends()
     {
         var ledger = Ready();
         var other = _node.Start(Ledger.Props("other"));
@@ -282,7 +287,8 @@ public sealed class DiskFaultTests : IDisposable
         var answers = new List<WriteResult>();
         _node.Disk.Faults = new DiskFaults { StallProbability = 1, StallTime = TimeSpan.FromSeconds(2) };
         _node.Disk.Connect(TimeSpan.FromSeconds(1)).Write(
-            "a", [new NewAtomicWrite([new NewEvent(new StoredEvent(1, "w", 0, "", StoredPayload.AsObject("event")), "event")], null)], answers.Add);
+            "a", [new NewAtomicWrite([new NewEvent(new StoredEvent(1, "w", 0, "", StoredPayload.AsObject("event")),
+                "event")], null)], answers.Add);
 
         _node.RunFor(TimeSpan.FromSeconds(3));
 
@@ -344,7 +350,7 @@ public sealed class DiskFaultTests : IDisposable
         static List<ulong> Draws(DiskFaults faults)
         {
             var random = new SimulationRandom(1, "disk");
-            var dice = new DiskDice(random);
+            var dice = new DiskRandom(random);
             var drawn = new List<ulong>();
             for (var i = 0; i < 20; i++)
             {
@@ -363,17 +369,20 @@ public sealed class DiskFaultTests : IDisposable
     public void Faults_that_make_no_sense_are_refused()
     {
         Refused(new DiskFaults { FailProbability = 1.5 }).ShouldContain("FailProbability = 1.5");
-        Refused(new DiskFaults { CrashKeepsWhole = 0.7, CrashKeepsPrefix = 0.7 }).ShouldContain("CrashKeepsWhole + CrashKeepsPrefix");
+        Refused(new DiskFaults { CrashKeepsWhole = 0.7, CrashKeepsPrefix = 0.7 })
+            .ShouldContain("CrashKeepsWhole + CrashKeepsPrefix");
         Refused(new DiskFaults { LatencyMin = TimeSpan.FromSeconds(1) }).ShouldContain("LatencyMax");
         Refused(new DiskFaults { StallTime = TimeSpan.FromSeconds(-1) }).ShouldContain("StallTime");
 
-        string Refused(DiskFaults faults) => Should.Throw<ArgumentOutOfRangeException>(() => _node.Disk.Faults = faults).Message;
+        string Refused(DiskFaults faults) =>
+            Should.Throw<ArgumentOutOfRangeException>(() => _node.Disk.Faults = faults).Message;
     }
 
     static string Story(ulong seed)
     {
         using var node = new SimulatedNode(seed);
-        node.Disk.Faults = new DiskFaults { SlowProbability = 0.2, FailProbability = 0.1, RejectProbability = 0.1, ReadErrorProbability = 0.2 };
+        node.Disk.Faults = new DiskFaults
+            { SlowProbability = 0.2, FailProbability = 0.1, RejectProbability = 0.1, ReadErrorProbability = 0.2 };
         var story = new List<string>();
         for (var i = 0; i < 30; i++)
         {

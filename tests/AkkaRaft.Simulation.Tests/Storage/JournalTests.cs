@@ -7,8 +7,10 @@ namespace AkkaRaft.Simulation.Tests.Storage;
 public sealed class JournalTests : IDisposable
 {
     static readonly NodeId One = NodeId.Parse("1");
-    static readonly string TermId = NodeJournal.PersistenceIdOf(JournalKind.Term, SimulatedNode.Cluster, SimulatedNode.Group, SimulatedNode.Id);
-    static readonly string LogId = NodeJournal.PersistenceIdOf(JournalKind.Log, SimulatedNode.Cluster, SimulatedNode.Group, SimulatedNode.Id);
+    static readonly string TermId = NodeJournal.PersistenceIdOf(JournalKind.Term, SimulatedNode.Cluster,
+        SimulatedNode.Group, SimulatedNode.Id);
+    static readonly string LogId = NodeJournal.PersistenceIdOf(JournalKind.Log, SimulatedNode.Cluster,
+        SimulatedNode.Group, SimulatedNode.Id);
 
     readonly SimulatedNode _node = new();
 
@@ -27,7 +29,8 @@ public sealed class JournalTests : IDisposable
         term.Tell(new StoreIdentity(SimulatedNode.Identity));
         term.Tell(new PersistTerm(new Term(4), One));
         _node.RunOn();
-        term.Heard[1..].ShouldBe([new IdentityStored(SimulatedNode.Identity), new Written(new TermPersisted(new Term(4), One))]);
+        term.Heard[1..]
+            .ShouldBe([new IdentityStored(SimulatedNode.Identity), new Written(new TermPersisted(new Term(4), One))]);
 
         _node.CrashAndBoot();
 
@@ -106,7 +109,8 @@ public sealed class JournalTests : IDisposable
         _node.RunOn();
 
         _node.Stored.Select(stored => stored.Id).ShouldBe([TermId, LogId, TermId, LogId]);
-        _node.Stored.Select(stored => stored.Event.GetType()).ShouldBe([typeof(IdentityRecorded), typeof(LogStarted), typeof(TermChanged), typeof(EntriesAppended)]);
+        _node.Stored.Select(stored => stored.Event.GetType())
+            .ShouldBe([typeof(IdentityRecorded), typeof(LogStarted), typeof(TermChanged), typeof(EntriesAppended)]);
         _node.Disk.Counters.Events.ShouldBe(4);
     }
 
@@ -162,14 +166,16 @@ public sealed class JournalTests : IDisposable
     {
         using var system = new PumpedSystem(null, ConfigurationFactory.ParseString(SimulatedStorage.Hocon));
 
-        Should.Throw<ConfigurationException>(() => SimulatedDiskSetup.DiskOf(system.System)).Message.ShouldContain("without a disk");
+        Should.Throw<ConfigurationException>(
+            () => SimulatedDiskSetup.DiskOf(system.System)).Message.ShouldContain("without a disk");
     }
 
     [Fact]
     public void A_stored_event_that_cannot_be_read_fails_the_recovery()
     {
         _node.Disk.Contents.Add("a", new StoredEvent(1, "w", 0, "", StoredPayload.AsBytes(_node.System, new Added(1))));
-        _node.Disk.Contents.Add("a", new StoredEvent(2, "w", 0, "", StoredPayload.AsBytes(_node.System, new Unreadable())));
+        _node.Disk.Contents.Add("a",
+            new StoredEvent(2, "w", 0, "", StoredPayload.AsBytes(_node.System, new Unreadable())));
 
         var ledger = _node.Start(Ledger.Props("a"));
         _node.RunOn();
@@ -183,7 +189,8 @@ public sealed class JournalTests : IDisposable
     public void Events_of_two_writers_at_once_fail_the_recovery()
     {
         foreach (var (number, writer) in new[] { (1L, "w1"), (2L, "w2"), (3L, "w1") })
-            _node.Disk.Contents.Add("a", new StoredEvent(number, writer, 0, "", StoredPayload.AsBytes(_node.System, new Added(1))));
+            _node.Disk.Contents.Add("a",
+                new StoredEvent(number, writer, 0, "", StoredPayload.AsBytes(_node.System, new Added(1))));
 
         var ledger = _node.Start(Ledger.Props("a"));
         _node.RunOn();
@@ -223,7 +230,8 @@ public sealed class JournalTests : IDisposable
 
     static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 
-    static LogEntry Entry(long index, long term) => new CommandEntry(Id(index, term), DateTimeOffset.UnixEpoch, new Payload(1, "c", new byte[] { 7 }));
+    static LogEntry Entry(long index, long term) =>
+        new CommandEntry(Id(index, term), DateTimeOffset.UnixEpoch, new Payload(1, "c", new byte[] { 7 }));
 
     public sealed class Unreadable
     {

@@ -37,7 +37,8 @@ internal sealed class Ledger : ReceivePersistentActor
 
     string Total => string.Join('+', _amounts);
 
-    public static Props Props(string id, List<string>? raw = null) => Akka.Actor.Props.Create(typeof(Ledger), id, raw ?? []);
+    public static Props Props(string id, List<string>? raw = null) =>
+        Akka.Actor.Props.Create(typeof(Ledger), id, raw ?? []);
 
     protected override bool AroundReceive(Receive receive, object message)
     {
@@ -45,11 +46,14 @@ internal sealed class Ledger : ReceivePersistentActor
         return base.AroundReceive(receive, message);
     }
 
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => Say($"failed {@event} at {sequenceNr}");
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        Say($"failed {@event} at {sequenceNr}");
 
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Say($"rejected {sequenceNr}");
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+        Say($"rejected {sequenceNr}");
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Say($"not recovered: {reason.GetType().Name}");
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
+        Say($"not recovered: {reason.GetType().Name}");
 
     void Note(Added added)
     {
@@ -85,7 +89,8 @@ internal sealed class Ledger : ReceivePersistentActor
         var path = sender.Path.ToStringWithoutAddress();
         if (path.Contains("snapshot-store", StringComparison.Ordinal)) return "store";
         if (path.Contains("recoveryPermitter", StringComparison.Ordinal)) return "permitter";
-        return path.Contains("persistence.journal", StringComparison.Ordinal) ? "journal" : path.StartsWith("/user", StringComparison.Ordinal) ? "parent" : path;
+        return path.Contains("persistence.journal", StringComparison.Ordinal) ? "journal"
+            : path.StartsWith("/user", StringComparison.Ordinal) ? "parent" : path;
     }
 }
 

@@ -10,7 +10,8 @@ public sealed class ProtocolComparisonTests
 {
     static readonly object[] Script =
     [
-        new Add(1), new AddAll(2, 3), new AddAsync(4, 5), new Snap(), new Add(6), new Forget(3), new ForgetSnapshot(99), new AddAll(), new Forget(long.MaxValue),
+        new Add(1), new AddAll(2, 3), new AddAsync(4, 5), new Snap(), new Add(6), new Forget(3),
+            new ForgetSnapshot(99), new AddAll(), new Forget(long.MaxValue),
     ];
 
     [Theory]
@@ -31,7 +32,8 @@ public sealed class ProtocolComparisonTests
 
     [Fact]
     public void Failed_writes_look_the_same() =>
-        OnSimulation(new DiskFaults { FailProbability = 1, FailedButStored = 0 }, "fail", [new AddAll(2, 3)], [new AddAsync(4, 5)])
+        OnSimulation(new DiskFaults { FailProbability = 1, FailedButStored = 0 }, "fail", [new AddAll(2, 3)],
+            [new AddAsync(4, 5)])
             .ShouldBe(OnAkka(typeof(FailingJournal), "fail", [new AddAll(2, 3)], [new AddAsync(4, 5)]));
 
     [Fact]
@@ -42,13 +44,17 @@ public sealed class ProtocolComparisonTests
     [Fact]
     public void Failed_deletions_and_snapshots_look_the_same()
     {
-        object[] first = [new Add(1), new DiskFaults { FailProbability = 1, FailedButStored = 0 }, new Snap(), new Forget(1), new ForgetSnapshot(1), new ForgetSnapshots(1)];
-        var expected = OnAkka(typeof(MemoryJournal), "fail", first, []).TakeWhile(line => !line.StartsWith("--", StringComparison.Ordinal));
+        object[] first = [new Add(1), new DiskFaults { FailProbability = 1, FailedButStored = 0 }, new Snap(),
+            new Forget(1), new ForgetSnapshot(1), new ForgetSnapshots(1)];
+        var expected = OnAkka(typeof(MemoryJournal), "fail", first, [])
+            .TakeWhile(line => !line.StartsWith("--", StringComparison.Ordinal));
 
-        var failed = OnSimulation(DiskFaults.None, "fail", first, []).TakeWhile(line => !line.StartsWith("--", StringComparison.Ordinal)).ToList();
+        var failed = OnSimulation(DiskFaults.None, "fail", first, [])
+            .TakeWhile(line => !line.StartsWith("--", StringComparison.Ordinal)).ToList();
 
         failed.Count(line => line.Contains("Failure ", StringComparison.Ordinal)).ShouldBe(4);
-        failed.Select(line => line.Replace("Failure  from", "Success 1 from", StringComparison.Ordinal)).ShouldBe(expected);
+        failed.Select(line => line.Replace("Failure  from", "Success 1 from", StringComparison.Ordinal))
+            .ShouldBe(expected);
     }
 
     static List<string> OnAkka(Type journal, string filter, object[] first, object[] second)
@@ -75,20 +81,23 @@ public sealed class ProtocolComparisonTests
     {
         var clock = new ManualClock();
         var disk = new SimulatedDisk(clock, new SimulationRandom(1, "disk")) { Faults = faults };
-        var config = ConfigurationFactory.ParseString($"{SimulatedStorage.JournalPluginId}.replay-filter.mode = {filter}")
+        var config = ConfigurationFactory.ParseString(
+            $"{SimulatedStorage.JournalPluginId}.replay-filter.mode = {filter}")
             .WithFallback(ConfigurationFactory.ParseString(SimulatedStorage.Hocon));
         using var system = new PumpedSystem(disk, config);
         return Play(system.System, first, second, later => disk.Faults = later, condition =>
         {
             while (!condition())
             {
-                if (!system.Run() && !clock.Step(TimeSpan.MaxValue)) throw new InvalidOperationException("Everything has stopped.");
+                if (!system.Run() && !clock.Step(TimeSpan.MaxValue))
+                    throw new InvalidOperationException("Everything has stopped.");
             }
         });
     }
 
     // One message at a time: two plug-ins may answer in any order.
-    static List<string> Play(ActorSystem system, object[] first, object[] second, Action<DiskFaults> change, Action<Func<bool>> runUntil)
+    static List<string> Play(ActorSystem system, object[] first, object[] second, Action<DiskFaults> change,
+        Action<Func<bool>> runUntil)
     {
         var raw = new List<string>();
         foreach (var script in (object[][])[first, second])
@@ -125,13 +134,15 @@ public sealed class ProtocolComparisonTests
 
     public sealed class FailingJournal : MemoryJournal
     {
-        protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
+        protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
+            IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
             Task.FromException<IImmutableList<Exception>>(new IOException("no"));
     }
 
     public sealed class RejectingJournal : MemoryJournal
     {
-        protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
+        protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
+            IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken) =>
             Task.FromResult<IImmutableList<Exception>>([.. messages.Select(_ => new IOException("no"))]);
     }
 }

@@ -53,7 +53,8 @@ internal sealed class PumpedSystem : IDisposable
     {
         while (!condition())
         {
-            if (!_pump.Jobs.TryTake(out var job, Patience)) throw new TimeoutException($"Nothing happened for {Patience}.");
+            if (!_pump.Jobs.TryTake(out var job, Patience))
+                throw new TimeoutException($"Nothing happened for {Patience}.");
             job.Run();
         }
     }
@@ -70,9 +71,11 @@ internal sealed class PumpedSystem : IDisposable
         public BlockingCollection<IRunnable> Jobs { get; } = [];
     }
 
-    public sealed class PumpExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+    public sealed class PumpExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+        : ExecutorServiceConfigurator(config, prerequisites)
     {
-        public override ExecutorService Produce(string id) => new Executor(id, Prerequisites.Settings.Setup.Get<Pump>().Value);
+        public override ExecutorService Produce(string id) =>
+            new Executor(id, Prerequisites.Settings.Setup.Get<Pump>().Value);
 
         sealed class Executor(string id, Pump pump) : ExecutorService(id)
         {

@@ -2,23 +2,26 @@ using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.Simulation.Tests.Storage;
 
-/// <summary>Earlier actor systems go on running, so that their late replies would show.</summary>
+/// <summary>Earlier actor systems keep running, so that their late replies would show.</summary>
 internal sealed class SimulatedNode : IDisposable
 {
     public static readonly ClusterId Cluster = ClusterId.Parse("orders");
     public static readonly GroupId Group = GroupId.Parse("main");
     public static readonly NodeId Id = NodeId.Parse("2");
     public static readonly StorageId Storage = new("0123456789abcdef0123456789abcdef");
-    public static readonly NodeIdentity Identity = new(Cluster, Group, Id, Storage, new Consensus.Configuration([new Member(Id, "127.0.0.1:4052")]));
+    public static readonly NodeIdentity Identity = new(Cluster, Group, Id, Storage,
+        new Consensus.Configuration([new Member(Id, "127.0.0.1:4052")]));
 
     // Serializers as applications have them.
-    static readonly Config Configuration = ConfigurationFactory.ParseString(SimulatedStorage.Hocon).WithFallback(RaftSettings.ReferenceConfig);
+    static readonly Config Configuration = ConfigurationFactory.ParseString(SimulatedStorage.Hocon)
+        .WithFallback(RaftSettings.ReferenceConfig);
 
     readonly List<PumpedSystem> _lives = [];
 
     public SimulatedNode(ulong seed = 1, bool keepsObjects = false)
     {
-        Disk = new SimulatedDisk(Clock, new SimulationRandom(seed, "disk")) { KeepsObjects = keepsObjects, EventStored = (id, _, stored) => Stored.Add((id, stored)) };
+        Disk = new SimulatedDisk(Clock, new SimulationRandom(seed, "disk"))
+            { KeepsObjects = keepsObjects, EventStored = (id, _, stored) => Stored.Add((id, stored)) };
         Boot();
     }
 
@@ -66,7 +69,9 @@ internal sealed class SimulatedNode : IDisposable
     {
         while (!condition())
         {
-            if (!Clock.Step(TimeSpan.MaxValue)) throw new InvalidOperationException("Everything has stopped, and what was waited for has not happened.");
+            if (!Clock.Step(TimeSpan.MaxValue))
+                throw new InvalidOperationException("Everything has stopped, and what was waited for has not "
+                + "happened.");
         }
     }
 

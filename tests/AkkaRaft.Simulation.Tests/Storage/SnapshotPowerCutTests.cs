@@ -17,9 +17,10 @@ public sealed class SnapshotPowerCutTests : IDisposable
 
     /// <summary>AKKARAFT_POWER_CUTS names more seeds.</summary>
     [Fact, Trait("RaftBug", "B60")]
-    public void What_the_node_was_told_of_is_there_and_whole_after_any_power_cut()
+    public void An_acknowledged_snapshot_is_there_and_intact_after_any_power_cut()
     {
-        var seeds = int.Parse(Environment.GetEnvironmentVariable("AKKARAFT_POWER_CUTS") ?? "60", CultureInfo.InvariantCulture);
+        var seeds = int.Parse(Environment.GetEnvironmentVariable("AKKARAFT_POWER_CUTS") ?? "60",
+            CultureInfo.InvariantCulture);
         var (found, cuts) = (0, 0);
         for (var seed = 1; seed <= seeds; seed++)
         {
@@ -32,7 +33,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
         cuts.ShouldBeGreaterThan(seeds);
     }
 
-    /// <summary>One disk, and the lives of a node on it.</summary>
+    /// <summary>One disk, and a node's incarnations on it.</summary>
     sealed class Run
     {
         readonly PumpedSystem _system;
@@ -42,7 +43,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
         readonly List<Action> _disk = [];
         readonly Dictionary<long, byte[]> _contents = [];
 
-        // The newest snapshot that the node was told of, and the newest that a store was given.
+        // The newest snapshot that was acknowledged to the node, and the newest that a store was given.
         long _known;
         long _given;
 

@@ -9,17 +9,23 @@ public sealed class SnapshotRowTests
 {
     static readonly object[] Script =
     [
-        new SaveSnapshot(Named("rows/1", 1), "one"), new SaveSnapshot(Named("rows/1", 2), "two"), new SaveSnapshot(Named("rows/1", 3), "three"),
+        new SaveSnapshot(Named("rows/1", 1), "one"), new SaveSnapshot(Named("rows/1", 2), "two"),
+            new SaveSnapshot(Named("rows/1", 3), "three"),
         new SaveSnapshot(Named("rows/2", 2), "another two"),
-        Row("rows/1", 1), Row("rows/1", 2), Row("rows/1", 3), Row("rows/1", 4), Row("rows/2", 1), Row("rows/2", 2), Row("rows/3", 1),
-        new LoadSnapshot("rows/1", SnapshotSelectionCriteria.Latest, long.MaxValue), new LoadSnapshot("rows/1", new SnapshotSelectionCriteria(long.MaxValue), 2),
+        Row("rows/1", 1), Row("rows/1", 2), Row("rows/1", 3), Row("rows/1", 4), Row("rows/2", 1), Row("rows/2", 2),
+            Row("rows/3", 1),
+        new LoadSnapshot("rows/1", SnapshotSelectionCriteria.Latest, long.MaxValue),
+            new LoadSnapshot("rows/1", new SnapshotSelectionCriteria(long.MaxValue), 2),
         new LoadSnapshot("rows/1", SnapshotSelectionCriteria.None, long.MaxValue),
         new SaveSnapshot(Named("rows/1", 2), "two again"), Row("rows/1", 2),
-        new DeleteSnapshots("rows/1", new SnapshotSelectionCriteria(2, DateTime.MaxValue)), Row("rows/1", 1), Row("rows/1", 2), Row("rows/1", 3), Row("rows/2", 2),
+        new DeleteSnapshots("rows/1", new SnapshotSelectionCriteria(2, DateTime.MaxValue)), Row("rows/1", 1),
+            Row("rows/1", 2), Row("rows/1", 3), Row("rows/2", 2),
         new SaveSnapshot(Named("rows/1", 4), "four"), new SaveSnapshot(Named("rows/1", 5), "five"),
-        new DeleteSnapshots("rows/1", new SnapshotSelectionCriteria(4, DateTime.MaxValue, 4)), Row("rows/1", 3), Row("rows/1", 4), Row("rows/1", 5),
+        new DeleteSnapshots("rows/1", new SnapshotSelectionCriteria(4, DateTime.MaxValue, 4)), Row("rows/1", 3),
+            Row("rows/1", 4), Row("rows/1", 5),
         new DeleteSnapshot(Named("rows/1", 3)), Row("rows/1", 3), new DeleteSnapshot(Named("rows/1", 77)),
-        new DeleteSnapshots("rows/1", SnapshotSelectionCriteria.Latest), new LoadSnapshot("rows/1", SnapshotSelectionCriteria.Latest, long.MaxValue), Row("rows/2", 2),
+        new DeleteSnapshots("rows/1", SnapshotSelectionCriteria.Latest),
+            new LoadSnapshot("rows/1", SnapshotSelectionCriteria.Latest, long.MaxValue), Row("rows/2", 2),
     ];
 
     readonly ManualClock _clock = new();
@@ -40,7 +46,7 @@ public sealed class SnapshotRowTests
     }
 
     [Fact]
-    public void Whoever_looks_on_is_told_what_is_on_disk_when_it_is()
+    public void An_observer_is_notified_of_each_durable_row()
     {
         var told = new List<string>();
         _disk.SnapshotStored = (id, number, saved) =>
@@ -57,7 +63,8 @@ public sealed class SnapshotRowTests
         OnSimulation();
 
         told.ShouldBe([
-            "rows/1 1 one", "rows/1 2 two", "rows/1 3 three", "rows/2 2 another two", "rows/1 2 two again", "rows/1 1 gone", "rows/1 2 gone", "rows/1 4 four", "rows/1 5 five",
+            "rows/1 1 one", "rows/1 2 two", "rows/1 3 three", "rows/2 2 another two", "rows/1 2 two again",
+                "rows/1 1 gone", "rows/1 2 gone", "rows/1 4 four", "rows/1 5 five",
             "rows/1 3 gone", "rows/1 4 gone", "rows/1 5 gone",
         ]);
     }
@@ -65,12 +72,13 @@ public sealed class SnapshotRowTests
     [Theory]
     [InlineData(1.0, "rows 1 text")]
     [InlineData(0.0)]
-    public void What_a_crash_leaves_is_told_too(double whole, params string[] expected)
+    public void Rows_that_a_crash_keeps_are_reported_too(double whole, params string[] expected)
     {
         var told = new List<string>();
         _disk.Faults = new DiskFaults { CrashKeepsWhole = whole, CrashKeepsPrefix = 0 };
         _disk.SnapshotStored = (id, number, saved) => told.Add($"{id} {number} {saved}");
-        _disk.Connect(TimeSpan.FromSeconds(20)).Save(new StoredSnapshot(Named("rows", 1), StoredPayload.AsObject("text")), "text", _ => told.Add("answered"));
+        _disk.Connect(TimeSpan.FromSeconds(20)).Save(new StoredSnapshot(Named("rows", 1),
+            StoredPayload.AsObject("text")), "text", _ => told.Add("answered"));
 
         _disk.Crash();
 
@@ -78,7 +86,7 @@ public sealed class SnapshotRowTests
     }
 
     [Fact]
-    public void Deleted_events_are_told()
+    public void Deleted_events_are_reported()
     {
         var told = new List<string>();
         using var node = new SimulatedNode();
@@ -95,25 +103,26 @@ public sealed class SnapshotRowTests
     }
 
     [Fact]
-    public void A_damaged_row_has_one_bit_that_was_not_written()
+    public void A_corrupted_row_has_one_bit_that_was_not_written()
     {
         var heard = OnSimulation([new SaveSnapshot(Named("rows", 1), new byte[100])], () =>
         {
-            _disk.Contents.Damage("rows", 2).ShouldBeFalse();
-            _disk.Contents.Damage("other", 1).ShouldBeFalse();
-            _disk.Contents.Damage("rows", 1).ShouldBeTrue();
+            _disk.Contents.Corrupt("rows", 2).ShouldBeFalse();
+            _disk.Contents.Corrupt("other", 1).ShouldBeFalse();
+            _disk.Contents.Corrupt("rows", 1).ShouldBeTrue();
         }, [Row("rows", 1)]);
 
         heard.ShouldBe(["SaveSnapshotSuccess rows 1", "LoadSnapshotResult rows 1 100 bytes, 1 bits"]);
     }
 
     [Fact]
-    public void What_is_kept_as_an_object_cannot_be_damaged() =>
-        Should.Throw<InvalidOperationException>(() => StoredPayload.AsObject("text").Damaged());
+    public void What_is_kept_as_an_object_cannot_be_corrupted() =>
+        Should.Throw<InvalidOperationException>(() => StoredPayload.AsObject("text").Corrupted());
 
     static SnapshotMetadata Named(string id, long number) => new(id, number, DateTime.MinValue);
 
-    static LoadSnapshot Row(string id, long number) => new(id, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number), long.MaxValue);
+    static LoadSnapshot Row(string id, long number) =>
+        new(id, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number), long.MaxValue);
 
     static List<string> OnAkka()
     {
@@ -147,12 +156,14 @@ public sealed class SnapshotRowTests
         {
             while (!condition())
             {
-                if (!system.Run() && !_clock.Step(TimeSpan.MaxValue)) throw new InvalidOperationException("Everything has stopped.");
+                if (!system.Run() && !_clock.Step(TimeSpan.MaxValue))
+                    throw new InvalidOperationException("Everything has stopped.");
             }
         }
     }
 
-    static void Play(ActorSystem system, string plugin, object[] script, List<string> heard, Action<Func<bool>> runUntil)
+    static void Play(ActorSystem system, string plugin, object[] script, List<string> heard,
+        Action<Func<bool>> runUntil)
     {
         var store = Persistence.Instance.Apply(system).SnapshotStoreFor(plugin);
         var asker = system.ActorOf(Props.Create(typeof(Asker), heard));
@@ -171,7 +182,8 @@ public sealed class SnapshotRowTests
         static string Content(object message) => message switch
         {
             LoadSnapshotResult { Snapshot: null } => "none",
-            LoadSnapshotResult { Snapshot: { Snapshot: byte[] bytes } row } => $"{Name(row.Metadata)} {bytes.Length} bytes, {bytes.Sum(octet => int.PopCount(octet))} bits",
+            LoadSnapshotResult { Snapshot: { Snapshot: byte[] bytes } row } =>
+                $"{Name(row.Metadata)} {bytes.Length} bytes, {bytes.Sum(octet => int.PopCount(octet))} bits",
             LoadSnapshotResult { Snapshot: { } row } => $"{Name(row.Metadata)} {row.Snapshot}",
             SaveSnapshotSuccess saved => Name(saved.Metadata),
             DeleteSnapshotSuccess deleted => Name(deleted.Metadata),

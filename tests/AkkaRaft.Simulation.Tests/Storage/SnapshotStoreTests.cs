@@ -63,7 +63,7 @@ public sealed class SnapshotStoreTests : IDisposable
     [Theory]
     [InlineData(0, 0)]
     [InlineData(1, 1)]
-    public void A_crash_loses_or_keeps_a_snapshot_under_way(double whole, int left)
+    public void A_crash_loses_or_keeps_a_snapshot_in_flight(double whole, int left)
     {
         var ledger = Play(new Add(1));
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = whole, CrashKeepsPrefix = 0 };

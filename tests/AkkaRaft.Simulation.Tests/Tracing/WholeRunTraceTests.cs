@@ -27,7 +27,8 @@ public sealed class WholeRunTraceTests(ITestOutputHelper output)
             foreach (var node in replay.Nodes.Values)
             {
                 node.Commit.ShouldBe(longest.Count, $"seed {seed}, node {node.Name}");
-                node.Log.ShouldBe(node.LeadsTerm == node.Term ? longest.Take(node.Log.Count) : longest, $"seed {seed}, node {node.Name}");
+                node.Log.ShouldBe(node.LeadsTerm == node.Term ? longest.Take(node.Log.Count) : longest,
+                    $"seed {seed}, node {node.Name}");
             }
 
         }
@@ -40,7 +41,8 @@ public sealed class WholeRunTraceTests(ITestOutputHelper output)
 
     static TraceReplay Follow(ulong seed, out RunCounters counters)
     {
-        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Journaled()).Clients(4, random => new AddLine($"{random.Bits()}")));
+        var scenario = Simulate.Defined(cluster => cluster.StateMachine(() => new Journaled())
+            .Clients(4, random => new AddLine($"{random.Bits()}")));
         var plan = RunPlanner.Plan(scenario, seed);
         SimulationTrace? trace = null;
         var result = new ScenarioRun(scenario, plan) { Made = cluster => trace = SimulationTrace.Of(cluster) }.Go();

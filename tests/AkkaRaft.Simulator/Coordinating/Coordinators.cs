@@ -54,7 +54,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         manifest.Length > 0 && !manifest.Contains(".Transact", StringComparison.Ordinal);
 
     /// <summary>The lock can be taken again, and the leader's watchers have all changes.</summary>
-    public void Settle(TimeSpan until)
+    public void RunUntilLive(TimeSpan until)
     {
         // No lock is granted for a minute after a recovery.
         until += cluster.Counters.Recoveries > 0 ? 2 * CoordinationMachine.LongestLockLease : TimeSpan.Zero;
@@ -73,7 +73,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
 
     async Task<KeyPage> LockAndRead(Process process)
     {
-        process.Settling.TrySetResult();
+        process.FaultsEnded.TrySetResult();
         await using var held = await process.Locks.Acquire("lock");
         OnAcquired(process.Host, held);
         return await Read(process, "");
@@ -129,7 +129,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            await process.Settling.Task;
+            await process.FaultsEnded.Task;
             await Follow(process, watch, CancellationToken.None);
         }
     }
@@ -210,7 +210,7 @@ internal sealed class Coordinators(SimulatedCluster cluster) : ISimulatedApplica
 
     sealed record Process(SimulatedNode Node, SimulatedHost Host, RaftLocks Locks, KeyValueStore Keys)
     {
-        public TaskCompletionSource Settling { get; } = new();
+        public TaskCompletionSource FaultsEnded { get; } = new();
 
         public Watch[] Watches { get; } = [new("", IsSlow: false), new("b", IsSlow: true)];
     }

@@ -121,7 +121,7 @@ function drawNode(pen, lane) {
   drawMarkTexts(pen, lane, marks);
 }
 
-// Each mark has its text if there is room before the next one; all of a lane share one line.
+// Each marker has its text if there is space before the next one; all of a lane share one line.
 function drawMarkTexts(pen, lane, marks) {
   const startOf = i => Math.max(gutter, xOf(run.faults.at[i])), sorted = marks.map(i => [startOf(i), i]).sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   pen.font = fonts.small;

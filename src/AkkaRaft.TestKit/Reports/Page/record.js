@@ -66,7 +66,7 @@ function stretches(run, own) {
   return { list: found, begins: Float64Array.from(found, one => one.begin) };
 }
 
-// What was sent long ago may still be under way: each block of rows knows its latest end, so that a search in a window can skip the others.
+// What was sent long ago may still be in flight: each block of rows knows its latest end, so that a search in a window can skip the others.
 const blockSize = 256;
 
 function blockEnds(end) {

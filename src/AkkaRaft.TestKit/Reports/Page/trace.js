@@ -130,7 +130,7 @@ function traceLine(event, later) {
 
 const initials = name => ({ leader: "lead", follower: "foll", candidate: "cand", "pre-candidate": "pre", recovering: "recov", stopping: "stop", "installing-snapshot": "inst" })[name] ?? name;
 
-// The thing that a line tells of; null if it is nothing that can be selected.
+// The thing that a line refers to; null if it is nothing that can be selected.
 function itemOf(type, i) {
   const kind = { message: "message", arrival: "message", operation: "operation", operationEnd: "operation", write: "write", writeEnd: "write", fault: "fault", faultEnd: "fault" }[type];
   return kind ? { type: kind, i } : null;

@@ -55,7 +55,7 @@ function find(text) {
   changed();
 }
 
-// The place is kept in the address: #t=12.5&from=12&span=1 (seconds; t is the cursor, the other two are the window).
+// The position is kept in the URL: #t=12.5&from=12&span=1 (seconds; t is the cursor, the other two are the window).
 function readPlace() {
   const place = new URLSearchParams(location.hash.slice(1));
   const number = name => place.has(name) && Number.isFinite(Number(place.get(name))) ? Number(place.get(name)) * 1e6 : null;

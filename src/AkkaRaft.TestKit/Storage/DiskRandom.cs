@@ -1,10 +1,10 @@
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// Draws fates. A request always takes the same number of draws: with a weaker fault a seed's others stay the same,
-/// which shrinking needs.
+/// Draws the latency and faults of disk requests. A request always takes the same number of draws: with a weaker fault
+/// a seed's others stay the same, which shrinking needs.
 /// </summary>
-internal sealed class DiskDice(SimulationRandom random)
+internal sealed class DiskRandom(SimulationRandom random)
 {
     public (TimeSpan Time, bool IsSlow) Latency(DiskFaults faults)
     {

@@ -3,28 +3,28 @@ using AkkaRaft.TestKit.Cluster;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>One log with its invariants. A recovery begins another, which may reuse indexes.</summary>
-internal sealed record JudgedHistory(
+internal sealed record CheckedHistory(
     ClusterView View, CommittedLog Committed, IReadOnlyList<ClusterInvariant> Invariants, AppliedChains Chains)
 {
     /// <summary>A cluster's first history.</summary>
-    public static JudgedHistory Of(IEnumerable<NodeView> nodes)
+    public static CheckedHistory Of(IEnumerable<NodeView> nodes)
     {
         var committed = new CommittedLog();
-        return new JudgedHistory(
+        return new CheckedHistory(
             new ClusterView { Nodes = [.. nodes] }, committed, ClusterInvariants.All(committed), new AppliedChains());
     }
 
     /// <summary>The <paramref name="empty"/> nodes get their data when they are added.</summary>
-    public JudgedHistory Recovered(NodeView survivor, IReadOnlyList<NodeView> empty)
+    public CheckedHistory Recovered(NodeView survivor, IReadOnlyList<NodeView> empty)
     {
         IReadOnlyList<NodeView> nodes = [survivor, .. empty];
         foreach (var node in nodes) View.Remove(node);
-        // The survivor's entries after its snapshot are committed anew.
+        // The survivor's entries after its snapshot are committed again.
         var begin = survivor.Disk.Snapshot?.Last.Index ?? LogIndex.Zero;
         var committed = Committed.UpTo(begin);
         var invariants = ClusterInvariants.All(committed)
             .Zip(Invariants, (anew, before) => before.SpansHistories ? before : anew);
-        return new JudgedHistory(new ClusterView(View) { Nodes = nodes }, committed, [.. invariants],
+        return new CheckedHistory(new ClusterView(View) { Nodes = nodes }, committed, [.. invariants],
             Chains.UpTo(begin));
     }
 }

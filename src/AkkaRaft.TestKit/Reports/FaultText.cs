@@ -3,12 +3,12 @@ using AkkaRaft.TestKit.Kernel;
 namespace AkkaRaft.TestKit.Reports;
 
 /// <summary>Faults in a few words; nothing for usual values.</summary>
-internal static class FaultWords
+internal static class FaultText
 {
     public static string Of(NetworkFaults faults) => faults == NetworkFaults.None ? "" : List(
         Range("delay", faults.DelayMin, faults.DelayMax, NetworkFaults.None.DelayMin, NetworkFaults.None.DelayMax),
         Share(faults.Loss, "lost"),
-        Share(faults.Duplication, "doubled"),
+        Share(faults.Duplication, "duplicated"),
         faults.Stragglers > 0 ? $"{Share(faults.Stragglers, "late")} by up to {Of(faults.StragglerDelay)}" : "",
         faults.Ordered ? "" : "any order");
 
