@@ -57,7 +57,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
 
     public void OnStepped(SimulatedHost host)
     {
-        if (NodeOf(host) is not { } node) return;
+        if (Array.Find(world.Nodes, each => each.Host == host) is not { } node) return;
         if (node.View.State is { } state && state.CommitIndex > world.Committed && node.History == world.History)
             world.OnCommitted(state);
         world.Observer?.Stepped(node);
@@ -73,16 +73,6 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         }
 
         if (node.Group is { WhenStopped.IsCompleted: true } group) OnStopped(node, group.WhenStopped.Result.Cause);
-    }
-
-    SimulatedNode? NodeOf(SimulatedHost host)
-    {
-        foreach (var node in world.Nodes)
-        {
-            if (node.Host == host) return node;
-        }
-
-        return null;
     }
 
     /// <summary>A failing disk, a corrupt snapshot or an old release may stop a node; all else is an error.</summary>

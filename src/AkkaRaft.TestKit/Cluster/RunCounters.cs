@@ -208,14 +208,6 @@ public sealed record RunCounters
         else OperationsUnknown++;
     }
 
-    internal void Add(NetworkCounters network)
-    {
-        MessagesSent += network.Sent;
-        MessagesLost += network.Lost + network.Cut;
-        MessagesHeldUp += network.HeldUp;
-        MessagesDuplicated += network.Duplicated;
-    }
-
     internal void Add(DiskCounters disk)
     {
         Writes += disk.Events;

@@ -51,7 +51,6 @@ public sealed class SimulatedCluster : IDisposable
         {
             var counters = World.Counters with
                 { VirtualTime = Now, Messages = World.Kernel.Delivered, Commits = World.Committed.Value };
-            counters.Add(World.Network.Counters);
             foreach (var node in World.Nodes) counters.Add(node.Disk.Counters);
             return counters;
         }

@@ -38,7 +38,7 @@ internal sealed class SimulatedWorld : IDisposable
         Nodes = [.. Enumerable.Range(1, options.Nodes + options.Spares).Select(MakeNode)];
         History = CheckedHistory.Of(Nodes.Select(node => node.View));
         History.View.Clock = () => Now;
-        Network = new SimulatedNetwork(Kernel, HostConfig.MaxFrameSize)
+        Network = new SimulatedNetwork(Kernel, Counters, HostConfig.MaxFrameSize)
             { OnOversize = OnOversize, OnDuplicated = OnDuplicated, Arrivals = History.View.Arrivals };
         Settings = options.Settings(BaseSettings());
         foreach (var node in Nodes)
@@ -65,7 +65,7 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>The clients' operations, in the order of invocation.</summary>
     public List<Operation> Operations { get; } = [];
 
-    /// <summary>Without those of the network and the disks.</summary>
+    /// <summary>Without those of the disks.</summary>
     public RunCounters Counters { get; } = new() { Runs = 1 };
 
     /// <summary>The current history. A recovery begins another.</summary>
@@ -303,16 +303,9 @@ internal sealed class SimulatedWorld : IDisposable
         SynchronizationContext.SetSynchronizationContext(_previousContext);
     }
 
-    bool Follows(NodeId follower, NodeId leader, Term term)
-    {
-        foreach (var node in Nodes)
-        {
-            if (node.Id == follower)
-                return node.View.State is { } state && state.Term == term && state.Leader == leader;
-        }
-
-        return false;
-    }
+    bool Follows(NodeId follower, NodeId leader, Term term) =>
+        Array.Find(Nodes, node => node.Id == follower)?.View.State is { } state
+        && state.Term == term && state.Leader == leader;
 
     void OnDuplicated(ProposeBatch batch)
     {

@@ -158,15 +158,7 @@ internal sealed class JournalOrder : ClusterInvariant
         ? node.Disk.Holds(id)
         : index < log.Base.Index && node.Disk.Covers(new EntryId(index, Term.Zero));
 
-    static NodeView? Find(ClusterView cluster, NodeId id)
-    {
-        foreach (var node in cluster.Nodes)
-        {
-            if (node.Id == id) return node;
-        }
-
-        return null;
-    }
+    static NodeView? Find(ClusterView cluster, NodeId id) => cluster.Nodes.FirstOrDefault(node => node.Id == id);
 
     static string OnDisk(NodeView node) =>
         $"term {node.Disk.Term} with {(node.Disk.VotedFor is { } vote ? $"its vote for node {vote}" : "no vote")}";

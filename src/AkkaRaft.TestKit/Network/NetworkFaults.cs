@@ -37,29 +37,9 @@ public sealed record NetworkFaults
         if (StragglerDelay < TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(nameof(StragglerDelay), StragglerDelay,
                 "NetworkFaults: a message cannot come before it was sent.");
-        foreach (var (name, value) in new[] { (nameof(Loss), Loss), (nameof(Duplication), Duplication),
-            (nameof(Stragglers), Stragglers) })
-        {
-            if (value is not (>= 0 and <= 1))
-                throw new ArgumentOutOfRangeException(name, value,
-                    $"NetworkFaults: {name} = {value} is not a probability. Give a number from 0 to 1.");
-        }
-
+        DiskFaults.Probability(Loss, nameof(NetworkFaults));
+        DiskFaults.Probability(Duplication, nameof(NetworkFaults));
+        DiskFaults.Probability(Stragglers, nameof(NetworkFaults));
         return this;
     }
-}
-
-/// <summary>Counts messages and network faults.</summary>
-internal sealed record NetworkCounters
-{
-    public long Sent { get; set; }
-
-    public long Lost { get; set; }
-
-    public long Duplicated { get; set; }
-
-    /// <summary>Delayed by a stalled link.</summary>
-    public long HeldUp { get; set; }
-
-    public long Cut { get; set; }
 }

@@ -8,7 +8,7 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 namespace AkkaRaft.TestKit.Network;
 
 /// <summary>Carries messages as bytes of the real serializers.</summary>
-internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize)
+internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters counters, int maxFrameSize)
 {
     readonly Dictionary<string, SimulatedHost> _hosts = [];
     readonly Dictionary<(string, string), Link> _links = [];
@@ -20,8 +20,6 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
     public NetworkFaults Faults { get; set; } = NetworkFaults.None;
 
     public LateArrivals Arrivals { get; init; } = new();
-
-    public NetworkCounters Counters { get; } = new();
 
     /// <summary>For messages too large for a frame, which Akka.Remote drops silently.</summary>
     public Action<SimulatedHost, object, int>? OnOversize { get; set; }
@@ -108,12 +106,12 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         // The wait for a bundle counts as transit: the receiver cannot measure either.
         var packet = new Packet(++_packets, link, senderPath is null ? null : sender!.Path, to, message, bytes,
             kernel.Load.DeferredAt ?? kernel.Now);
-        Counters.Sent++;
+        counters.MessagesSent++;
         Observer?.Sent(packet);
 
         if (link.Random.Chance(Faults.Loss))
         {
-            Counters.Lost++;
+            counters.MessagesLost++;
             Observer?.Ended(packet, MessageFate.Lost);
             return;
         }
@@ -125,7 +123,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
         // Without a session, two copies would be two commands. Akka.Remote delivers at most once.
         if (contents.Any(one => one is ProposeBatch { Session: null, Call: null })) return;
         foreach (var batch in contents.OfType<ProposeBatch>()) OnDuplicated?.Invoke(batch);
-        Counters.Duplicated++;
+        counters.MessagesDuplicated++;
         packet.Copies++;
         Observer?.Duplicated(packet);
         Dispatch(link, deliver);
@@ -154,14 +152,14 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, int maxFrameSize
     {
         if (packet.Link.IsCut || packet.SentAt < _droppedBefore.GetValueOrDefault(packet.Link.To))
         {
-            Counters.Cut++;
+            counters.MessagesLost++;
             Observer?.Ended(packet, MessageFate.Cut);
             return;
         }
 
         if (kernel.Now < packet.Link.StalledUntil)
         {
-            Counters.HeldUp++;
+            counters.MessagesHeldUp++;
             packet.Link.Waiting.Add(() => Deliver(packet, from, to, serializerId, manifest, senderPath));
             return;
         }

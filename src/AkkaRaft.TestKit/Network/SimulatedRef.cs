@@ -31,24 +31,4 @@ internal sealed class SimulatedRef(SimulatedProvider provider, ActorPath path)
     public override void SendSystemMessage(ISystemMessage message) => provider.Host.Kernel.ReportLeak(
         $"{provider.Host.Name} sent the system message {message.GetType().Name} to {Path}: watching or stopping "
         + "actors of other nodes is not part of the simulation");
-
-    public override void Resume(Exception? causedByFailure = null)
-    {
-    }
-
-    public override void Start()
-    {
-    }
-
-    public override void Stop()
-    {
-    }
-
-    public override void Restart(Exception cause)
-    {
-    }
-
-    public override void Suspend()
-    {
-    }
 }

@@ -73,11 +73,12 @@ public sealed record DiskFaults
         return this;
     }
 
-    static void Probability(double value, [CallerArgumentExpression(nameof(value))] string name = "")
+    internal static void Probability(double value, string owner = nameof(DiskFaults),
+        [CallerArgumentExpression(nameof(value))] string name = "")
     {
         if (value is >= 0 and <= 1) return;
         throw new ArgumentOutOfRangeException(name, value,
-            $"DiskFaults: {name} = {value} is not a probability. Give a number from 0 to 1.");
+            $"{owner}: {name} = {value} is not a probability. Give a number from 0 to 1.");
     }
 
     static void Ordered(TimeSpan min, TimeSpan max, string minName, string maxName)
