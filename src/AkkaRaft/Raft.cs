@@ -27,7 +27,7 @@ public sealed class Raft : IExtension
 
     internal Raft(ExtendedActorSystem system)
     {
-        SerializerRegistration.Register(system);
+        RegisteredSerializers.Ensure(system);
         _system = system;
         _setup = RaftSetup.Of(system);
         _log = Logging.GetLogger(system, typeof(Raft));
@@ -161,7 +161,8 @@ public sealed class Raft : IExtension
 
     StateMachine.HandlerMarker? OpenMarker(RaftSettings settings)
     {
-        if (string.IsNullOrWhiteSpace(settings.DataDir) || _setup.DataFolder is not null) return null;
+        if (string.IsNullOrWhiteSpace(settings.DataDir) || StorageSetup.Of(_system).DataFolder is not null)
+            return null;
         // Nodes with journals in a database may share a data folder, which nothing has created yet.
         var name = settings.JournalPluginId.Length > 0 ? $"running~{settings.ClusterId}~{settings.NodeId}" : "running";
         try
@@ -182,7 +183,7 @@ public sealed class Raft : IExtension
     {
         var heartbeats = new HeartbeatCoalescer(Address, _setup.Entropy());
         _system.SystemActorOf(RaftDispatcher.Run(HeartbeatActor.Props(heartbeats, _setup.TimeProvider,
-            address => NodePath.ResolveHeartbeats(_system, address))), HeartbeatActor.Name);
+            address => NodePath.ResolveHeartbeats(_system, address))), NodePath.HeartbeatsName);
         return heartbeats;
     }
 
@@ -213,7 +214,8 @@ public sealed class Raft : IExtension
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
-                Observer = NodeObservers.Of(_setup.Observer, trace is null ? null : new ProtocolTrace(trace)),
+                Observer = NodeObservers.Of(
+                    NodeSetup.Of(_system).Observer, trace is null ? null : new ProtocolTrace(trace)),
                 DataPath = stores.Place,
                 Addresses = stores.Addresses,
                 Activity = activity,
@@ -225,8 +227,8 @@ public sealed class Raft : IExtension
                 FoundAtOpen = stores.FoundAtOpen,
                 // With journals in a database, another process may claim this node at any time. The node must keep
                 // polling for that, so it cannot be quiescent.
-                Heartbeats = stores.Claim.IsWatched || _setup.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
-                HighestFormat = _setup.HighestFormat,
+                Heartbeats = stores.Claim.IsWatched || NodeSetup.Of(_system).HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
+                HighestFormat = NodeSetup.Of(_system).HighestFormat,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, marker, stores));

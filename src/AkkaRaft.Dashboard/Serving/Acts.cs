@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using AkkaRaft.Consensus;
 using AkkaRaft.Dashboard.Watching;
 using AkkaRaft.Model;
 using Microsoft.AspNetCore.Http;
@@ -140,7 +141,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         {
             var isLate = cause is OperationCanceledException && limit.IsCancellationRequested;
             text = isLate
-                ? $"The action did not finish within {Diagnosis.In(LongestAct)}, and may still complete."
+                ? $"The action did not finish within {Phrase.Time(LongestAct)}, and may still complete."
                 : cause.Message;
             refusal = isLate || cause is IRaftFailure { IsSurelyNotApplied: false }
                 ? StatusCodes.Status504GatewayTimeout

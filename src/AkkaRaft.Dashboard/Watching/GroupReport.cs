@@ -1,3 +1,4 @@
+using AkkaRaft.Consensus;
 using AkkaRaft.Model;
 
 namespace AkkaRaft.Dashboard.Watching;
@@ -50,7 +51,7 @@ internal static class GroupReport
         // A contact point may have been removed from the group.
         string Clause(List<NodeId> ids, string ofOne, string ofMany) =>
             ids.FindAll(id => leader.Peers.Any(peer => peer.Node == id)) is [_, ..] members
-                ? $"{Diagnosis.Nodes(members)} {(members.Count == 1 ? ofOne : ofMany)}; "
+                ? $"{Phrase.Nodes(members)} {(members.Count == 1 ? ofOne : ofMany)}; "
                 : "";
     }
 

@@ -1,3 +1,4 @@
+using AkkaRaft.Consensus;
 using AkkaRaft.Model;
 
 namespace AkkaRaft.Hosting.Health;
@@ -27,7 +28,7 @@ internal static class VoterContact
             .Where(voter => status.Peers.Any(peer => peer.Node == voter && peer.HeardAgo is null)).ToList();
         if (unheard.Count == 0) return null;
 
-        var fact = $"Node {status.Node} has not heard from {Diagnosis.Nodes(unheard)} since its start";
+        var fact = $"Node {status.Node} has not heard from {Phrase.Nodes(unheard)} since its start";
         if (needsMajority && 2 * unheard.Count >= members.Voters.Count()) return $"{fact}, and waits for a majority.";
         // Without entries it is at its first start, and has no former address.
         return status.Uptime < LongestWait && status.LastEntry.Index.Value > 0 && IsDnsName(status.Address)

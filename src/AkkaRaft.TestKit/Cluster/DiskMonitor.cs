@@ -63,7 +63,7 @@ internal sealed class DiskMonitor(SimulatedWorld world, SimulatedNode node)
 
     void OnDeleted(string persistenceId, long upTo)
     {
-        if (persistenceId != NodeJournal.PersistenceIdOf(JournalKind.Log, world.Settings.ClusterId, world.GroupId,
+        if (persistenceId != PersistenceIds.Of(JournalKind.Log, world.Settings.ClusterId, world.GroupId,
             node.Id)) return;
         node.View.Disk.Delete(upTo);
         CheckInvariants();

@@ -27,7 +27,7 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
         var owner = LogMarker.OwnerOf(new ClusterId("simulation"), Id, node.Id);
         LogStorage.Open(system, node.Disk.Data, LogMarker.Read(files) ?? LogMarker.Begin(files, owner, random.Bits),
             null);
-        system.ActorOf(Props.Create(() => new Writer(this, NodeJournal.PersistenceIdsOf(owner) + "log")), "neighbor");
+        system.ActorOf(Props.Create(() => new Writer(this, PersistenceIds.PrefixOf(owner) + "log")), "neighbor");
     }
 
     /// <summary>Mostly zeros, which a torn write leaves too.</summary>

@@ -40,7 +40,7 @@ internal sealed class SimulatedActions(SimulatedWorld world)
             _readers[feed] = (client.Client, reader.At);
             var codec = PayloadCodec.Get(client.Host.System!);
             codec.Admit([type]);
-            world.Clients[0].Run(reading => _ = Read(new FeedReader(reading, codec, feed), reading, feed));
+            world.Clients[0].Run(reading => _ = Read(new FeedReader(reading.Channel, codec, feed), reading, feed));
         }
     }
 

@@ -194,7 +194,7 @@ internal sealed class SimulatedClient
             var codec = PayloadCodec.Get(Host.System!);
             codec.Admit([command.GetType()]);
             var json = codec.Encode(command, Formats.Newest);
-            var sent = EncodedRequest.InFirstFormat(codec, () => command) ?? json;
+            var sent = LegacyPayloads.TryHyperion(codec, () => command) ?? json;
             foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
                 Book.CountAs(form, sent);
             return sent;

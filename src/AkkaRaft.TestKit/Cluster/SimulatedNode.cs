@@ -2,8 +2,10 @@ using Akka.Actor;
 using Akka.Actor.Internal;
 using AkkaRaft.Diagnostics;
 using AkkaRaft.Journals;
+using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Storage;
@@ -146,8 +148,11 @@ internal sealed class SimulatedNode : INodeObserver
         View.Incarnation++;
         var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
         Host = _world.NewHost(Address, Clock, OnTrace);
-        var system = Host.Boot(SetupOf(Host).WithObserver(NodeObservers.Of(_trace, this)!)
-            .WithHighestFormat(hasOldLibrary ? Formats.Upgrades : Formats.Newest), new SimulatedDiskSetup(Disk));
+        var system = Boot(Host, new NodeSetup
+        {
+            Observer = NodeObservers.Of(_trace, this),
+            HighestFormat = hasOldLibrary ? Formats.Upgrades : Formats.Newest,
+        });
         PayloadTypes.Get(system).Register([.. _world.Options.PayloadTypes]);
         _codec = PayloadCodec.Get(system);
         _world.Kernel.RunAs(Host,
@@ -163,8 +168,9 @@ internal sealed class SimulatedNode : INodeObserver
             _world.Kernel.RunAs(host, () => Neighbor?.StartIn(host.System!));
     }
 
-    RaftSetup SetupOf(SimulatedHost host) => RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits)
-        .WithOwnJournals(!_world.Options.SharedDatabase).WithDataFolder(DataFolder);
+    ActorSystem Boot(SimulatedHost host, NodeSetup node) => host.Boot(node, new SimulatedDiskSetup(Disk),
+        RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits),
+        new StorageSetup { OwnsJournals = !_world.Options.SharedDatabase, DataFolder = DataFolder });
 
     SimulatedDataFolder? DataFolder => _world.HasDataFolders ? Disk.Data : null;
 
@@ -183,7 +189,7 @@ internal sealed class SimulatedNode : INodeObserver
     public SimulatedHost BootOffline(Action<ActorSystem> work)
     {
         var host = _world.NewHost(Address, Clock);
-        var system = host.Boot(SetupOf(host), new SimulatedDiskSetup(Disk));
+        var system = Boot(host, new NodeSetup());
         _world.Kernel.RunAs(host, () => work(system));
         return host;
     }

@@ -159,7 +159,11 @@ internal sealed class SimulationKernel
         }
     }
 
-    void SwitchTo(SimulatedHost? host) => Running = host;
+    void SwitchTo(SimulatedHost? host)
+    {
+        Running = host;
+        Dispatch.WorkerPool.SimulatedRunLast = Load.RunLast;
+    }
 
     Job TakeReady()
     {

@@ -62,7 +62,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
     {
         if (record.Kind == LogRecordKind.Group && Encoding.UTF8.GetString(record.Rest) == Owner) _group = record.Group;
         if (record.Kind == LogRecordKind.Group || record.Group != _group || _group == 0) return;
-        var id = NodeJournal.PersistenceIdsOf(Owner) + record.Name;
+        var id = PersistenceIds.PrefixOf(Owner) + record.Name;
         var (highest, deleted) = _reported.GetValueOrDefault(id);
         if (record.Kind == LogRecordKind.Event)
         {

@@ -112,7 +112,7 @@ public sealed record RaftClientSettings
     /// <summary>Reads a system's configuration, overridden by values that the application sets in code.</summary>
     internal static RaftClientSettings OfSystem(Config system, GivenSettings? given) =>
         Create(RaftSettings.SectionOf(system), given) with
-            { Misread = ConfigWarnings.Misread(system).ToImmutableArray() };
+            { Misread = AkkaHocon.MisreadKeys(system).ToImmutableArray() };
 
     static RaftClientSettings Create(Config config, GivenSettings? given)
     {

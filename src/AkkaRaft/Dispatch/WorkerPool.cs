@@ -81,7 +81,11 @@ internal sealed class WorkerPool : ExecutorService
     public static int Backlog => t_me?.Pool._work.Count ?? 0;
 
     /// <summary>Whether the backlog is so long that CPU time matters more than latency.</summary>
-    public static bool IsBusy => Backlog >= 4;
+    public static bool IsBusy => t_me is null ? SimulatedRunLast is not null : Backlog >= 4;
+
+    /// <summary>Set by the simulation while its thread runs a busy process: takes the deferred work.</summary>
+    [field: ThreadStatic]
+    public static Action<IRunnable>? SimulatedRunLast { get; set; }
 
     static long Now => TimeProvider.System.GetTimestamp();
 
@@ -108,7 +112,8 @@ internal sealed class WorkerPool : ExecutorService
     {
         if (t_me is not { BusySince: > 0, Pool: var pool } || pool._patience == TimeSpan.Zero)
         {
-            run.Run();
+            if (SimulatedRunLast is { } defer) defer(run);
+            else run.Run();
             return;
         }
 

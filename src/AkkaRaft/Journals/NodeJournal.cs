@@ -45,11 +45,6 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
     protected bool IsFinishing { get; private set; }
 
-    public static string PersistenceIdOf(JournalKind kind, ClusterId cluster, GroupId group, NodeId node) =>
-        PersistenceIds.Of(kind, cluster, group, node);
-
-    public static string PersistenceIdsOf(string owner) => PersistenceIds.PrefixOf(owner);
-
     /// <summary>Throws if the event contradicts earlier ones.</summary>
     protected abstract void Replay(JournalEvent stored);
 

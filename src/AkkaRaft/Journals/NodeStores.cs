@@ -52,7 +52,8 @@ internal sealed class NodeStores : IDisposable
     public static NodeStores Open(
         ActorSystem system, RaftSettings settings, TimeProvider time, bool isRestoring = false, bool isOffline = false)
     {
-        var folder = settings.JournalPluginId.Length > 0 && RaftSetup.Of(system).DataFolder is null
+        var setup = StorageSetup.Of(system);
+        var folder = settings.JournalPluginId.Length > 0 && setup.DataFolder is null
             ? null
             : StorageChoice.Open(system, settings, isRestoring, isOffline);
         try
@@ -61,10 +62,9 @@ internal sealed class NodeStores : IDisposable
             var plugin = JournalPolicy.Check(system, folder?.JournalPluginId ?? settings.JournalPluginId,
                 settings.AllowInMemoryJournal);
             // No other process can write journals in memory or in a locked folder, so these need no start id.
-            var setup = RaftSetup.Of(system);
             var claim = folder is not null || setup.OwnsJournals || JournalPolicy.IsInMemory(system, plugin)
                 ? new JournalClaim()
-                : new JournalClaim(Math.Max(1, setup.Entropy()), settings.ElectionTimeoutMin, time)
+                : new JournalClaim(Math.Max(1, RaftSetup.Of(system).Entropy()), settings.ElectionTimeoutMin, time)
                     { IsWatched = !isOffline };
             var snapshots = SnapshotsOf(system, settings, folder, time, claim);
             if (snapshots is { Folder: DiskFolder files }

@@ -1,5 +1,5 @@
 using AkkaRaft.Events;
-using AkkaRaft.Node;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Metrics;
 
@@ -25,7 +25,7 @@ internal static class EventText
             NodeRemoved => (RaftHappeningKind.Member, $"{me} is no member any more."),
             SnapshotTaken taken => (RaftHappeningKind.Snapshot,
                 $"{me} took a snapshot of {taken.Bytes} bytes, up to index {taken.Last.Index}, in "
-                + $"{Diagnosis.In(taken.Took)}."),
+                + $"{Phrase.Time(taken.Took)}."),
             SnapshotInstalled got => (RaftHappeningKind.Snapshot,
                 $"{me} got a snapshot of {got.Bytes} bytes, up to index {got.Last.Index}"
                 + $"{(got.From is { } from ? $", from node {from}" : "")}."),
@@ -38,7 +38,7 @@ internal static class EventText
             JournalFailed failed =>
                 (RaftHappeningKind.Disk, $"{me} cannot use its storage: {Cause(failed.What, failed.Cause)}."),
             PeerUnreachable lost => (RaftHappeningKind.Peer,
-                $"{me} has not heard node {lost.Peer}, at {lost.Address}, for {Diagnosis.In(lost.Silence)}."),
+                $"{me} has not heard node {lost.Peer}, at {lost.Address}, for {Phrase.Time(lost.Silence)}."),
             PeerReachable heard => (RaftHappeningKind.Peer, $"{me} hears node {heard.Peer}, at {heard.Address}."),
             NodeReady ready => (RaftHappeningKind.Node, $"{me} has read its journals, up to index "
                 + $"{ready.LastEntry.Index} and term {ready.Term}."),
@@ -64,5 +64,5 @@ internal static class EventText
     }
 
     static string Cause(string what, Exception? cause) =>
-        (cause is null ? what : JournalOutage.Describe(what, cause)).TrimEnd('.');
+        (cause is null ? what : StorageFailure.Describe(what, cause)).TrimEnd('.');
 }

@@ -327,7 +327,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 _hasWarnedOfPause = true;
                 Context.GetLogger().Warning("a snapshot of {0} paused its commands for {1}: a mutable state is "
                     + "serialized before the next command runs. Keep the state in tables or immutable collections, or "
-                    + "return a copy and register it with takeReturnsCopy: true.", GetType(), Diagnosis.In(pause));
+                    + "return a copy and register it with takeReturnsCopy: true.", GetType(), Phrase.Time(pause));
             }
 
             return captured;

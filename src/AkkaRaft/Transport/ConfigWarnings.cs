@@ -27,8 +27,6 @@ internal static class ConfigWarnings
     public static IEnumerable<string> Of(Config config) =>
         FileWarnings.Of(config).Concat(AkkaHocon.MisreadKeys(config)).Concat(WithoutUnit(config));
 
-    public static IReadOnlyList<string> Misread(Config config) => AkkaHocon.MisreadKeys(config);
-
     static IEnumerable<string> WithoutUnit(Config config) =>
         config.IsEmpty
             ? []

@@ -66,7 +66,7 @@ public sealed class BackupTests
             using var backup = AkkaRaft.Backups.BackupFile.Open(file);
             backup.Sha256.ShouldBe(told.Sha256);
             byte[] content = [.. backup.Content().SelectMany(piece => piece.ToArray())];
-            var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotLayout.LengthBytes,
+            var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotFrames.LengthBytes,
                 BinaryPrimitives.ReadInt32LittleEndian(content)));
             var state = new Payload(header.Serializer, header.Manifest,
                 content.AsMemory((int)(content.Length - header.StateLength)));

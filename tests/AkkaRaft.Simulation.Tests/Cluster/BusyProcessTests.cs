@@ -11,7 +11,7 @@ public sealed class BusyProcessTests
 {
     const int Clients = 6;
 
-    [Theory(Skip = "No seam"), InlineData(false, 0), InlineData(false, 0.5), InlineData(true, 0), InlineData(true, 0.5)]
+    [Theory, InlineData(false, 0), InlineData(false, 0.5), InlineData(true, 0), InlineData(true, 0.5)]
     public void Only_busy_processes_send_bundles_and_each_command_is_applied_once(bool isBusy, double duplication)
     {
         using var cluster = NewCluster();
@@ -30,7 +30,7 @@ public sealed class BusyProcessTests
             bundles.Exists(row => row.Text.Contains(content, StringComparison.Ordinal)).ShouldBe(isBusy, content);
     }
 
-    [Fact(Skip = "No seam")]
+    [Fact]
     public void A_busy_node_skips_ticks_and_keeps_its_leadership()
     {
         using var cluster = NewCluster();

@@ -7,9 +7,9 @@ namespace AkkaRaft.Simulation.Tests.Storage;
 public sealed class JournalTests : IDisposable
 {
     static readonly NodeId One = NodeId.Parse("1");
-    static readonly string TermId = NodeJournal.PersistenceIdOf(JournalKind.Term, SimulatedNode.Cluster,
+    static readonly string TermId = PersistenceIds.Of(JournalKind.Term, SimulatedNode.Cluster,
         SimulatedNode.Group, SimulatedNode.Id);
-    static readonly string LogId = NodeJournal.PersistenceIdOf(JournalKind.Log, SimulatedNode.Cluster,
+    static readonly string LogId = PersistenceIds.Of(JournalKind.Log, SimulatedNode.Cluster,
         SimulatedNode.Group, SimulatedNode.Id);
 
     readonly SimulatedNode _node = new();

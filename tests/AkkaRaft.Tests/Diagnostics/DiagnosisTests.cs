@@ -301,7 +301,7 @@ public sealed class DiagnosisTests
     [InlineData(119_900, "119.9 s")]
     [InlineData(120_000, "2 min")]
     [InlineData(7_200_000, "2 h")]
-    public void Durations_are_short(double milliseconds, string text) => Diagnosis.In(Ms(milliseconds)).ShouldBe(text);
+    public void Durations_are_short(double milliseconds, string text) => Phrase.Time(Ms(milliseconds)).ShouldBe(text);
 
     static RaftFinding NoLeader(RaftCause cause, RaftExplanation[] told, params RaftSilentNode[] silent) =>
         Diagnosis.Of(told, silent).NoLeader.Findings.Where(f => f.Cause == cause).ShouldHaveSingleItem();

@@ -136,7 +136,7 @@ public sealed class GroupBackupTests : IDisposable
     {
         using var file = BackupFile.Open(path);
         byte[] content = [.. file.Content().SelectMany(piece => piece.ToArray())];
-        var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotLayout.LengthBytes,
+        var header = Proto.SnapshotHeader.Parser.ParseFrom(content.AsSpan(SnapshotFrames.LengthBytes,
             BinaryPrimitives.ReadInt32LittleEndian(content)));
         var state = new Payload(header.Serializer, header.Manifest,
             content.AsMemory((int)(content.Length - header.StateLength)));

@@ -15,7 +15,7 @@ public sealed class ManyGroupsTests
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.rest-after = 100ms");
         var looked = new QuiescentNodes();
-        var setup = ActorSystemSetup.Create(RaftSetup.Create().WithObserver(looked));
+        var setup = ActorSystemSetup.Create(new NodeSetup { Observer = looked });
         var groups = StartAll(cluster, setup);
         await Eventually.Holds("all nodes rest", () => looked.Resting == 3 * Count);
 

@@ -124,8 +124,8 @@ public sealed class UnhealthyMachineTests
         foreach (var node in Enumerable.Range(1, 3))
         {
             var system = cluster.NewSystem(node,
-                ActorSystemSetup.Create(RaftSetup.Create()
-                .WithHighestFormat(node == 1 ? formatOfFirst : Formats.Newest)));
+                ActorSystemSetup.Create(
+                    new NodeSetup { HighestFormat = node == 1 ? formatOfFirst : Formats.Newest }));
             cluster.Groups[node] = Raft.Get(system)
                 .Start(Props.Create<LoggingBank>(new Action(() => log(node))),
                     RaftSettings.Create(system).WithMaxFormat(formatOfFirst));

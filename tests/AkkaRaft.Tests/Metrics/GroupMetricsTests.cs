@@ -5,6 +5,7 @@ namespace AkkaRaft.Tests.Metrics;
 
 /// <summary>docs/monitoring.md: each instrument, as OpenTelemetry and Prometheus show it of a real group.</summary>
 [Collection(Collector.Alone)]
+[Trait("Category", "Integration")]
 public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<BusyGroup>
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -7,6 +7,7 @@ using Read = Store.Read;
 namespace AkkaRaft.Tests.ReleasedData;
 
 /// <summary>Release 0.1 wrote tests/released/store.</summary>
+[Trait("Category", "Integration")]
 public sealed class ReleasedStoreTests : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using System.IO.Compression;
 namespace AkkaRaft.Tests.ReleasedData;
 
 /// <summary>tests/released/theatre has data of format 5, with tables in memory and on disk.</summary>
+[Trait("Category", "Integration")]
 public sealed class ReleasedTheatreTests : IDisposable
 {
     const int InSnapshot = 2;

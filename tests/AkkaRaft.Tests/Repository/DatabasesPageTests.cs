@@ -4,6 +4,7 @@ using Npgsql;
 
 namespace AkkaRaft.Tests.Repository;
 
+[Trait("Category", "Integration")]
 public sealed class DatabasesPageTests(PostgresServer server) : IClassFixture<PostgresServer>
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);

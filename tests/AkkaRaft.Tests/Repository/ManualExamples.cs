@@ -55,6 +55,7 @@ public sealed class Shop : ReceiveActor
 }
 
 /// <summary>Runs the examples of docs/client.md, state-machines.md, membership.md and monitoring.md.</summary>
+[Trait("Category", "Integration")]
 public sealed class ManualExamples
 {
     const string Patient = "akka.raft.client.request-timeout = 60s\n";

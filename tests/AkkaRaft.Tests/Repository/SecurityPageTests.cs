@@ -2,6 +2,7 @@ using AkkaRaft.Tests.Groups;
 
 namespace AkkaRaft.Tests.Repository;
 
+[Trait("Category", "Integration")]
 public sealed class SecurityPageTests
 {
     [FactWith(Needs.Shell | Needs.OpenSsl)]

@@ -5,6 +5,7 @@ using AkkaRaft.Tests.Groups;
 namespace AkkaRaft.Tests.Serialization;
 
 /// <summary>The example in docs/serializers.md.</summary>
+[Trait("Category", "Integration")]
 public sealed class OwnSerializerTests
 {
     const string OftenSnapshots = "akka.raft.snapshot { entries = 10, trailing-entries = 0 }\n";

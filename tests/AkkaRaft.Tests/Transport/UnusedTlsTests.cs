@@ -2,6 +2,7 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Remoting;
 
+[Trait("Category", "Integration")]
 public sealed class UnusedTlsTests : IAsyncLifetime
 {
     readonly TlsSystems _systems = new();

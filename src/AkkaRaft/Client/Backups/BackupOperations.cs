@@ -48,7 +48,7 @@ internal sealed class ResyncOperation(NodeId node, NodeAddress address, NodeId s
 
     public override Exception ClosedError => Unknown("before the client was closed");
 
-    public override Exception TimeoutError(NodeAddress? at) => Unknown($"within {Diagnosis.In(Timeout)}");
+    public override Exception TimeoutError(NodeAddress? at) => Unknown($"within {Phrase.Time(Timeout)}");
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) =>
         new ResyncRequest(cluster, group, requestId, source);

@@ -10,7 +10,7 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
 
     public override Exception ClosedError => Unknown("before the client was closed") ?? base.ClosedError;
 
-    public override Exception? TimeoutError(NodeAddress? at) => Unknown($"within {Diagnosis.In(Timeout)}");
+    public override Exception? TimeoutError(NodeAddress? at) => Unknown($"within {Phrase.Time(Timeout)}");
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group)
     {

@@ -18,8 +18,6 @@ internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, st
 
     int _turn;
 
-    public FeedReader(RaftClient client, IPayloadCodec codec, string feed) : this(client.Channel, codec, feed) { }
-
     /// <summary>The contact points, then the other members. A node's own client has that node first.</summary>
     List<RaftMember> KnownNodes => [.. channel.Settings.ContactPoints
         .Select(contact => channel.Open.Members.FirstOrDefault(member => member.Id == contact.Id) ?? contact)
@@ -62,7 +60,7 @@ internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, st
             // One warning covers all readers of this client, of which there may be thousands.
             if (channel.Now - servedAt is var outage && outage >= LongOutage && channel.MayWarn(LongOutage))
                 channel.Log.Warning("No node has served the feed \"{0}\" of group \"{1}\" for {2}, and its reader "
-                    + "keeps retrying. {3}", feed, channel.Settings.GroupId, Diagnosis.In(outage), why);
+                    + "keeps retrying. {3}", feed, channel.Settings.GroupId, Phrase.Time(outage), why);
             var nodes = KnownNodes;
             try
             {

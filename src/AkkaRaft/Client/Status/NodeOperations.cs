@@ -28,7 +28,7 @@ internal sealed class ActivityOperation(NodeId node, NodeAddress? address) : Nod
 internal sealed class VerifyOperation : RequestOperation<RaftStateCheck>
 {
     public override Exception? TimeoutError(NodeAddress? at) => Attempt is null ? null : new OutcomeUnknownException(
-        $"Node {Attempt}, the leader, did not finish the check within {Diagnosis.In(Timeout)}. Nothing was changed. "
+        $"Node {Attempt}, the leader, did not finish the check within {Phrase.Time(Timeout)}. Nothing was changed. "
         + "Allow more time for a large state.") { IsQuery = true };
 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group) =>

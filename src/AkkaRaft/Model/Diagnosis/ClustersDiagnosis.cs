@@ -54,7 +54,7 @@ internal static class ClustersDiagnosis
             : node.Leader is { } leader ? $"follows node {leader} in term {node.Term}"
             : "knows no leader")
         + (node.LastEntry == EntryId.Zero ? "; its log is empty" : $"; its log ends at {node.LastEntry}")
-        + (node.Configuration is { } known ? $"; members {Diagnosis.Names(known.Members.Select(one => one.Id))}" : "")
+        + (node.Configuration is { } known ? $"; members {Phrase.Names(known.Members.Select(one => one.Id))}" : "")
         + (node.Bootstrap.Checksum is { } checksum ? $"; its initial members have checksum {checksum:x8}" : "")
         + (node.Bootstrap.OtherCluster is { } other ? $"; it refuses node {other.Id} at {other.Address}" : "");
 }

@@ -22,9 +22,9 @@ internal static class CommitDiagnosis
         var waiting = commit.WaitingFor ?? TimeSpan.Zero;
         if (waiting < leader.ElectionTimeoutMin)
             return new RaftAnswer($"Commits go on: entry {first.Index} is the first that is not committed, and has "
-                + $"waited {Diagnosis.In(waiting)}.", []);
+                + $"waited {Phrase.Time(waiting)}.", []);
 
-        return new RaftAnswer($"Entry {first.Index} of term {first.Term} has waited {Diagnosis.In(waiting)} to be "
+        return new RaftAnswer($"Entry {first.Index} of term {first.Term} has waited {Phrase.Time(waiting)} to be "
             + $"committed by node {leader.Status.Node}.",
             [.. NotOnMajority(leader, commit, first), .. EarlierTerm(leader, commit, first),
                 .. Voters(group, leader, commit, first)]);
@@ -84,7 +84,7 @@ internal static class CommitDiagnosis
         var peer = leader.Status.Peers.FirstOrDefault(known => known.Node == voter);
         if (peer is null) return (RaftCause.VoterLags, "is not a member to which the leader sends entries");
         var heard = peer.HeardAgo is { } ago
-            ? $"the leader heard it last {Diagnosis.In(ago)} ago"
+            ? $"the leader heard it last {Phrase.Time(ago)} ago"
             : "the leader never heard it";
         if (!(peer.HeardAgo <= leader.ElectionTimeoutMax))
             return (RaftCause.VoterUnreachable,
@@ -106,7 +106,7 @@ internal static class CommitDiagnosis
     static string Disk(RaftStatus status) =>
         $"its own disk has confirmed up to index {status.DurableIndex} of {status.LastEntry.Index}"
         + (status.Journal.WritingFor is { } time
-            ? $"; the oldest write has been in flight for {Diagnosis.In(time)}"
+            ? $"; the oldest write has been in flight for {Phrase.Time(time)}"
             : "");
 
     static (string What, string? ToDo) WordsOf(RaftCause cause) => cause switch

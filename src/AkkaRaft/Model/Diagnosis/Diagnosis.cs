@@ -23,20 +23,6 @@ internal static class Diagnosis
     public static string? WhyStopped(NodeId node, IEnumerable<RaftExplanation> answers) => answers
         .SelectMany(answer => answer.Status.Peers).Where(peer => peer.Node == node && peer.HeardAgo is not null)
         .MinBy(peer => peer.HeardAgo)?.WhyStopped;
-
-    public static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Order());
-
-    /// <summary>As in "node 1" or "nodes 1, 3".</summary>
-    public static string Nodes(IEnumerable<NodeId> nodes) =>
-        nodes.ToList() is var all && all.Count == 1 ? $"node {all[0]}" : $"nodes {Names(all)}";
-
-    public static string In(TimeSpan time) => time switch
-    {
-        { TotalSeconds: < 1 } => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0} ms"),
-        { TotalMinutes: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.0} s"),
-        { TotalHours: < 2 } => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes:0} min"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{time.TotalHours:0} h"),
-    };
 }
 
 internal sealed class GroupEvidence
@@ -86,8 +72,8 @@ internal sealed class GroupEvidence
             .Select(peer => (By: answer.Status.Node, peer.HeardAgo))).ToList();
         var last = heard.Where(other => other.HeardAgo is not null).OrderBy(other => other.HeardAgo).FirstOrDefault();
         yield return new RaftEvidence(node, $"does not answer{where}" + (
-            last.HeardAgo is { } ago ? $"; node {last.By} heard it last, {Diagnosis.In(ago)} ago"
-            : heard.Count > 0 ? $"; {Diagnosis.Nodes(heard.Select(other => other.By))} never heard it since starting"
+            last.HeardAgo is { } ago ? $"; node {last.By} heard it last, {Phrase.Time(ago)} ago"
+            : heard.Count > 0 ? $"; {Phrase.Nodes(heard.Select(other => other.By))} never heard it since starting"
             : ""));
         if (Diagnosis.WhyStopped(node, Answers) is { } why) yield return new RaftEvidence(node, $"said last: {why}");
     }

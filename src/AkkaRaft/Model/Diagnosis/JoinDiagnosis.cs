@@ -35,7 +35,7 @@ internal static class JoinDiagnosis
         return new RaftAnswer("There is no leader, and none can be elected.",
         [
             new RaftFinding(RaftCause.MajorityLost,
-                $"Of {latest.Quorum.Voters.Length} voters, {Diagnosis.Nodes(lost.Select(node => node.Node))} no longer "
+                $"Of {latest.Quorum.Voters.Length} voters, {Phrase.Nodes(lost.Select(node => node.Node))} no longer "
                 + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are no majority.",
                 $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
                 + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "

@@ -31,20 +31,20 @@ internal static class LeaderDiagnosis
         var said = $"There is a leader: node {leader.Status.Node}, of term {leader.Status.Term}.";
         return missing.Count == 0
             ? said
-            : $"{said} Of {group.Voters.Count} voters, {Diagnosis.Nodes(missing)} "
+            : $"{said} Of {group.Voters.Count} voters, {Phrase.Nodes(missing)} "
             + $"{(missing.Count == 1 ? "takes" : "take")} no part.";
     }
 
     static RaftFinding CutOff(RaftExplanation leader, TimeSpan heard) => new(RaftCause.LeaderCutOff,
-        $"A leader that hears no majority for {Diagnosis.In(leader.ElectionTimeoutMax)} steps down, so that others "
+        $"A leader that hears no majority for {Phrase.Time(leader.ElectionTimeoutMax)} steps down, so that others "
         + "can lead.",
         [new RaftEvidence(leader.Status.Node,
-            $"has not heard a majority of {Majority(leader)} for {Diagnosis.In(heard)}"),
+            $"has not heard a majority of {Majority(leader)} for {Phrase.Time(heard)}"),
             .. leader.Status.Peers.Where(peer => leader.Quorum.Contains(peer.Node)
                 && !(peer.HeardAgo <= leader.ElectionTimeoutMin)).Select(peer =>
                 new RaftEvidence(peer.Node,
                     peer.HeardAgo is { } ago
-                        ? $"was heard by the leader {Diagnosis.In(ago)} ago"
+                        ? $"was heard by the leader {Phrase.Time(ago)} ago"
                         : "was never heard by the leader"))]);
 
     // The half of a joint configuration that lacks its majority.
@@ -69,7 +69,7 @@ internal static class LeaderDiagnosis
             + "different address.",
             [.. group.SilenceOf(named), .. followers.Select(follower => new RaftEvidence(follower.Status.Node,
                 $"follows node {named} of term {follower.Status.Term}"
-                + (follower.Status.LeaderHeardAgo is { } ago ? $", heard {Diagnosis.In(ago)} ago" : "")))]));
+                + (follower.Status.LeaderHeardAgo is { } ago ? $", heard {Phrase.Time(ago)} ago" : "")))]));
     }
 
     static IEnumerable<RaftFinding> NoMajority(GroupEvidence group)
@@ -94,9 +94,9 @@ internal static class LeaderDiagnosis
         return string.Join(" ", ((string[])[
             waiting.Count == 0
                 ? ""
-                : $"Fix the storage of {Diagnosis.Nodes(waiting)}: then "
+                : $"Fix the storage of {Phrase.Nodes(waiting)}: then "
                 + $"{(waiting.Count == 1 ? "it serves" : "they serve")} again without a restart.",
-            away.Count == 0 ? "" : $"Restart {Diagnosis.Nodes(away)}, or check the network connection."])
+            away.Count == 0 ? "" : $"Restart {Phrase.Nodes(away)}, or check the network connection."])
                 .Where(text => text.Length > 0));
     }
 
@@ -107,7 +107,7 @@ internal static class LeaderDiagnosis
         { Status.Journal: { Trouble: not null } journal } => LogText.Trouble(journal),
         _ => answer.Status.Journal.Failures > 0
             ? $"opens its journals again after {answer.Status.Journal.Failures} failures"
-            : $"reads its journals{(answer.Status.Uptime is { } up ? $", up for {Diagnosis.In(up)}" : "")}",
+            : $"reads its journals{(answer.Status.Uptime is { } up ? $", up for {Phrase.Time(up)}" : "")}",
     };
 
     /// <summary>Nodes that cannot campaign themselves.</summary>
@@ -134,7 +134,7 @@ internal static class LeaderDiagnosis
         if (strangers.Count > 0)
             yield return Finding(RaftCause.NodeIsNoVoter, "A node that is not a voter does not start elections.",
                 strangers,
-                a => $"is none of its voters {Diagnosis.Names(a.Voters)}");
+                a => $"is none of its voters {Phrase.Names(a.Voters)}");
 
         var refusing = With(group, RaftElectionObstacle.ClusterExists);
         if (refusing.Count > 0)
@@ -162,7 +162,7 @@ internal static class LeaderDiagnosis
         : $"waits for its log journal: {answer.Status.LastEntry.Index - answer.Status.DurableIndex} entries above "
         + $"index {answer.Status.DurableIndex} are not durable"
             + (answer.Status.Journal.WritingFor is { } time
-                ? $", the oldest write in flight for {Diagnosis.In(time)}"
+                ? $", the oldest write in flight for {Phrase.Time(time)}"
                 : "");
 
     /// <summary>Refused candidates, by rule.</summary>
@@ -242,13 +242,13 @@ internal static class LeaderDiagnosis
 
     static string Asked(RaftExplanation candidate) =>
         $"{(candidate.LastCampaign!.IsRehearsal ? "(a pre-vote) " : "")}in term {candidate.LastCampaign.Term}, "
-        + $"{Diagnosis.In(candidate.LastCampaign.BeganAgo)} ago,";
+        + $"{Phrase.Time(candidate.LastCampaign.BeganAgo)} ago,";
 
     static string HeardBy(RaftExplanation candidate, NodeId voter) =>
         candidate.Status.Peers.FirstOrDefault(peer => peer.Node == voter) switch
     {
         null => "",
-        { HeardAgo: { } ago } => $"; it heard node {voter} last {Diagnosis.In(ago)} ago",
+        { HeardAgo: { } ago } => $"; it heard node {voter} last {Phrase.Time(ago)} ago",
         _ => $"; it never heard node {voter} since it started",
     };
 
@@ -258,7 +258,7 @@ internal static class LeaderDiagnosis
         [.. group.Active.Select(a => new RaftEvidence(a.Status.Node, a.Obstacle switch
         {
             RaftElectionObstacle.LeaderAlive when a.Status.Leader is { } leader =>
-                $"heard node {leader} {(a.Status.LeaderHeardAgo is { } ago ? $"{Diagnosis.In(ago)} ago" : "just now")}",
+                $"heard node {leader} {(a.Status.LeaderHeardAgo is { } ago ? $"{Phrase.Time(ago)} ago" : "just now")}",
             RaftElectionObstacle.LeaderAlive => "started a moment ago, and votes for nobody yet",
             RaftElectionObstacle.None => $"asks for votes in term {a.LastCampaign?.Term ?? a.Status.Term}",
             _ => $"is {Words(a.Status.Role)} in term {a.Status.Term}; its election timer runs",
@@ -276,7 +276,7 @@ internal static class LeaderDiagnosis
 
     static string Subject(List<RaftExplanation> all)
     {
-        var nodes = Diagnosis.Nodes(all.Select(a => a.Status.Node));
+        var nodes = Phrase.Nodes(all.Select(a => a.Status.Node));
         return $"{char.ToUpperInvariant(nodes[0])}{nodes[1..]} {(all.Count == 1 ? "has" : "have")}";
     }
 

@@ -42,7 +42,7 @@ internal static class NodesDiagnosis
             check.CheckedAt)?.Divergence is { } found
             ? [new RaftFinding(RaftCause.StateDiverged, $"T{$"{found}"[1..]}.", found.Advice,
                 [.. found.Replicas.Skip(1).SelectMany(nodes => nodes).Select(node =>
-                    new RaftEvidence(node, $"has another state than {Diagnosis.Nodes(found.Replicas[0])}"))])]
+                    new RaftEvidence(node, $"has another state than {Phrase.Nodes(found.Replicas[0])}"))])]
             : [];
 
     static RaftFinding Silent(GroupEvidence group, NodeId node) => new(RaftCause.NodeSilent,
@@ -73,13 +73,13 @@ internal static class NodesDiagnosis
         else if (status.Role == RaftRole.Recovering && !isTold)
         {
             yield return Finding(RaftCause.NodeRecovering, "takes no part yet.", "Wait until it has read its journals.",
-                $"reads its journals{(status.Uptime is { } up ? $", up for {Diagnosis.In(up)}" : "")}");
+                $"reads its journals{(status.Uptime is { } up ? $", up for {Phrase.Time(up)}" : "")}");
         }
 
         if (status.Journal.WritingFor is { } writing && writing > answer.ElectionTimeoutMin)
             yield return Finding(RaftCause.DiskPending, "waits for its disk.",
                 "See whether the disk is slow, full or hangs.",
-                $"its oldest write has been in flight for {Diagnosis.In(writing)}");
+                $"its oldest write has been in flight for {Phrase.Time(writing)}");
         // The group's finding names the nodes that have diverged.
         if (status.Machine is { Trouble: { } unhealthy, Condition: not RaftMachineCondition.Diverged })
             yield return new RaftFinding(RaftCause.MachineUnhealthy, $"Node {node} reports a state machine problem.",

@@ -18,7 +18,7 @@ internal static class RepairDiagnosis
             + $"{latest.Node}): that accepts the loss of all that this log lacks.";
         var what = waiting.Count == group.Voters.Count
             ? "All voters have corrupt data, and none has all that it may have acknowledged."
-            : $"No node can be elected: {Diagnosis.Nodes(waiting.Select(voter => voter.Node))} may have acknowledged "
+            : $"No node can be elected: {Phrase.Nodes(waiting.Select(voter => voter.Node))} may have acknowledged "
             + "entries that are corrupt now, and no majority can vouch for a log that has them.";
         // Only an entry of a later term reaches an open floor, and without a leader there will be none.
         var mayEnd = absent.Count > 0 && group.Quorum.Holds(voter =>
@@ -26,7 +26,7 @@ internal static class RepairDiagnosis
         return new RaftFinding(RaftCause.NoCompleteLog,
             $"{what} The nodes keep their files and wait, so nothing is lost by waiting.",
             mayEnd
-                ? $"Bring back {Diagnosis.Nodes(absent)}, which may have those entries. If that is impossible, "
+                ? $"Bring back {Phrase.Nodes(absent)}, which may have those entries. If that is impossible, "
                 + otherwise
                 : "Waiting will not end this. Put back a copy of a corrupt node's data-dir that has its last write, or "
                 + otherwise,

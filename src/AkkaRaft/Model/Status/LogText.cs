@@ -1,4 +1,4 @@
-using static AkkaRaft.Model.Diagnosis;
+using static AkkaRaft.Consensus.Phrase;
 
 namespace AkkaRaft.Model;
 
@@ -15,7 +15,7 @@ internal static class LogText
         if (status.Role != RaftRole.Leader)
         {
             text.Append(status.Leader is { } leader ? $", leader {leader}" : ", no leader");
-            if (status.LeaderHeardAgo is { } ago) text.Append($" heard {In(ago)} ago");
+            if (status.LeaderHeardAgo is { } ago) text.Append($" heard {Time(ago)} ago");
         }
 
         text.Append($"; last entry {status.LastEntry}, durable {status.DurableIndex}, committed {status.CommitIndex}")
@@ -40,7 +40,7 @@ internal static class LogText
             text.Append("; dropped messages: "
                 + $"{List(status.Dropped, dropped => $"{dropped.Count} ({dropped.Reason})")}");
         if (status.Upgrade is { HeldUp: { Count: > 0 } heldUp }) text.Append($"; upgrade: {string.Join("; ", heldUp)}");
-        if (status.Uptime is { } uptime) text.Append($"; up for {In(uptime)}");
+        if (status.Uptime is { } uptime) text.Append($"; up for {Time(uptime)}");
         return text.ToString();
     }
 
@@ -58,8 +58,8 @@ internal static class LogText
     }
 
     public static string Trouble(RaftJournalStatus journal) =>
-        $"its journals have failed for {In(journal.FailingFor ?? TimeSpan.Zero)}, {journal.Failures} times in a row"
-        + (journal.RetryIn is { } retry ? $"; it tries again in {In(retry)}" : "")
+        $"its journals have failed for {Time(journal.FailingFor ?? TimeSpan.Zero)}, {journal.Failures} times in a row"
+        + (journal.RetryIn is { } retry ? $"; it tries again in {Time(retry)}" : "")
         + $"; last failure: {journal.Trouble}";
 
     public static string Of(RaftExplanation explanation)
@@ -75,7 +75,7 @@ internal static class LogText
     }
 
     public static string Of(RaftCampaign campaign) =>
-        $"{(campaign.IsRehearsal ? "pre-vote" : "campaign")} for term {campaign.Term}, {In(campaign.BeganAgo)} ago: "
+        $"{(campaign.IsRehearsal ? "pre-vote" : "campaign")} for term {campaign.Term}, {Time(campaign.BeganAgo)} ago: "
         + List(campaign.Answers, answer => $"node {answer.Voter} {Words(answer.Answer)}");
 
     public static string Of(RaftCommitEvidence commit)
@@ -83,8 +83,8 @@ internal static class LogText
         var text = new StringBuilder($"stored by {List(commit.Stored, log => $"node {log.Voter} up to {log.Index}")}");
         text.Append($"; by a majority up to {commit.OnMajority}");
         text.Append(commit.FirstUncommitted is { } first ? $"; not committed: {first}" : "; all is committed");
-        if (commit.WaitingFor is { } waiting) text.Append($", for {In(waiting)}");
-        return text.Append($"; its no-op is {commit.NoOp}; it heard a majority {In(commit.MajorityHeardAgo)} ago")
+        if (commit.WaitingFor is { } waiting) text.Append($", for {Time(waiting)}");
+        return text.Append($"; its no-op is {commit.NoOp}; it heard a majority {Time(commit.MajorityHeardAgo)} ago")
             .ToString();
     }
 
@@ -95,7 +95,7 @@ internal static class LogText
     public static string Of(RaftAnswer answer) => string.Join(" ", answer.Findings.Select(Of).Prepend(answer.Verdict));
 
     public static string Of(RaftActivity activity) =>
-        $"node {activity.Node}, up for {In(activity.Uptime)}: {activity.Traffic}"
+        $"node {activity.Node}, up for {Time(activity.Uptime)}: {activity.Traffic}"
         + string.Concat(activity.Happenings.Select(happening => string.Create(CultureInfo.InvariantCulture,
             $"; {happening.At:yyyy-MM-ddTHH:mm:ss.fffZ} {happening.Text.TrimEnd('.')}")));
 
@@ -141,6 +141,6 @@ internal static class LogText
         var text = new StringBuilder($"node {peer.Node} ");
         var lag = peer.IsLagKnown ? $"{peer.Lag} entries behind" : "lag unknown";
         if (peer.State is { } state) text.Append($"({Words(state)}, {lag}) ");
-        return text.Append(peer.HeardAgo is { } ago ? $"heard {In(ago)} ago" : "never heard").ToString();
+        return text.Append(peer.HeardAgo is { } ago ? $"heard {Time(ago)} ago" : "never heard").ToString();
     }
 }

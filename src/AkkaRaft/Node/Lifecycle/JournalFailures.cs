@@ -22,7 +22,7 @@ internal sealed class JournalFailures(NodeContext context)
         if (kind is FaultType.Corrupt or FaultType.ReadError && node is not null)
             context.Repairs.Remember(node.State.Log);
         var now = context.Now.Monotonic;
-        var error = JournalOutage.Describe(what, cause);
+        var error = StorageFailure.Describe(what, cause);
         var failingFor = Outage.Failed(error, now, node?.ReadySince);
         context.Metrics.Stall.Failed(now);
         context.Publish(new Events.JournalFailed(what, cause, Outage.Failures, _settings.JournalMaxRestarts));
@@ -40,13 +40,13 @@ internal sealed class JournalFailures(NodeContext context)
         if (failingFor == TimeSpan.Zero)
         {
             context.Log.Error(cause, "node {0}: a journal failed ({1}); the node takes no part until its journals "
-                + "work. It tries again after {2}, later every {3}{4}", context.Id, error, Diagnosis.In(Outage.Pause),
-                Diagnosis.In(_settings.JournalRestartBackoffMax), Limit);
+                + "work. It tries again after {2}, later every {3}{4}", context.Id, error, Phrase.Time(Outage.Pause),
+                Phrase.Time(_settings.JournalRestartBackoffMax), Limit);
         }
         else if (failingFor is { } time)
         {
             context.Log.Error("node {0}: its journals have failed for {1}, {2} times in a row, most recently: {3}; the "
-                + "node keeps trying{4}", context.Id, Diagnosis.In(time), Outage.Failures, error, Limit);
+                + "node keeps trying{4}", context.Id, Phrase.Time(time), Outage.Failures, error, Limit);
         }
 
         return null;
@@ -79,7 +79,7 @@ internal sealed class JournalFailures(NodeContext context)
             || Outage.IsOver(context.Now.Monotonic, node.ReadySince) is not { } duration) return;
         context.Metrics.Stall.Recovered();
         context.Log.Info("node {0}: its journals work again; they had failed for {1}", context.Id,
-            Diagnosis.In(duration));
+            Phrase.Time(duration));
     }
 
     Recovery Decide(NodeFault fault, bool isRunning, bool hasState, int failures) => RecoveryPolicy.For(fault,

@@ -79,8 +79,4 @@ internal sealed class JournalOutage(RaftSettings settings)
         FailingFor = now - _since,
         RetryIn = _retryAt is { } at ? (at > now ? at - now : TimeSpan.Zero) : null,
     };
-
-    /// <summary>Short enough for a status.</summary>
-    public static string Describe(string what, Exception? cause) =>
-        QuotedError.Short(cause is null ? what : $"{what}: {StorageFailure.Words(cause)}");
 }

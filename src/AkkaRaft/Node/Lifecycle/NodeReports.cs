@@ -85,7 +85,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             Repair = status.Repair with
             {
                 Faults = repairs.Faults,
-                LastFault = repairs.LastFault is { } fault ? JournalOutage.Describe($"{fault}", null) : null,
+                LastFault = repairs.LastFault is { } fault ? QuotedError.Short($"{fault}") : null,
             },
         };
     }

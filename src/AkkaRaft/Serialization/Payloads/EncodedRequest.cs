@@ -25,7 +25,4 @@ internal readonly record struct EncodedRequest(Payload Newest)
         var json = codec.Encode(body, PayloadFormat.Current.Number);
         return json.Size <= maxSize ? new(json) : LegacyRequests.Oversized(codec, body, json, known, maxSize);
     }
-
-    public static Payload? InFirstFormat(IPayloadCodec codec, Func<object> value) =>
-        LegacyPayloads.TryHyperion(codec, value);
 }

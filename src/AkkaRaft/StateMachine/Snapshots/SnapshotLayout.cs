@@ -12,8 +12,6 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal static class SnapshotLayout
 {
-    public const int LengthBytes = SnapshotFrames.LengthBytes;
-
     /// <summary>A header holds a few numbers and the name of a type.</summary>
     const int MaxHeaderBytes = 64 * 1024;
 

@@ -36,6 +36,10 @@ internal static class StorageFailure
     public static bool IsMissingTable(DbException failure) =>
         failure.SqlState is "42P01" or "42S02" || NumberOf(failure) == 208;
 
+    /// <summary>What failed and why, short enough for a status.</summary>
+    public static string Describe(string what, Exception? cause) =>
+        QuotedError.Short(cause is null ? what : $"{what}: {Words(cause)}");
+
     /// <summary>The message of the database or the disk, without the exceptions that wrap it.</summary>
     public static string Words(Exception? cause)
     {

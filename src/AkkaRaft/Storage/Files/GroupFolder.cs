@@ -47,12 +47,7 @@ internal sealed class GroupFolder : IDisposable
 
     public void Dispose() => _lock.Dispose();
 
-    public static string PathOf(string dataFolder, GroupId group)
-    {
-        // A group may be called "..".
-        var name = group.Value.Trim('.').Length == 0 ? $"_{group.Value}_" : group.Value;
-        return System.IO.Path.Combine(System.IO.Path.GetFullPath(dataFolder), name);
-    }
+    public static string PathOf(string dataFolder, GroupId group) => Settings.DataDirLayout.FolderOf(dataFolder, group);
 
     static RaftStorageException Unfinished(string path, NodeId node) => new(
         $"Node \"{node}\" refuses to start: the restore of a backup into its data folder {path} was interrupted "

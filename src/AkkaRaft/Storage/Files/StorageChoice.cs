@@ -12,7 +12,7 @@ internal static class StorageChoice
         var owner = LogMarker.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
         var setup = RaftSetup.Of(system);
         // A simulated data folder has no SQLite files and no other process.
-        if (setup.DataFolder is { } simulated)
+        if (StorageSetup.Of(system).DataFolder is { } simulated)
         {
             var files = simulated.Group(settings.GroupId);
             return LogStorage.Open(system, simulated,

@@ -65,7 +65,7 @@ internal sealed class NodeStorage : INodeStorage
         }
     }
 
-    public static string FileIn(string folder) => Path.Combine(folder, "journal.db");
+    public static string FileIn(string folder) => Path.Combine(folder, Settings.DataDirLayout.JournalFileName);
 
     public static string SnapshotsIn(string folder) => Path.Combine(folder, "snapshots.db");
 

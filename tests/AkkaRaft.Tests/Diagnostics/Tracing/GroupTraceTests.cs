@@ -3,6 +3,7 @@ using AkkaRaft.Tests.Groups;
 
 namespace AkkaRaft.Tests.Tracing;
 
+[Trait("Category", "Integration")]
 public sealed class GroupTraceTests(ITestOutputHelper output) : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

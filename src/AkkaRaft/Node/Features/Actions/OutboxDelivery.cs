@@ -72,7 +72,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         {
             _ = first.Cancellation.CancelAsync();
             OnEnded(new AttemptEnded(first.Attempt, null, new TimeoutException(
-                $"The handler did not return within outbox.timeout, {Diagnosis.In(Settings.OutboxTimeout)}.")));
+                $"The handler did not return within outbox.timeout, {Phrase.Time(Settings.OutboxTimeout)}.")));
         }
 
         while (_backingOff.TryPeek(out _, out var retry) && retry.At <= now) Schedule(_backingOff.Dequeue());

@@ -73,7 +73,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
     public void OnTick()
     {
         if (_request is not { } request) return;
-        if (Now - _progressAt > ProgressTimeout) Fail($"there was no progress for {Diagnosis.In(ProgressTimeout)}");
+        if (Now - _progressAt > ProgressTimeout) Fail($"there was no progress for {Phrase.Time(ProgressTimeout)}");
         else if (_copy is not null) Pull(request);
         else if (Now - _askedAt >= RetryAfter)
         {

@@ -45,7 +45,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     /// <summary>Null unless this leader's checks have long been unable to compare a member.</summary>
     public string? Problem => _uncompared is var (replica, since) && Now - since >= LongestDeployment
         && node.State.Configuration.Find(replica.Node) is not null
-        ? $"for {Diagnosis.In(LongestDeployment)} state checks could not notice a divergence, since node "
+        ? $"for {Phrase.Time(LongestDeployment)} state checks could not notice a divergence, since node "
         + $"{replica.Node} {replica.Reason}. Run the same build and settings on all members."
         : null;
 

@@ -66,7 +66,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
             && Now - known.Pull.LastProgress > PieceTimeout))
         {
             replies.Refuse(silent.Client, silent.Request.RequestId, $"Node {context.Id} got no piece of the "
-                + $"request for {Diagnosis.In(PieceTimeout)}. Nothing was done. Try again.", ClientOutcome.Overloaded,
+                + $"request for {Phrase.Time(PieceTimeout)}. Nothing was done. Try again.", ClientOutcome.Overloaded,
                 isQuery: silent.Batch is QueryBatch);
         }
 

@@ -46,7 +46,7 @@ internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAd
             + context.Settings.PathOf(Settings.SettingKeys.Members)
         : _rounds.Missing.Where(id => id != context.Id).ToList() is { Count: > 0 } missing
             ? "no node is known to have data, and the first start needs all initial members, with auto-join on: it "
-            + $"waits for {Diagnosis.Nodes(missing)}"
+            + $"waits for {Phrase.Nodes(missing)}"
         : $"all initial members are empty, and node {_rounds.First} bootstraps the cluster";
 
     // A node that began as an initial member without auto-join stays one.

@@ -84,7 +84,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         if (_hasTransferred && context.Machine.Activity is { Work: MachineWork.Query } running)
             reads.OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
                 $"The query failed: {running} has blocked the leader, node {context.Id}, for "
-                + $"{Diagnosis.In(_stalledFor)}. Nothing was changed. Make the query do less, or raise "
+                + $"{Phrase.Time(_stalledFor)}. Nothing was changed. Make the query do less, or raise "
                 + $"{context.Settings.PathOf(SettingKeys.StallTimeout)}."));
         transfers.BeginTransfer(TransferLeadership.ByItself, null);
     }
@@ -99,7 +99,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
                 + "linearizable read and no snapshot. Run akkaraft verify, which says how to repair that.",
             RaftMachineCondition.Stalled => before.Condition == condition ? before.Trouble
                 : $"its state machine has been stuck in {context.Machine.Activity} for more than "
-                + $"{Diagnosis.In(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
+                + $"{Phrase.Time(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when IsReplaying => before.Trouble,

@@ -10,9 +10,6 @@ namespace AkkaRaft.Node;
 internal sealed class HeartbeatActor(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt)
     : UntypedActor, IWithTimers
 {
-    /// <summary>No group's actor has such a name (<see cref="NodePath.GroupName"/>).</summary>
-    public const string Name = "akkaraft-pulses";
-
     readonly Dictionary<string, ICanTell> _processes = [];
 
     public static Props Props(HeartbeatCoalescer coalescer, TimeProvider time, Func<string, ICanTell> processAt) =>

@@ -1,0 +1,16 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Lets the simulation and tests observe an ActorSystem's nodes, and imitate an older release.</summary>
+internal sealed class NodeSetup : Setup
+{
+    public INodeObserver? Observer { get; init; }
+
+    /// <summary>The highest format that the nodes advertise.</summary>
+    public int HighestFormat { get; init; } = Formats.Newest;
+
+    public static NodeSetup Of(ActorSystem system) => system.Settings.Setup.Get<NodeSetup>().GetOrElse(new());
+}
