@@ -216,7 +216,7 @@ public sealed class Raft : IExtension
                 Entropy = _setup.Entropy,
                 Observer = NodeObservers.Of(
                     NodeSetup.Of(_system).Observer, trace is null ? null : new ProtocolTrace(trace)),
-                DataPath = stores.Place,
+                DataPath = stores.DataPath,
                 Addresses = stores.Addresses,
                 Activity = activity,
                 Marker = marker,

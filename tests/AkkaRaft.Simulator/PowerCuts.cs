@@ -207,7 +207,7 @@ public sealed class PowerCuts
         /// <summary>The events found after the cut become the expected state.</summary>
         public long Verify(EventStream stream)
         {
-            Expect(stream.Damage is null, () => stream.Damage!);
+            Expect(stream.Corruption is null, () => stream.Corruption!);
             Expect(stream.Highest >= _stored,
                 () => $"{name}: event {_stored} was acknowledged, and {stream.Highest} is the last one");
             Expect(stream.DeletedTo >= _deleted && stream.DeletedTo <= Math.Max(_deleting, _deleted),

@@ -90,7 +90,7 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     public string? WhyStopped { get; init; }
 
     /// <summary>For a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
-    public string? LastTrouble { get; init; }
+    public string? LastFailure { get; init; }
 
     /// <summary>Null unless it has found corrupt data, or repairs some.</summary>
     public RepairData? Repair { get; init; }

@@ -342,7 +342,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         var offset = (chunk - 1L) * world.Settings.SnapshotStoreChunkBytes;
         if (offset >= slot.Snapshot.Length) return false;
         node.Disk.Data.Snapshots(world.GroupId).Find(SnapshotNames.OfSlot(slot.Number))
-            ?.Flip(new SnapshotBlocks(slot.ChunkBytes).PlaceOf(offset));
+            ?.Flip(new SnapshotBlocks(slot.ChunkBytes).PositionOf(offset));
         return true;
     }
 }

@@ -88,7 +88,7 @@ internal sealed class SimulatedActions(SimulatedWorld world)
                 .All(row => TimerSection.DueOf(row) > GroupClock.Next(leader.View.State!).Clock.Ticks)
             && view.Timers.ByWall.Scan().Take(1).All(row => TimerSection.DueOf(row) > wall)
             && view.Feeds.All(feed => !_readers.TryGetValue(feed.Key, out var reader)
-                || !feed.Value.Rows.Scan(reader.At.Place.KeyAfter).Any());
+                || !feed.Value.Rows.Scan(reader.At.ActionOrdinal.KeyAfter).Any());
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "A reader that fails is a failure of the run.")]

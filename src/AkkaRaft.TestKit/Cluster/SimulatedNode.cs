@@ -255,7 +255,7 @@ internal sealed class SimulatedNode : INodeObserver
     void OnEffect(NodeState state, Effect effect)
     {
         _world.Counters.Count(effect);
-        if (effect is TellRole { To: RaftRole.Leader, From: not RaftRole.Leader } elected)
+        if (effect is RoleChange { To: RaftRole.Leader, From: not RaftRole.Leader } elected)
             _world.OnElected(elected.Term, Id);
         if (_world.HasNextRelease && effect is AppendToLog append) _world.Releases.OnAppended(this, append.Entries);
         foreach (var invariant in History.Invariants) invariant.OnEffect(View, effect, History.View);
@@ -263,7 +263,7 @@ internal sealed class SimulatedNode : INodeObserver
         {
             case TakeSnapshot take when _world.SnapshotIndexes.Add(take.At.Last.Index):
                 // Nodes that reach this index later are compared then. A machine that is restoring has no state.
-                foreach (var node in _world.Nodes.Where(node => node.View.State is { IsMachineTaken: false }))
+                foreach (var node in _world.Nodes.Where(node => node.View.State is { IsMachineRestoring: false }))
                     node.CheckState();
                 break;
             case RenewMachine:

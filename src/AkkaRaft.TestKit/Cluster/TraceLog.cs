@@ -93,7 +93,7 @@ internal static class MessageText
         ProposeBatch { Call: { } call } batch => $"Session {call.Act} {batch.Session?.Id}",
         ProposeBatch { Session: { } session } batch => $"Propose {Numbers(batch.Requests)} in session {session.Id}",
         ProposeBatch batch => $"Propose {Numbers(batch.Requests)}",
-        QueryBatch batch when batch.Terms == QueryTerms.AtLeader => $"Query {Numbers(batch.Requests)}",
+        QueryBatch batch when batch.Terms == QueryOptions.AtLeader => $"Query {Numbers(batch.Requests)}",
         QueryBatch { Terms: var terms } batch =>
             $"Query {Numbers(batch.Requests)} {terms.Consistency}{(terms.AnyNode ? " here" : "")} from "
             + $"{terms.MinIndex}",

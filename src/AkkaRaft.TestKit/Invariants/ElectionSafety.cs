@@ -21,7 +21,7 @@ internal sealed class ElectionSafety : ClusterInvariant
 
     public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
     {
-        if (effect is TellRole { To: RaftRole.Leader } change) Elected(node, change.Term, cluster);
+        if (effect is RoleChange { To: RaftRole.Leader } change) Elected(node, change.Term, cluster);
         else if (effect is Send { Message: AppendEntries append }) OnLeads(node, append, cluster);
         else if (effect is SendSnapshotChunk { Message: var install }) OnLeads(node, install, cluster);
     }

@@ -44,14 +44,14 @@ internal sealed class FeedHasNoGap : ClusterInvariant
     {
         if (change is { } next)
         {
-            Holds((after.History == 0 || after.History == next.History) && after.Place.CompareTo(next.Place) < 0
-                && _before.TryGetValue((feed, next), out var before) && before.CompareTo(after.Place) <= 0, cluster,
+            Holds((after.History == 0 || after.History == next.History) && after.ActionOrdinal.CompareTo(next.ActionOrdinal) < 0
+                && _before.TryGetValue((feed, next), out var before) && before.CompareTo(after.ActionOrdinal) <= 0, cluster,
                 $"a reader of the feed {feed} gets {next} after {after}");
         }
         else
         {
             Holds(error!.IsOtherHistory ? _histories.Count(history => history != 0) > 1
-                : _trimmed.GetValueOrDefault(feed).CompareTo(after.Place) > 0, cluster,
+                : _trimmed.GetValueOrDefault(feed).CompareTo(after.ActionOrdinal) > 0, cluster,
                 $"a reader of the feed {feed} gets an error without a reason: {error.Message}");
         }
     }

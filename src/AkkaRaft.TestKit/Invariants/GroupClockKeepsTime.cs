@@ -17,10 +17,10 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
     {
         switch (effect)
         {
-            case TellRole { To: RaftRole.Leader, Term: var term }:
+            case RoleChange { To: RaftRole.Leader, Term: var term }:
                 _leading[node].Now = _terms[term] = new Leadership(node);
                 break;
-            case TellRole:
+            case RoleChange:
                 End(node);
                 break;
             case AppendToLog append when _leading[node].Now is { } leadership:

@@ -45,7 +45,7 @@ internal sealed class JournalOrder : ClusterInvariant
                     $"{node} gives entry {write.Entries[^1].Id} to its journal, and its disk holds term "
                     + $"{node.Disk.Term} only");
                 break;
-            case TellRole { To: RaftRole.Leader } change:
+            case RoleChange { To: RaftRole.Leader } change:
                 Holds(node.Disk.Term == change.Term && node.Disk.VotedFor == node.Id, cluster,
                     $"{node} becomes the leader of term {change.Term}, and its disk holds {OnDisk(node)}");
                 break;

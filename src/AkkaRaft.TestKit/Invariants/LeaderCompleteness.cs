@@ -15,7 +15,7 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
 
     public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
     {
-        if (effect is TellRole { To: RaftRole.Leader } change) Elected(node, change.Term, cluster);
+        if (effect is RoleChange { To: RaftRole.Leader } change) Elected(node, change.Term, cluster);
     }
 
     public override void OnStep(NodeView node, ClusterView cluster)

@@ -17,7 +17,7 @@ internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
 
     public override void OnAttempt(NodeView node, string id, object message, ClusterView cluster)
     {
-        var ordinal = ChangePosition.Parse(id).Place;
+        var ordinal = ChangePosition.Parse(id).ActionOrdinal;
         _ids.TryAdd(ordinal, id);
         Holds(_ids[ordinal] == id, cluster,
             $"{node} delivers a message as {id}, and it was delivered as {_ids[ordinal]}");

@@ -35,7 +35,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         {
             LogRecord.TryRead(bytes[at..], out var record);
             Report(record);
-            at += record.Whole.Length;
+            at += record.Bytes.Length;
         }
 
         return true;
@@ -52,7 +52,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         for (var at = LogBatch.HeadBytes; at < batch.Length;)
         {
             if (!LogRecord.TryRead(batch[at..], out var record)) return false;
-            at += record.Whole.Length;
+            at += record.Bytes.Length;
         }
 
         return true;
@@ -67,7 +67,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
         if (record.Kind == LogRecordKind.Event)
         {
             var stored = EventRecord.Read(record);
-            var hash = XxHash3.HashToUInt64(record.Whole);
+            var hash = XxHash3.HashToUInt64(record.Bytes);
             if (stored.Sequence <= highest)
             {
                 if (_hashes.GetValueOrDefault((id, stored.Sequence), hash) == hash) return;

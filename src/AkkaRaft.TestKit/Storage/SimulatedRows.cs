@@ -5,7 +5,7 @@ namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
 /// A file of tables that outlives its process: an immutable sorted map for each version. A commit takes time, may fail,
-/// and is atomic across a crash. Reading what <see cref="IRowFile.Tidy"/> may have deleted fails the run.
+/// and is atomic across a crash. Reading what <see cref="IRowFile.CollectGarbage"/> may have deleted fails the run.
 /// </summary>
 internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom random)
 {
@@ -126,7 +126,7 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
             [.. rows.Select(one => Row.Of(KeyOf(one.Table, one.Row.Key), one.Row.Form, one.Row.Value.Span))], head(),
             () => !_isClosed, done);
 
-        public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
+        public bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
         {
             File.Tidy(versions, tables);
             return false;

@@ -18,7 +18,7 @@ internal abstract class BackupTarget : IDisposable
     public virtual void Dispose() { }
 
     public static RaftBackupException NotWritten(string name, Exception cause) =>
-        new($"The backup could not be written to {name}: {FileErrors.Words(cause)}. There is no new backup there. "
+        new($"The backup could not be written to {name}: {FileErrors.MessageOf(cause)}. There is no new backup there. "
             + $"{FileErrors.KnownRemedy(cause) ?? "Fix that."} Or choose another path, and try again.",
             RaftBackupFailure.NotWritten, cause);
 }
@@ -98,7 +98,7 @@ internal sealed class BackupFileTarget : BackupTarget
         {
             // The older backup has been replaced, so deleting this one would leave none.
             throw new RaftBackupException($"The backup {_path} is complete, but a power failure may restore the older "
-                + $"file that it replaced: {FileErrors.Words(cause)}. Make another backup elsewhere.",
+                + $"file that it replaced: {FileErrors.MessageOf(cause)}. Make another backup elsewhere.",
                 RaftBackupFailure.NotWritten, cause);
         }
         catch (IOException cause)

@@ -54,17 +54,17 @@ public sealed record ReadOptions
                 + $"reads; a {Consistency} one is current by itself. {Nothing}");
         if (MinIndex < LogIndex.Zero)
             throw new ArgumentOutOfRangeException(nameof(MinIndex), MinIndex, $"An index is 0 or higher. {Nothing}");
-        if (MaxStaleness is { } most && (most <= TimeSpan.Zero || most > QueryTerms.LongestTime))
+        if (MaxStaleness is { } most && (most <= TimeSpan.Zero || most > QueryOptions.LongestTime))
             throw new ArgumentOutOfRangeException(nameof(MaxStaleness), most,
                 $"It must be above 0 and at most 1 day. {Nothing}");
-        if (MaxWait is { } wait && (wait < TimeSpan.Zero || wait > QueryTerms.LongestTime))
+        if (MaxWait is { } wait && (wait < TimeSpan.Zero || wait > QueryOptions.LongestTime))
             throw new ArgumentOutOfRangeException(nameof(MaxWait), wait, $"It must be from 0 to 1 day. {Nothing}");
         if (FromOrDefault == ReadFrom.LocalNode)
             throw new ArgumentException("A RaftClient has no node of its own: ask the RaftGroup, or name a node. "
                 + $"{Nothing}");
     }
 
-    internal QueryTerms ToTerms(TimeSpan timeout) => new(Consistency)
+    internal QueryOptions ToTerms(TimeSpan timeout) => new(Consistency)
     {
         AnyNode = FromOrDefault != ReadFrom.Leader,
         MinIndex = MinIndex,
@@ -75,8 +75,8 @@ public sealed record ReadOptions
     /// <summary>How long the node may wait. Its "too stale" reply must arrive before the client times out.</summary>
     internal static TimeSpan WaitWithin(TimeSpan timeout, TimeSpan? requested = null)
     {
-        var most = timeout == Timeout.InfiniteTimeSpan || timeout > QueryTerms.LongestTime
-            ? QueryTerms.LongestTime
+        var most = timeout == Timeout.InfiniteTimeSpan || timeout > QueryOptions.LongestTime
+            ? QueryOptions.LongestTime
             : timeout - TimeForTheAnswer(timeout);
         var wait = requested < most ? requested.Value : most;
         return wait <= TimeSpan.Zero

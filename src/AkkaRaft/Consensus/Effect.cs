@@ -127,6 +127,6 @@ internal enum RequestRefusal
     Transferring,
 }
 
-internal sealed record TellRole(RaftRole From, RaftRole To, Term Term, string Reason) : Effect;
+internal sealed record RoleChange(RaftRole From, RaftRole To, Term Term, string Reason) : Effect;
 
-internal sealed record TellLeader(Term Term, NodeId? Leader) : Effect;
+internal sealed record LeaderChange(Term Term, NodeId? Leader) : Effect;

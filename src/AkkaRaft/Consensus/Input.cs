@@ -135,7 +135,7 @@ internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input
 /// </summary>
 internal sealed record ClusterHeard : Input;
 
-internal sealed record ReadsFormat(NodeId Node, int Newest) : Input;
+internal sealed record PeerFormatSeen(NodeId Node, int Newest) : Input;
 
 /// <summary>
 /// The latest coalesced heartbeats for quiescent peers (<see cref="Quiescence"/>), and the time until which this
@@ -147,7 +147,7 @@ internal sealed record HeartbeatsHeard(TimeSpan RanUntil, IReadOnlyList<PeerHear
 internal readonly record struct PeerHeartbeat(NodeId Node, Arrival Arrival, TimeSpan SentAt);
 
 /// <summary>A peer sent a message other than a Raft message, so it is not quiescent.</summary>
-internal sealed record PeerSpoke(NodeId Node) : Input;
+internal sealed record PeerActive(NodeId Node) : Input;
 
 /// <summary>After a process pause, a leader must verify its leadership before it claims it (B91).</summary>
 internal sealed record CheckLeadership : Input

@@ -32,7 +32,7 @@ internal sealed class NodeState
         CampaignRound = (long)(Random.Next() >> 2);
         Reads = new WaitingReads(CampaignRound);
         LeaderContact = now.Monotonic;
-        var begins = now.Monotonic + recovered.OthersSpeakFor;
+        var begins = now.Monotonic + recovered.PredecessorLease;
         // Before a restart it may have promised a leader to vote for no other. A new node or an only voter has not.
         // A log that has lost its end may show an old configuration, in which this node was the only voter.
         if (recovered.Term > Term.Zero && (!IsOnlyVoter || Repair is not null)) Promise(begins);
@@ -101,19 +101,19 @@ internal sealed class NodeState
     /// committed.
     /// </summary>
     public bool MayCampaign =>
-        !WasToldRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, Storage, CommitIndex);
+        !IsReportedRemoved && ReachesFloor(Log.Last) && Configurations.MayVote(Self, Storage, CommitIndex);
 
     /// <summary>
     /// A peer has reported this node's removal, which the local log lacks (B23). A leader's message resets it.
     /// </summary>
-    public bool WasToldRemoved { get; set; }
+    public bool IsReportedRemoved { get; set; }
 
     /// <summary>
     /// Whether the local log, or a peer, says that this node was removed. A node that is still catching up is not
     /// removed: it has never been a member, or lacks entries that its leader has committed.
     /// </summary>
     public bool IsRemoved =>
-        WasToldRemoved
+        IsReportedRemoved
         || (Configurations.EffectiveIndex <= CommitIndex && Configuration.Find(Self) is null
             && Configurations.WasEverMember(Self, Storage)
             && !(LeaderIsAlive && CommitIndex < LeaderCommit));
@@ -204,7 +204,7 @@ internal sealed class NodeState
     /// The state machine restores a snapshot, perhaps one that is still arriving. It is given nothing else, and has no
     /// state to read.
     /// </summary>
-    public bool IsMachineTaken => IsRestoring || Incoming is { FeedsMachine: true };
+    public bool IsMachineRestoring => IsRestoring || Incoming is { FeedsMachine: true };
 
     /// <summary>A snapshot arrives or is restored. The node does not campaign meanwhile.</summary>
     public bool IsInstalling => Incoming is not null || IsRestoring;
@@ -220,7 +220,7 @@ internal sealed class NodeState
     /// <summary>
     /// The highest readable format that each peer has reported, in any term. A peer without an entry reads format 1.
     /// </summary>
-    public SortedDictionary<NodeId, int> FormatsRead { get; } = [];
+    public SortedDictionary<NodeId, int> PeerFormats { get; } = [];
 
     public LogIndex LeaderCommit { get; set; }
 
@@ -237,7 +237,7 @@ internal sealed class NodeState
     public bool CampaignIsTransfer { get; set; }
 
     /// <summary>Campaigns since this node last heard a leader, or led.</summary>
-    public int FruitlessCampaigns { get; set; }
+    public int FailedCampaigns { get; set; }
 
     public SortedSet<NodeId> VotesGranted { get; } = [];
 
@@ -260,7 +260,7 @@ internal sealed class NodeState
     public void RestartElectionTimer(TimeSpan since)
     {
         ElectionTimerStarted = since;
-        ElectionDeadline = since + ElectionPriority.Wait(Options, Random, FruitlessCampaigns);
+        ElectionDeadline = since + ElectionPriority.Wait(Options, Random, FailedCampaigns);
     }
 
     public void Promise(TimeSpan since) => PromisedUntil = since + Options.ElectionTimeoutMin;
@@ -296,7 +296,7 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
     /// <summary>
     /// How long this node's previous process may still send, lead and promise; zero if it surely ended.
     /// </summary>
-    public TimeSpan OthersSpeakFor { get; init; }
+    public TimeSpan PredecessorLease { get; init; }
 }
 
 internal sealed class IncomingSnapshot(NodeId from, TransferId transfer, StoredSnapshot snapshot)
@@ -317,5 +317,5 @@ internal sealed class IncomingSnapshot(NodeId from, TransferId transfer, StoredS
     public bool FeedsMachine { get; set; }
 
     /// <summary>The leader was told what is missing, and has not sent it since.</summary>
-    public bool GapTold { get; set; }
+    public bool IsGapReported { get; set; }
 }

@@ -97,14 +97,14 @@ internal sealed class RaftCore
             case Bootstrap bootstrap:
                 Bootstrapping.OnBootstrap(_node, bootstrap, effects);
                 break;
-            case ReadsFormat told:
-                FormatSwitch.OnTold(_node, told, effects);
+            case PeerFormatSeen told:
+                FormatSwitch.OnPeerFormat(_node, told, effects);
                 break;
             case HeartbeatsHeard heard:
                 Quiescence.OnHeartbeats(_node, heard);
                 break;
-            case PeerSpoke spoke:
-                Quiescence.OnSpoke(_node, spoke.Node);
+            case PeerActive spoke:
+                Quiescence.OnPeerActive(_node, spoke.Node);
                 break;
             case AnnounceCommit:
                 if (_node.Role == RaftRole.Leader) LeaderReplication.SendReadRound(_node, effects);
@@ -115,8 +115,8 @@ internal sealed class RaftCore
                 throw new ArgumentOutOfRangeException(nameof(input), input, "The core does not know this input.");
         }
 
-        Repairing.Settle(_node, effects);
-        Quiescence.Settle(_node);
+        Repairing.AfterStep(_node, effects);
+        Quiescence.AfterStep(_node);
         if (_node.TermAndVote.NextWrite() is { } changed) effects.Add(changed);
     }
 
@@ -124,7 +124,7 @@ internal sealed class RaftCore
     void Receive(RaftMessage message, Arrival arrival, Effects effects)
     {
         _node.Arrival = arrival;
-        if (_node.Quiescence.IsQuiescent) Quiescence.OnSpoke(_node, message.From);
+        if (_node.Quiescence.IsQuiescent) Quiescence.OnPeerActive(_node, message.From);
         // A pre-vote changes nothing at the voter, whatever its term (thesis 9.6; B17). Neither does an election under
         // a living leader (thesis 4.2.3): a node that comes back with a high term must not depose it (B23). Unless the
         // leader asked for it (thesis 3.10).
@@ -193,7 +193,7 @@ internal sealed class RaftCore
     void OnEntriesPersisted(EntriesPersisted write, Effects effects)
     {
         if (!_node.Log.Confirm(write)) return;
-        _node.Leadership?.Settle(_node);
+        _node.Leadership?.ReleasePending(_node);
         if (_node.Role == RaftRole.Leader) LeaderReplication.OnDurable(_node, effects);
         else FollowerReplication.OnDurable(_node, effects);
         SnapshotTaking.OnDurable(_node, effects);

@@ -21,7 +21,7 @@ internal sealed class JournalMonitor(JournalKind kind, string persistenceId, str
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart() =>
-        Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.Zero, claim.LookInterval);
+        Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.Zero, claim.PollInterval);
 
     protected override void OnReceive(object message)
     {

@@ -18,9 +18,9 @@ internal sealed class NodeStores : IDisposable
         SnapshotStore = snapshots is null
             ? null
             : Storage.SnapshotStore.Props(settings.ClusterId, settings.GroupId, settings.NodeId, snapshots);
-        SnapshotPath = snapshots?.Place ?? "";
+        SnapshotPath = snapshots?.Location ?? "";
         HasSnapshotFiles = snapshots?.Folder is not null;
-        Place = folder is null ? $"journal plug-in {settings.JournalPluginId}" : $"data folder {folder.Folder}";
+        DataPath = folder is null ? $"journal plug-in {settings.JournalPluginId}" : $"data folder {folder.Folder}";
     }
 
     public Props TermJournal { get; }
@@ -45,7 +45,7 @@ internal sealed class NodeStores : IDisposable
     public NodeFault? FoundAtOpen => (_folder as LogStorage)?.FoundAtOpen;
 
     /// <summary>The data folder or plug-in, for messages.</summary>
-    public string Place { get; }
+    public string DataPath { get; }
 
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     /// <exception cref="Akka.Configuration.ConfigurationException">A plug-in is missing or would lose data.</exception>
@@ -104,7 +104,7 @@ internal sealed class NodeStores : IDisposable
             PluginId = plugin is null ? "" : SqlPlugins.Replace(system, plugin),
             Folder = files,
             TablesOnDisk = settings.TableStore == RaftTableStore.Disk,
-            Place = folder is not null && plugin == folder.SnapshotPluginId
+            Location = folder is not null && plugin == folder.SnapshotPluginId
                 ? folder.SnapshotPath
                 : $"snapshot-store plug-in {plugin}",
             RowBytes = settings.SnapshotStoreChunkBytes,

@@ -20,16 +20,16 @@ internal sealed class NodeActivity
     // Repeating events, such as failed campaigns, by their number.
     readonly Dictionary<long, (string Text, DateTimeOffset Since, int Times)> _repeated = [];
 
-    readonly TimeSteps _commitTimes = new();
+    readonly LatencyHistogram _commitTimes = new();
     readonly long[] _ended = new long[(int)Enum.GetValues<ClientOutcome>().Max() + 1];
-    readonly (long Number, DateTimeOffset Since, long Before, long Told)[] _told;
+    readonly (long Number, DateTimeOffset Since, long Before, long Told)[] _reported;
 
     Instant? _started;
     long _lastNumber;
     int _textBytes;
     long _committed;
 
-    public NodeActivity() => _told = new (long, DateTimeOffset, long, long)[_ended.Length];
+    public NodeActivity() => _reported = new (long, DateTimeOffset, long, long)[_ended.Length];
 
     public void Started(Instant now) => _started ??= now;
 
@@ -39,13 +39,13 @@ internal sealed class NodeActivity
         _commitTimes.Add(took, commands);
     }
 
-    /// <summary>Counts commands that did not succeed. <see cref="Gather"/> makes events of them.</summary>
+    /// <summary>Counts commands that did not succeed. <see cref="FlushOutcomes"/> makes events of them.</summary>
     public void Ended(ClientOutcome outcome, int commands) => _ended[(int)outcome] += commands;
 
     public void Note(RaftEvent @event)
     {
         if (EventText.Of(@event) is not var (kind, text)) return;
-        text = Cut(text);
+        text = Truncated(text);
         var position = _events.FindLastIndex(entry => entry.Kind == kind);
         if (position >= 0 && TextOf(_events[position]) == text) Repeat(position, @event.At);
         else Add(new RaftHappening(0, @event.At, kind, text)
@@ -57,14 +57,14 @@ internal sealed class NodeActivity
     }
 
     /// <summary>Adds one event for all commands with the same outcome within a second.</summary>
-    public void Gather(DateTimeOffset now)
+    public void FlushOutcomes(DateTimeOffset now)
     {
         for (var outcome = 0; outcome < _ended.Length; outcome++)
         {
-            ref var told = ref _told[outcome];
+            ref var told = ref _reported[outcome];
             if (_ended[outcome] == told.Told) continue;
             var position = now - told.Since < Together
-                ? _events.FindLastIndex(entry => entry.Number == _told[outcome].Number)
+                ? _events.FindLastIndex(entry => entry.Number == _reported[outcome].Number)
                 : -1;
             if (position < 0) told = (_lastNumber + 1, now, told.Told, 0);
             told.Told = _ended[outcome];
@@ -76,7 +76,7 @@ internal sealed class NodeActivity
 
     public RaftActivity Report(NodeId node, Instant now)
     {
-        Gather(now.Utc);
+        FlushOutcomes(now.Utc);
         var started = _started ?? now;
         return new RaftActivity(node, InMilliseconds(started.Utc), now.Monotonic - started.Monotonic)
         {
@@ -96,7 +96,7 @@ internal sealed class NodeActivity
     {
         _events.Add(entry with { Number = ++_lastNumber, At = InMilliseconds(entry.At) });
         _textBytes += Encoding.UTF8.GetByteCount(entry.Text);
-        while (_events.Count > MaxEvents || _textBytes > MaxTextBytes) Forget();
+        while (_events.Count > MaxEvents || _textBytes > MaxTextBytes) Evict();
     }
 
     string TextOf(RaftHappening entry) =>
@@ -115,11 +115,11 @@ internal sealed class NodeActivity
         _events.Add(entry);
     }
 
-    static string Cut(string text) =>
+    static string Truncated(string text) =>
         text.Length > MaxTextLength ? string.Concat(text.AsSpan(0, MaxTextLength), " ...") : text;
 
     // Evicts an event of the most frequent kind, so that a flood of one kind does not displace the others.
-    void Forget()
+    void Evict()
     {
         var most = _events.CountBy(entry => entry.Kind).MaxBy(kind => kind.Value).Key;
         var position = _events.FindIndex(entry => entry.Kind == most);

@@ -97,10 +97,10 @@ internal sealed class NodeMetrics(RaftSettings settings)
     }
 
     /// <summary>At each tick. The gauges must not read the state itself: it changes meanwhile.</summary>
-    public void Look(NodeState state)
+    public void Sample(NodeState state)
     {
-        Stall.Look(state);
-        _seen = RaftMeter.WantsLook ? Seen.Of(state) : null;
+        Stall.Sample(state);
+        _seen = RaftMeter.NeedsSamples ? Seen.Of(state) : null;
     }
 
     /// <summary>Entries that are appended together count once.</summary>

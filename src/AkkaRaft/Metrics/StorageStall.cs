@@ -25,7 +25,7 @@ internal sealed class StorageStall
     public void Recovered() => Volatile.Write(ref _failingSince, Never);
 
     /// <summary>At each tick. A busy node always has a write in flight, so only progress counts.</summary>
-    public void Look(NodeState state)
+    public void Sample(NodeState state)
     {
         var (now, durable) = (state.Now.Monotonic, state.Log.Durable);
         if (!state.Log.IsWriting && state.TermAndVote.IsVoteDurable) _waiting = null;

@@ -48,7 +48,7 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
         foreach (var effect in _effects.All)
         {
             features.OnEffect(effect);
-            if (effect is TellRole { From: RaftRole.Leader, To: not RaftRole.Leader } steppedDown)
+            if (effect is RoleChange { From: RaftRole.Leader, To: not RaftRole.Leader } steppedDown)
                 features.OnLeadershipLost(steppedDown.Reason);
         }
 

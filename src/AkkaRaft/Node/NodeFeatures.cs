@@ -132,7 +132,7 @@ internal sealed class NodeFeatures
             },
             ready.Recovered with
             {
-                OthersSpeakFor = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
+                PredecessorLease = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
             },
             settings.ElectionSeed(options.Entropy), context.Now);
     }

@@ -9,10 +9,10 @@ internal static class AddressChange
     {
         if (stores.Addresses is not { } file)
             throw new RaftStorageException("There is no folder for the addresses: the node's data is in "
-                + $"{stores.Place}, and akka.raft.data-dir is empty. Nothing was changed. Name a folder there, the "
+                + $"{stores.DataPath}, and akka.raft.data-dir is empty. Nothing was changed. Name a folder there, the "
                 + "same when the node is started.");
         if (FileErrors.Try(() => file.Store(moved)) is { } failure)
-            throw new RaftStorageException($"The addresses cannot be stored: {FileErrors.Words(failure)}. The earlier "
+            throw new RaftStorageException($"The addresses cannot be stored: {FileErrors.MessageOf(failure)}. The earlier "
                 + $"addresses stay in force. {FileErrors.Remedy(failure)}", failure);
     }
 

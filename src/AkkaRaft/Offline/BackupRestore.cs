@@ -22,7 +22,7 @@ internal static class BackupRestore
         using var file = BackupFile.Open(backup);
         Refuse(settings, file.Header);
         // Before the stores are opened, which would mark a used folder as an unfinished restore.
-        if (settings.JournalPluginId.Length == 0 && NodeStorage.Exists(settings.DataDir, settings.GroupId))
+        if (settings.JournalPluginId.Length == 0 && SqliteStorage.Exists(settings.DataDir, settings.GroupId))
             throw NotEmpty($"data folder {Path.GetFullPath(settings.DataDir)}");
         var writing = settings.WithSnapshotWriteRate(int.MaxValue);
         // The tool may not know the node's table-store setting. A node with tables in memory reads either form of
@@ -37,7 +37,7 @@ internal static class BackupRestore
     static async Task Fill(RaftSettings settings, OfflineStores stores, BackupFile file, Func<ulong> entropy)
     {
         if (stores.Contents is not { Term.Identity: null, Log: { Entries.Count: 0, Storage: null },
-            Snapshots.Newest: null, Unreadable: null }) throw NotEmpty(stores.Place);
+            Snapshots.Newest: null, Unreadable: null }) throw NotEmpty(stores.DataPath);
 
         if (!stores.HasSnapshots)
             throw new RaftStorageException("There is no store for the snapshot: "
@@ -55,7 +55,7 @@ internal static class BackupRestore
         var written = await stores.Write(meta, file.Content().ToAsyncEnumerable()).NoContext();
         if (written.Length != file.Header.Snapshot.Length || written.Checksum != file.Header.Snapshot.Checksum)
             throw new RaftStorageException(
-                $"What was written to {stores.Place} differs from the backup. Empty it and try again.");
+                $"What was written to {stores.DataPath} differs from the backup. Empty it and try again.");
         await stores.Begin(storage).NoContext();
         await stores.Append(new RestartLog(0, last)).NoContext();
         // The jump ensures that no later entry of the old cluster has the id of an entry of this one.

@@ -37,7 +37,7 @@ internal sealed class OfflineJournals(NodeStores stores, OfflineRequest read) : 
 
     protected override void PostStop()
     {
-        Fail(new RaftStorageException($"The journals of {stores.Place} were closed before they had finished their "
+        Fail(new RaftStorageException($"The journals of {stores.DataPath} were closed before they had finished their "
             + "work. Check the stored data before you continue."));
         _close?.Done.TrySetResult(FinishJournal.Instance);
     }
@@ -71,7 +71,7 @@ internal sealed class OfflineJournals(NodeStores stores, OfflineRequest read) : 
                 Begin(request);
                 break;
             case StorageFailed failed:
-                Fail(new RaftStorageException($"{failed.What} ({stores.Place}): {failed.Cause.Message}",
+                Fail(new RaftStorageException($"{failed.What} ({stores.DataPath}): {failed.Cause.Message}",
                     failed.Cause));
                 break;
             case SnapshotUnreadable { Fault.Kind: FaultType.Corrupt, Snapshot: null } directory:
@@ -83,8 +83,8 @@ internal sealed class OfflineJournals(NodeStores stores, OfflineRequest read) : 
             case SnapshotUnreadable unreadable:
                 Fail(new RaftStorageException($"{unreadable.What} {SnapshotErrors.Remedies}", unreadable.Cause));
                 break;
-            case SnapshotTrouble { Snapshot: not null } failure:
-                Fail(new RaftStorageException($"In {stores.Place} "
+            case SnapshotWarning { Snapshot: not null } failure:
+                Fail(new RaftStorageException($"In {stores.DataPath} "
                     + $"{failure.What}{(failure.Cause is { } cause ? $": {cause.Message}" : ".")}", failure.Cause));
                 break;
             case Terminated terminated:
@@ -126,7 +126,7 @@ internal sealed class OfflineJournals(NodeStores stores, OfflineRequest read) : 
     {
         _children.Remove(child, out var kind);
         if (_close is null)
-            Fail(new RaftStorageException($"The {kind} journal of {stores.Place} ended: "
+            Fail(new RaftStorageException($"The {kind} journal of {stores.DataPath} ended: "
                 + $"{_strategy.TakeCause(child)?.Message ?? "the cause is unknown"}."));
         else if (_children.Count == 0) Context.Stop(Self);
     }

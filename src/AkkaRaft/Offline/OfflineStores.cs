@@ -30,7 +30,7 @@ internal sealed class OfflineStores : IAsyncDisposable
     public AddressFile? Addresses => _stores.Addresses;
 
     /// <summary>The data folder or plug-in, for messages.</summary>
-    public string Place => _stores.Place;
+    public string DataPath => _stores.DataPath;
 
     public bool HasSnapshots => _stores.SnapshotStore is not null;
 

@@ -65,7 +65,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             or RaftInvariantException or JournalRefusedException or SerializationException)
         {
             throw new RaftStorageException($"The write-ahead log in {walFolder} cannot be read: "
-                + $"{FileErrors.Words(unreadable)}. "
+                + $"{FileErrors.MessageOf(unreadable)}. "
                 + $"Nothing was changed. {StorageFailure.Remedy(unreadable) ?? FileErrors.KnownRemedy(unreadable)}"
                     .TrimEnd(), unreadable);
         }
@@ -86,7 +86,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, LastOf(one.Stream)) with
             {
                 Bytes = one.Stream.Events.ToArray().Sum(location => (long)location.Length),
-                Damage = one.Stream.Damage ?? MissingMarker(dataDir, LogMarker.IdsOf(one.Owner).Group),
+                Damage = one.Stream.Corruption ?? MissingMarker(dataDir, LogMarker.IdsOf(one.Owner).Group),
             });
 
     // If the end is unknown, Highest is only a bound far beyond it.
@@ -150,5 +150,5 @@ public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId
     /// <summary>One line for a log.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, {Name}: events {First} to {Last}, {Bytes} bytes")
-        + (Damage is { } damage ? $"; DAMAGED: {damage}" : "");
+        + (Damage is { } corruption ? $"; DAMAGED: {corruption}" : "");
 }

@@ -40,7 +40,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
 
     /// <summary>What is stored.</summary>
     public RaftOfflineReport Report =>
-        new(_identity.Cluster, _identity.Group, _identity.Node, _identity.Storage, _stores.Place)
+        new(_identity.Cluster, _identity.Group, _identity.Node, _identity.Storage, _stores.DataPath)
         {
             Term = _state.Term,
             Base = Log.Base,
@@ -71,7 +71,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(settings);
         settings = settings.WithMembers().WithAutoJoin(false).WithJoin(true);
         settings.Validate();
-        if (settings.JournalPluginId.Length == 0 && !NodeStorage.Exists(settings.DataDir, settings.GroupId))
+        if (settings.JournalPluginId.Length == 0 && !SqliteStorage.Exists(settings.DataDir, settings.GroupId))
             throw NothingThere(settings,
                 $"{Path.GetFullPath(settings.DataDir)} is no data folder of group \"{settings.GroupId}\"");
         var stores = await OfflineStores.Open(system, settings).NoContext();
@@ -79,7 +79,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         {
             var setup = RaftSetup.Of(system);
             return new RaftOfflineNode(stores, setup, OfflineStartup.Run(settings, stores, stores.Contents, setup)
-                ?? throw NothingThere(settings, $"{stores.Place} holds nothing of it"));
+                ?? throw NothingThere(settings, $"{stores.DataPath} holds nothing of it"));
         }
         catch
         {

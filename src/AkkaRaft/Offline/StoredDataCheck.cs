@@ -28,7 +28,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         var log = _node.ReadLog();
         var (snapshot, unreadable) = VerifySnapshot(new DiskFolder(data.SnapshotsOf(group)));
         var isWalIntact = wal.Contents.Groups.ContainsKey(number)
-            && wal.Contents.Streams.All(stream => stream.Group != number || stream.Damage is null);
+            && wal.Contents.Streams.All(stream => stream.Group != number || stream.Corruption is null);
         var hasPeers = term.Basis is { IsOnlyVoter: false };
         var plan = term.Identity is null ? null : RepairPlan.Of(term, log, snapshot, unreadable, null);
         if (plan?.Fault is { } fault && log.Fault is null && unreadable is null) _corruption.Add($"{fault}");

@@ -53,7 +53,7 @@ internal static class StoredEntries
         NoteEntry { Note: DeliveryEnded ended } => ("outbox", new
         {
             sent_at = ended.Message.Index,
-            result = ended.Result is { } result ? TypeNames.PresentIn(result.Manifest) : null,
+            result = ended.Result is { } result ? TypeNames.CurrentIn(result.Manifest) : null,
             error = ended.Error,
         }),
         NoteEntry { Note: AttemptMarked marked } =>

@@ -77,7 +77,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
         foreach (var (stored, sequence, _) in new EventReader(stream, stream.Name).Read())
         {
             // A gap that the scan did not find means that the files have changed since.
-            if (stored is MissingEvents gap && gap.What != stream.Damage)
+            if (stored is MissingEvents gap && gap.What != stream.Corruption)
                 throw gap.Cause ?? new IOException($"the WAL has changed during the check: {gap.What}");
             var one = stored as SerializedEvent;
             yield return (one is null ? stored : RaftJournalSerializer.Read(one.Payload, one.Manifest), sequence);

@@ -157,7 +157,7 @@ internal sealed record CaptureSnapshot(SnapshotMeta At) : INoSerializationVerifi
 internal sealed record SnapshotNotCaptured(SnapshotMeta At, Exception Cause) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to machine: replace the state with this. Answered by <see cref="SnapshotRestored"/>.</summary>
-internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store, string Place)
+internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store, string Location)
     : INoSerializationVerificationNeeded;
 
 internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerificationNeeded

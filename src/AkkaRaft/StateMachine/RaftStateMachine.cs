@@ -363,13 +363,13 @@ public abstract partial class RaftStateMachine : UntypedActor
         catch (IncompatibleStateException cause)
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                $"The snapshot at {last} in {restore.Place} cannot be restored: {cause.Message}. "
+                $"The snapshot at {last} in {restore.Location} cannot be restored: {cause.Message}. "
                 + "Nothing was changed.", cause);
         }
         catch (Exception cause) when (cause is not (RaftInvariantException or RaftNodeException))
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
-                $"The snapshot at {last} in {restore.Place} cannot be restored by the state machine {GetType()}: "
+                $"The snapshot at {last} in {restore.Location} cannot be restored by the state machine {GetType()}: "
                 + $"{cause.Message} {SnapshotErrors.RemediesOf(cause)}", cause);
         }
 

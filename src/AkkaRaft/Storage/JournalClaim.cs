@@ -36,7 +36,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     /// <summary>Whether the journals are polled. They are not during offline work.</summary>
     public bool IsWatched { get; init; }
 
-    public TimeSpan LookInterval => validity / 3;
+    public TimeSpan PollInterval => validity / 3;
 
     public LostRows? Lost => _lost;
 
@@ -64,7 +64,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     public TimeSpan WaitForSnapshots =>
         // The previous process may still store and delete snapshot rows until it stops.
         FencedAt != NotFenced && OthersSpeakFor is var others && others > TimeSpan.Zero ? others
-        : IsCurrent ? TimeSpan.Zero : LookInterval;
+        : IsCurrent ? TimeSpan.Zero : PollInterval;
 
     public TimeSpan Now => time.GetElapsedTime(0);
 

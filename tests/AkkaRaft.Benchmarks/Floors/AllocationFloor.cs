@@ -53,7 +53,7 @@ internal static class StockLeader
     public static async Task<int> Run(string folder, string first, string second, int bytes, TimeSpan warmUp,
         TimeSpan measured)
     {
-        using var storage = NodeStorage.Open(folder, RaftHocon.Cluster, GroupId.Parse("stock"), NodeId.Parse("1"));
+        using var storage = SqliteStorage.Open(folder, RaftHocon.Cluster, GroupId.Parse("stock"), NodeId.Parse("1"));
         // Without our change to linq2db's provider.
         using var system = ActorSystem.Create(RaftHocon.SystemName,
             ConfigurationFactory.ParseString(

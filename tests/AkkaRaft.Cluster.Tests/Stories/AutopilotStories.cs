@@ -10,7 +10,7 @@ public sealed class AutopilotStories
     public async Task Joined_members_become_learners_then_voters_and_a_dead_one_is_replaced_while_the_group_serves()
     {
         await using var story = new Clustered();
-        await Founder(story);
+        await InitialMember(story);
         (await story[1].Group!.Propose<long>(new Increase(1), Clustered.Patience)).ShouldBe(1);
 
         foreach (var node in new[] { 2, 3 }) await story.Start(node, cluster: Clustered.Quick);
@@ -101,7 +101,7 @@ public sealed class AutopilotStories
     public async Task Without_the_autopilot_nothing_is_changed()
     {
         await using var story = new Clustered();
-        await Founder(story, settings => settings);
+        await InitialMember(story, settings => settings);
         var before = await story.Configuration(1);
         await story.Start(2);
         await story.Holds("both are known", () => story[1].Attached!.Status.Members.Count(member =>
@@ -125,7 +125,7 @@ public sealed class AutopilotStories
     }
 
     /// <summary>An operator bootstraps the group on the first node.</summary>
-    static async Task Founder(Clustered story, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null)
+    static async Task InitialMember(Clustered story, Func<RaftClusterSettings, RaftClusterSettings>? cluster = null)
     {
         story.Places[1] = await story.Join("raft, raft-node-1", node: 1);
         story.Run(1, [new RaftMember(new NodeId("1"), story[1].Address)], cluster ?? Clustered.Quick);

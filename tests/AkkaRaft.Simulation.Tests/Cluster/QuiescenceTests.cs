@@ -6,7 +6,7 @@ public sealed class QuiescenceTests
     [Theory, InlineData(3), InlineData(5)]
     public void A_group_that_is_idle_is_quiet(int nodes)
     {
-        using var cluster = Resting(1, nodes);
+        using var cluster = Quiescent(1, nodes);
         var (messages, sent) = (cluster.Counters.Messages, cluster.Counters.MessagesSent);
 
         cluster.RunFor(20.Seconds());
@@ -21,7 +21,7 @@ public sealed class QuiescenceTests
     [Fact]
     public void A_quiescent_group_serves_at_once()
     {
-        using var cluster = Resting(1, 3);
+        using var cluster = Quiescent(1, 3);
         var begun = cluster.Now;
 
         var write = cluster.Propose(new AddLine("b"));
@@ -33,22 +33,22 @@ public sealed class QuiescenceTests
     [Fact]
     public void A_dead_leader_of_a_quiescent_group_is_replaced_as_soon_as_of_any_other()
     {
-        List<double> resting = [], busy = [];
+        List<double> quiescent = [], busy = [];
         for (var seed = 1ul; seed <= 20; seed++)
         {
-            resting.Add(FailOver(seed, 1.Seconds()));
+            quiescent.Add(FailOver(seed, 1.Seconds()));
             busy.Add(FailOver(seed, TimeSpan.FromDays(1)));
         }
 
-        resting.Order().ElementAt(10).ShouldBeLessThan(busy.Order().ElementAt(10) * 1.15);
-        resting.Max().ShouldBeLessThan(3000);
+        quiescent.Order().ElementAt(10).ShouldBeLessThan(busy.Order().ElementAt(10) * 1.15);
+        quiescent.Max().ShouldBeLessThan(3000);
     }
 
     [Theory, InlineData(1ul), InlineData(2ul), InlineData(3ul)]
     [Trait("RaftBug", "B91")]
     public void A_quiescent_leader_that_was_paused_steps_down(ulong seed)
     {
-        using var cluster = Resting(seed, 3);
+        using var cluster = Quiescent(seed, 3);
         var old = cluster.Leader!.Value;
 
         cluster.Pause(old);
@@ -63,7 +63,7 @@ public sealed class QuiescenceTests
     [Theory, InlineData(1ul), InlineData(2ul)]
     public void A_quiescent_leader_that_is_cut_off_is_replaced_and_follows_when_it_is_back(ulong seed)
     {
-        using var cluster = Resting(seed, 3);
+        using var cluster = Quiescent(seed, 3);
         var old = cluster.Leader!.Value;
 
         cluster.Isolate(old);
@@ -77,13 +77,13 @@ public sealed class QuiescenceTests
     [Fact]
     public void A_group_quiesces_without_a_node_that_is_away_and_serves_it_when_it_is_back()
     {
-        using var cluster = Resting(1, 3);
+        using var cluster = Quiescent(1, 3);
         var away = cluster.Leader!.Value % 3 + 1;
         cluster.Crash(away);
         cluster.SendUntilDone(new AddLine("b"));
-        var rests = cluster.Counters.Rests;
+        var quiesces = cluster.Counters.Rests;
         cluster.RunFor(10.Seconds());
-        cluster.Counters.Rests.ShouldBeGreaterThanOrEqualTo(rests + 2);
+        cluster.Counters.Rests.ShouldBeGreaterThanOrEqualTo(quiesces + 2);
         var messages = cluster.Counters.Messages;
         cluster.RunFor(10.Seconds());
         (cluster.Counters.Messages - messages).ShouldBeLessThan(1000, "it is asked now and then whether it is back");
@@ -98,7 +98,7 @@ public sealed class QuiescenceTests
 
     static double FailOver(ulong seed, TimeSpan restAfter)
     {
-        using var cluster = Resting(seed, 3, restAfter);
+        using var cluster = Quiescent(seed, 3, restAfter);
         cluster.RunFor(TimeSpan.FromMilliseconds(seed * 37));
         cluster.Crash(cluster.Leader!.Value);
         var begun = cluster.Now;
@@ -106,7 +106,7 @@ public sealed class QuiescenceTests
         return (cluster.Now - begun).TotalMilliseconds;
     }
 
-    static SimulatedCluster Resting(ulong seed, int nodes, TimeSpan? restAfter = null)
+    static SimulatedCluster Quiescent(ulong seed, int nodes, TimeSpan? restAfter = null)
     {
         var cluster = new SimulatedCluster(seed, new ClusterOptions
         {

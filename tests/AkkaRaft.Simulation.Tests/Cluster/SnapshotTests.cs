@@ -113,15 +113,15 @@ public sealed class SnapshotTests
         using var cluster = Elected(seed: 1, Formats.OwnLog);
         Write(cluster, 60);
         cluster.RunUntil(Conditions.Converged);
-        var damaged = Follower(cluster);
-        cluster.Crash(damaged);
-        cluster.DamageSnapshot(damaged);
+        var corrupt = Follower(cluster);
+        cluster.Crash(corrupt);
+        cluster.DamageSnapshot(corrupt);
 
-        cluster.Restart(damaged);
+        cluster.Restart(corrupt);
         Write(cluster, 20);
         cluster.RunFor(10.Seconds());
 
-        cluster.StatusOf(damaged).ShouldBeNull("it is stopped");
+        cluster.StatusOf(corrupt).ShouldBeNull("it is stopped");
         var read = cluster.Query(new ReadLines());
         cluster.RunUntil(read.Ended);
         ((string)read.Result!.Output!).Split(' ').Length.ShouldBe(80);

@@ -38,14 +38,14 @@ public sealed class TablesOnDiskTests
         using var cluster = Started(nodes: 3);
         for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
         cluster.RunUntil(Conditions.Converged);
-        var damaged = cluster.AllNodes[cluster.Leader!.Value - 1];
-        damaged.Corruption.TryTables(Corruption.FlippedBit, position: 10).ShouldNotBeNull();
+        var corrupt = cluster.AllNodes[cluster.Leader!.Value - 1];
+        corrupt.Corruption.TryTables(Corruption.FlippedBit, position: 10).ShouldNotBeNull();
 
         cluster.SendUntilDone(new CountAll()).Result!.Output.ShouldBe(100);
 
         cluster.RunUntil(Conditions.Converged);
         cluster.Counters.Repairs.ShouldBe(1);
-        ((Shelf)damaged.Machine!).Items.Values.Count().ShouldBe(100);
+        ((Shelf)corrupt.Machine!).Items.Values.Count().ShouldBe(100);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class TablesOnDiskTests
     public void A_read_error_counts_as_corruption_only_when_it_lasts()
     {
         var now = TimeSpan.Zero;
-        var damage = new TableCorruption(new Clock(() => now));
+        var corruption = new TableCorruption(new Clock(() => now));
 
         foreach (var wait in new[] { 0, 1, 1, 600_000, 600_000, 1000 }) Fail(wait).ShouldBeNull();
 
@@ -77,8 +77,8 @@ public sealed class TablesOnDiskTests
         Exception? Fail(int after)
         {
             now += after.Milliseconds();
-            damage.Note(1, new ReadErrorException("EIO"));
-            return damage.Of(1);
+            corruption.Record(1, new ReadErrorException("EIO"));
+            return corruption.Of(1);
         }
     }
 

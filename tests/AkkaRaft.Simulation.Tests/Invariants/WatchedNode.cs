@@ -96,7 +96,7 @@ internal sealed class WatchedNode(int number, World world, Lie lie) : INodeObser
             case ReadRefused refused when _reads.Remove(Query(refused.ReadId)):
                 End(Query(refused.ReadId), OperationOutcome.NotDone, isQuery: true);
                 break;
-            case TellRole { From: RaftRole.Leader }:
+            case RoleChange { From: RaftRole.Leader }:
                 LoseAppended();
                 break;
             case RetainSnapshots { Kept: var kept }:

@@ -105,7 +105,7 @@ internal sealed partial class World
     {
         var state = this[node].State.ShouldNotBeNull();
         state.Role = RaftRole.Leader;
-        return Wants(node, new TellRole(RaftRole.Candidate, RaftRole.Leader, state.Term, "a test says so")).Steps(node);
+        return Wants(node, new RoleChange(RaftRole.Candidate, RaftRole.Leader, state.Term, "a test says so")).Steps(node);
     }
 
     public World Wants(int node, Effect effect)

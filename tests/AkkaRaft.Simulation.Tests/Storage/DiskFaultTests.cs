@@ -116,7 +116,7 @@ public sealed class DiskFaultTests : IDisposable
         var ledger = Ready(new Add(1));
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = whole, CrashKeepsPrefix = prefix };
         ledger.Tell(new AddAll(2, 3));
-        _node.Settle();
+        _node.Stabilize();
         _node.Disk.InFlight.ShouldBe(1);
         var heard = ledger.Heard.Count;
 
@@ -134,10 +134,10 @@ public sealed class DiskFaultTests : IDisposable
         var ledger = Ready();
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = 0, CrashKeepsPrefix = 1 };
         for (var i = 1; i <= 6; i += 2) ledger.Tell(new AddAsync(i, i + 1));
-        _node.Settle();
+        _node.Stabilize();
         // The first event goes alone, the others after it.
         _node.StepUntil(() => _node.Stored.Count > 0);
-        _node.Settle();
+        _node.Stabilize();
         _node.Disk.InFlight.ShouldBe(1);
 
         var found = NextLife();
@@ -153,7 +153,7 @@ public sealed class DiskFaultTests : IDisposable
         var ledger = Ready();
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = 0, CrashKeepsPrefix = 0 };
         ledger.Tell(new Add(1));
-        _node.Settle();
+        _node.Stabilize();
         _node.StepUntil(() => _node.Stored.Count > 0);
         ledger.Last.ShouldBe("recovered  at 0");
 

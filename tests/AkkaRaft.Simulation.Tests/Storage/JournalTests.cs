@@ -82,14 +82,14 @@ public sealed class JournalTests : IDisposable
         var term = _node.StartTerm();
         _node.RunOn();
         term.Tell(new StoreIdentity(SimulatedNode.Identity));
-        _node.Settle();
+        _node.Stabilize();
         _node.Stored.ShouldBeEmpty();
 
         _node.StepUntil(() => _node.Stored.Count > 0);
 
         _node.Stored.ShouldBe([(TermId, new IdentityRecorded(SimulatedNode.Identity))]);
         term.Heard.Count.ShouldBe(1);
-        _node.Settle();
+        _node.Stabilize();
         term.Last.ShouldBe(new IdentityStored(SimulatedNode.Identity));
     }
 
@@ -124,7 +124,7 @@ public sealed class JournalTests : IDisposable
 
         _node.Disk.Faults = new DiskFaults { StallProbability = 1, StallTime = TimeSpan.FromSeconds(1) };
         slow.Tell(new Add(1));
-        _node.Settle();
+        _node.Stabilize();
         _node.Disk.Faults = DiskFaults.None;
         quick.Tell(new Add(2));
         _node.RunFor(TimeSpan.FromMilliseconds(500));

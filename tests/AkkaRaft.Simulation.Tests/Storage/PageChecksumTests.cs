@@ -24,18 +24,18 @@ public sealed class PageChecksumTests : IDisposable
     [Fact]
     public void Corruption_that_only_the_cleanup_meets_is_noted()
     {
-        var (name, damage) = (SnapshotNames.OfTables(1), new TableCorruption(TimeProvider.System));
+        var (name, corruption) = (SnapshotNames.OfTables(1), new TableCorruption(TimeProvider.System));
         Filled(name).Dispose();
         var bytes = File.ReadAllBytes(PathOf(name));
         bytes[bytes.AsSpan().LastIndexOf("key 333"u8)] ^= 1;
         bytes[bytes.AsSpan().IndexOf("key 333"u8)] ^= 1;
         File.WriteAllBytes(PathOf(name), bytes);
-        using var file = new TableFile(1, new DiskFolder(_temp.FullName), RowFileMode.Open, damage);
+        using var file = new TableFile(1, new DiskFolder(_temp.FullName), RowFileMode.Open, corruption);
         file.PinLatest(new TableVersion(file, 2, [new TablePart(2, null)]));
 
-        Should.Throw<InvalidDataException>(() => file.Tidy());
+        Should.Throw<InvalidDataException>(() => file.CollectGarbage());
 
-        damage.Of(1).ShouldNotBeNull();
+        corruption.Of(1).ShouldNotBeNull();
     }
 
     [Fact]
@@ -62,15 +62,15 @@ public sealed class PageChecksumTests : IDisposable
     static Row RowOf(int number) =>
         Row.Of(Encoding.UTF8.GetBytes($"key {number}".PadRight(number == 7 ? 4000 : 0)), 1, [1]);
 
-    void ShouldNoticeEach(Func<int, bool> isPlace, Action<byte[], int> damage)
+    void ShouldNoticeEach(Func<int, bool> isPlace, Action<byte[], int> corruption)
     {
         Filled("intact").Dispose();
         var (intact, refused) = (File.ReadAllBytes(PathOf("intact")), 0);
         foreach (var place in Enumerable.Range(0, intact.Length).Where(isPlace))
         {
-            byte[] damaged = [.. intact];
-            damage(damaged, place);
-            File.WriteAllBytes(PathOf($"{place}"), damaged);
+            byte[] corrupt = [.. intact];
+            corruption(corrupt, place);
+            File.WriteAllBytes(PathOf($"{place}"), corrupt);
             try
             {
                 ShouldHaveAllRows($"{place}");

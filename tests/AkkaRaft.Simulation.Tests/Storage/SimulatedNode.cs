@@ -46,7 +46,7 @@ internal sealed class SimulatedNode : IDisposable
     }
 
     /// <summary>Without moving the clock.</summary>
-    public void Settle()
+    public void Stabilize()
     {
         var busy = true;
         while (busy)
@@ -59,8 +59,8 @@ internal sealed class SimulatedNode : IDisposable
     public void RunFor(TimeSpan time)
     {
         var end = Clock.Now + time;
-        Settle();
-        while (Clock.Step(end)) Settle();
+        Stabilize();
+        while (Clock.Step(end)) Stabilize();
         Clock.MoveTo(end);
     }
 

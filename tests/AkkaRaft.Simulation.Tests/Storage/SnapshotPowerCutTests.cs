@@ -64,7 +64,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
             var node = new Recorded(_system.System.ActorOf(Props.Create(typeof(Recorder),
                 SnapshotStore.Props(SimulatedNode.Cluster, SimulatedNode.Group, SimulatedNode.Id, new SnapshotOptions
                 {
-                    PluginId = "none", Place = "simulated", Folder = _folder, RowBytes = 300, BlockBytes = 3,
+                    PluginId = "none", Location = "simulated", Folder = _folder, RowBytes = 300, BlockBytes = 3,
                     WriteRate = 1_000_000_000,
                 }), heard)), heard);
             while (!heard.Exists(told => told is SnapshotsRecovered)) Step(int.MaxValue);

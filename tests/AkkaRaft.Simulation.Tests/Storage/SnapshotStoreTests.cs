@@ -46,12 +46,12 @@ public sealed class SnapshotStoreTests : IDisposable
         var ledger = Play(new Add(1));
         _node.Disk.Faults = new DiskFaults { FailProbability = 1, FailedButStored = stored };
         ledger.Tell(new Snap());
-        _node.Settle();
+        _node.Stabilize();
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = 0, CrashKeepsPrefix = 0 };
         while (ledger.Last is not "SaveSnapshotFailure")
         {
             _node.Clock.Step(TimeSpan.MaxValue).ShouldBeTrue();
-            _node.Settle();
+            _node.Stabilize();
         }
 
         if (crashes) _node.Crash();
@@ -68,7 +68,7 @@ public sealed class SnapshotStoreTests : IDisposable
         var ledger = Play(new Add(1));
         _node.Disk.Faults = new DiskFaults { CrashKeepsWhole = whole, CrashKeepsPrefix = 0 };
         ledger.Tell(new Snap());
-        _node.Settle();
+        _node.Stabilize();
 
         _node.Crash();
 

@@ -45,7 +45,7 @@ public sealed class TableRowsTests : IDisposable
             if (fate > 1) End(file, version, flushed);
             if (random.Next(4) == 0) Hold(file);
             if (_held.Count > 3) Release(file, random.Next(_held.Count));
-            file.Tidy().ShouldBeFalse();
+            file.CollectGarbage().ShouldBeFalse();
             foreach (var (_, image, model) in _held) image.Scan().Select(Pair).ShouldBe(model);
         }
     }

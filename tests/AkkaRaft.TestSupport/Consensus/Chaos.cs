@@ -16,7 +16,7 @@ internal sealed partial class Chaos
     /// </summary>
     public Chaos(
         int nodes, Func<INodeObserver>? observer = null, int maxEventBytes = int.MaxValue, bool leases = false,
-        int spares = 0, bool snapshots = true, bool rests = false)
+        int spares = 0, bool snapshots = true, bool quiesces = false)
     {
         var heartbeats = new Random(nodes);
         _leases = leases;
@@ -24,15 +24,15 @@ internal sealed partial class Chaos
         Cluster = new CoreCluster(nodes, new CoreOptions
         {
             MaxInflightAppends = 3, MaxAppendEntries = 3, MaxDeferredMessages = 8, MaxApplyEntries = 4, MaxPendingProposals = 30,
-            QuiesceAfter = rests ? TimeSpan.FromMilliseconds(1) : null, LeaseReads = leases, ClockDriftBound = Drift, TakesSnapshots = snapshots, SnapshotEntries = 6, TrailingEntries = 2, SnapshotChunkBytes = 4, SnapshotWindowBytes = 9,
+            QuiesceAfter = quiesces ? TimeSpan.FromMilliseconds(1) : null, LeaseReads = leases, ClockDriftBound = Drift, TakesSnapshots = snapshots, SnapshotEntries = 6, TrailingEntries = 2, SnapshotChunkBytes = 4, SnapshotWindowBytes = 9,
         }, observer, spares: spares, storages: spares > 0)
         {
             MaxEventBytes = maxEventBytes,
-            LosesPulse = (_, _) => heartbeats.Next(5) == 0,
+            LosesCoalesced = (_, _) => heartbeats.Next(5) == 0,
             OnEffect = (node, effect) =>
             {
-                if (effect is TellRole { To: RaftRole.Leader }) Elections++;
-                if (node.IsRunning && node.State.Quiescence.IsQuiescent) Rested++;
+                if (effect is RoleChange { To: RaftRole.Leader }) Elections++;
+                if (node.IsRunning && node.State.Quiescence.IsQuiescent) Quiesced++;
                 if (effect is ReadReady ready) OnAnswered(node, ready);
                 if (effect is TakeSnapshot) SnapshotsTaken++;
                 if (effect is RestoreMachine) SnapshotsInstalled++;
@@ -47,7 +47,7 @@ internal sealed partial class Chaos
     public int Elections { get; private set; }
 
     /// <summary>Effects of quiescent nodes.</summary>
-    public int Rested { get; private set; }
+    public int Quiesced { get; private set; }
 
     public int ReadsAnswered { get; private set; }
 

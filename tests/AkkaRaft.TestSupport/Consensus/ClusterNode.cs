@@ -96,7 +96,7 @@ internal sealed class ClusterNode(int number, Configuration first, CoreOptions o
 
     public TimeSpan LastTick { get; set; }
 
-    public TimeSpan PulsedAt { get; set; }
+    public TimeSpan CoalescedAt { get; set; }
 
     /// <summary>When its process last had a tick for all its groups.</summary>
     public TimeSpan RanUntil { get; set; }

@@ -267,7 +267,7 @@ internal sealed partial class CoreCluster
             }
 
             node.RanUntil = node.Clock;
-            Pulse(node);
+            SendCoalesced(node);
         }
     }
 
@@ -312,7 +312,7 @@ internal sealed partial class CoreCluster
         var seed = (ulong)((node.Number * 1000) + node.Starts++);
         node.Core = new RaftCore(node.Id, node.Options, recovered, seed, new Instant(node.Clock, Entries.Epoch + node.Clock));
         node.Observer?.Joined(node.Core);
-        ForgetPulses(node);
+        ForgetHeartbeats(node);
         MeetPeers(node);
     }
 

@@ -35,7 +35,7 @@ internal sealed class Oracles(CoreCluster cluster)
             case AppendToLog write:
                 write.Entries[^1].Term.ShouldBeLessThanOrEqualTo(node.Disk.Term, "an entry goes to the journal only after its term is durable (B08)");
                 break;
-            case TellRole { To: RaftRole.Leader } change:
+            case RoleChange { To: RaftRole.Leader } change:
                 if (_leaders.TryGetValue(change.Term, out var other)) other.ShouldBe(node.Number, $"one leader in term {change.Term}");
                 _leaders[change.Term] = node.Number;
                 // A late winner of an old term may lack such entries, but it can commit nothing.

@@ -164,7 +164,7 @@ public sealed class DiskTableTests
     [InlineData("flipped", "a read"), InlineData("flipped", "the scrub"), InlineData("hidden", "the scrub")]
     [InlineData("older", "the start"), InlineData("foreign", "the start"), InlineData("missing", "the start")]
     [InlineData("truncated", "the scrub")]
-    public async Task A_corrupt_file_is_found_and_repaired_from_a_peer(string damage, string finder)
+    public async Task A_corrupt_file_is_found_and_repaired_from_a_peer(string corruption, string finder)
     {
         await using var cluster = new LocalCluster(3, more: $"{OnDisk}akka.raft.state-check = off");
         await Fill(await cluster.StartAll<Warehouse>(), 0, 1000);
@@ -175,7 +175,7 @@ public sealed class DiskTableTests
         await AreEqual(cluster.Groups[3].Client, 3000);
         for (var node = 1; node <= 3; node++) await cluster.Stop(node);
 
-        Damage(FileOf(cluster, 3), damage, damage == "older"
+        Damage(FileOf(cluster, 3), corruption, corruption == "older"
             ? older : await File.ReadAllBytesAsync(FileOf(cluster, 1)));
 
         RaftOfflineLog.Read(DataOf(cluster, 3)).Nodes.Single().Outcome.ShouldBe(RaftCheckOutcome.RepairsFromPeers);

@@ -36,7 +36,7 @@ public sealed class GroupAddressesTests : IAsyncLifetime
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_member_that_comes_later_is_found_by_the_others(bool isTold)
+    public async Task A_member_that_comes_later_is_found_by_the_others(bool isReported)
     {
         await RunStopAndMove();
         foreach (var node in new[] { 1, 2 })
@@ -47,7 +47,7 @@ public sealed class GroupAddressesTests : IAsyncLifetime
 
         (await _cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(4);
 
-        if (isTold) await Offline(3, offline => offline.ChangeAddresses(Members));
+        if (isReported) await Offline(3, offline => offline.ChangeAddresses(Members));
         var third = _cluster.Start(3);
         await TheLogHasTheNewAddresses();
         (await third.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(4);

@@ -9,7 +9,7 @@ public sealed class GroupMembershipTests
     public async Task One_node_grows_to_three_and_shrinks_again_while_it_serves()
     {
         await using var cluster = new LocalCluster(3);
-        var first = cluster.Start(1, Founding(cluster));
+        var first = cluster.Start(1, Bootstrapping(cluster));
         await first.WhenReady.WaitAsync(Patience);
         foreach (var node in new[] { 2, 3 }) await cluster.Start(node, Joining).WhenReady.WaitAsync(Patience);
         (await first.Propose<long>(new Increase(1), Patience)).ShouldBe(1);
@@ -40,7 +40,7 @@ public sealed class GroupMembershipTests
     public async Task Each_step_is_safe_to_retry_and_an_invalid_one_is_refused_with_the_reason()
     {
         await using var cluster = new LocalCluster(2);
-        var first = cluster.Start(1, Founding(cluster));
+        var first = cluster.Start(1, Bootstrapping(cluster));
         await cluster.Start(2, Joining).WhenReady.WaitAsync(Patience);
         var client = first.Client;
 
@@ -72,7 +72,7 @@ public sealed class GroupMembershipTests
     public async Task A_majority_of_unreachable_nodes_is_refused_unless_forced()
     {
         await using var cluster = new LocalCluster(3);
-        var client = cluster.Start(1, Founding(cluster)).Client;
+        var client = cluster.Start(1, Bootstrapping(cluster)).Client;
         var now = await client.GetConfiguration(Patience);
         var wanted = new RaftMembershipChange(
             [.. Enumerable.Range(1, 3)
@@ -113,7 +113,7 @@ public sealed class GroupMembershipTests
         (await back.Query<long>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode }, Patience)).ShouldBe(1);
     }
 
-    static Func<RaftSettings, RaftSettings> Founding(LocalCluster cluster) => settings =>
+    static Func<RaftSettings, RaftSettings> Bootstrapping(LocalCluster cluster) => settings =>
         settings.WithMembers(Member(cluster, 1));
 
     static RaftSettings Joining(RaftSettings settings) => settings.WithMembers().WithJoin(true);

@@ -92,7 +92,7 @@ public sealed class LogStorageTests
     public void A_folder_that_lacks_only_its_number_is_not_taken_for_an_emptied_one()
     {
         using var data = new TempFolder();
-        MovedFile.Store(NodeStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
+        MovedFile.Store(SqliteStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
 
         LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }

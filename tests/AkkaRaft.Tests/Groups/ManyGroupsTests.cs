@@ -17,10 +17,10 @@ public sealed class ManyGroupsTests
         var looked = new QuiescentNodes();
         var setup = ActorSystemSetup.Create(new NodeSetup { Observer = looked });
         var groups = StartAll(cluster, setup);
-        await Eventually.Holds("all nodes rest", () => looked.Resting == 3 * Count);
+        await Eventually.Holds("all nodes rest", () => looked.Quiescent == 3 * Count);
 
         await Task.WhenAll(groups[0].Select(group => group.Propose<long>(new Increase(1), Patience)));
-        await Eventually.Holds("all nodes rest again", () => looked.Resting == 3 * Count);
+        await Eventually.Holds("all nodes rest again", () => looked.Quiescent == 3 * Count);
 
         await cluster.Stop(1);
         foreach (var group in groups[1]) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(2);
@@ -68,7 +68,7 @@ public sealed class ManyGroupsTests
     {
         readonly ConcurrentDictionary<RaftCore, bool> _isQuiescent = [];
 
-        public int Resting => _isQuiescent.Values.Count(rests => rests);
+        public int Quiescent => _isQuiescent.Values.Count(quiesces => quiesces);
 
         public void Joined(RaftCore core)
         {

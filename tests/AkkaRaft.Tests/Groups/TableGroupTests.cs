@@ -53,8 +53,8 @@ public sealed class TableGroupTests
 
         for (var place = 0; place < whole.Length; place++)
         {
-            byte[][] damaged = [whole[..place], [.. whole[..place], (byte)(whole[place] ^ 4), .. whole[(place + 1)..]]];
-            foreach (var bytes in damaged)
+            byte[][] corrupt = [whole[..place], [.. whole[..place], (byte)(whole[place] ^ 4), .. whole[(place + 1)..]]];
+            foreach (var bytes in corrupt)
             {
                 await File.WriteAllBytesAsync(file, bytes);
                 (await Record.ExceptionAsync(async () =>

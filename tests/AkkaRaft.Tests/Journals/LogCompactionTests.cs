@@ -94,10 +94,10 @@ public sealed class LogCompactionTests : JournalTestKit
             .ShouldBeNull();   // 143 to 146 were in event 19
         if (isCovered) replay.Add(new LogCompacted(Storage, Id(146, 11)), 22).ShouldBeNull();
 
-        var damage = replay.End(out var log);
+        var corruption = replay.End(out var log);
 
-        if (!isCovered) damage.ShouldNotBeNull().ShouldContain("no snapshot covers them");
-        else (damage, log.Base, log.Entries.Single().Id).ShouldBe((null, Id(146, 11), Id(147, 11)));
+        if (!isCovered) corruption.ShouldNotBeNull().ShouldContain("no snapshot covers them");
+        else (corruption, log.Base, log.Entries.Single().Id).ShouldBe((null, Id(146, 11), Id(147, 11)));
     }
 
     [Fact, Trait("RaftBug", "B55")]

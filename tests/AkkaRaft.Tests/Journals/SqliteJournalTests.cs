@@ -184,7 +184,7 @@ public sealed class SqliteJournalTests : IDisposable
     [InlineData("DELETE FROM journal WHERE persistence_id = 'raft/orders/main/2/log' AND sequence_number = 2")]
     [InlineData(
         "UPDATE journal SET message = x'00' WHERE persistence_id = 'raft/orders/main/2/log' AND sequence_number = 2")]
-    public void A_corrupt_database_fails_recovery(string damage)
+    public void A_corrupt_database_fails_recovery(string corruption)
     {
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
@@ -196,7 +196,7 @@ public sealed class SqliteJournalTests : IDisposable
             host.Node.ExpectWritten<EntriesPersisted>();
         }
 
-        Sql(storage, damage).ShouldBe(1);
+        Sql(storage, corruption).ShouldBe(1);
         using var again = new JournalHost(storage.Config);
         var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options(storage)));
 
@@ -223,11 +223,11 @@ public sealed class SqliteJournalTests : IDisposable
         state.Entries.Select(e => e.Id).ShouldBe(Enumerable.Range(1, events).Select(i => Id(i, 1)));
     }
 
-    static NodeStorage Open(string folder) => NodeStorage.Open(folder, Cluster, Group, ThisNode);
+    static SqliteStorage Open(string folder) => SqliteStorage.Open(folder, Cluster, Group, ThisNode);
 
-    static JournalOptions Options(NodeStorage storage) => new() { JournalPluginId = storage.JournalPluginId };
+    static JournalOptions Options(SqliteStorage storage) => new() { JournalPluginId = storage.JournalPluginId };
 
-    static int Sql(NodeStorage storage, string text)
+    static int Sql(SqliteStorage storage, string text)
     {
         using var connection =
             new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");

@@ -9,7 +9,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
     public string Path => path;
 
     /// <summary>The free space for new files.</summary>
-    public long Room { get; set; } = long.MaxValue;
+    public long FreeBytes { get; set; } = long.MaxValue;
 
     public int FailingSyncs { get; set; }
 
@@ -22,7 +22,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
     public long Size { get; set; } = long.MaxValue;
 
     /// <summary>Files that may still be made or replaced, and syncs that succeed: then the disk fails.</summary>
-    public int Errands { get; set; } = int.MaxValue;
+    public int IoQueue { get; set; } = int.MaxValue;
 
     public void HoldSyncs() => _syncs.Reset();
 
@@ -36,7 +36,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
     {
         if (IsFull || (Size < long.MaxValue && List().Sum(LengthOf) + length > Size))
             done(null, new IOException("The disk is full."));
-        else if (Errands-- > 0)
+        else if (IoQueue-- > 0)
             _folder.Create(name, length, head,
                 (file, failure) => done(file is null ? null : new TestFile(this, file), failure));
         else done(null, Failed());
@@ -44,7 +44,7 @@ internal sealed class TestDisk(string path) : IDiskFolder
 
     public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done)
     {
-        if (Errands-- > 0) _folder.Replace(name, content, done);
+        if (IoQueue-- > 0) _folder.Replace(name, content, done);
         else done(Failed());
     }
 
@@ -68,14 +68,14 @@ internal sealed class TestDisk(string path) : IDiskFolder
 
         public void Write(ReadOnlySpan<byte> bytes, long offset)
         {
-            if (offset + bytes.Length > disk.Room) throw new IOException("The disk is full.");
+            if (offset + bytes.Length > disk.FreeBytes) throw new IOException("The disk is full.");
             file.Write(bytes, offset);
         }
 
         public SyncResult? Sync(Action<SyncResult> later)
         {
             disk._syncs.Wait();
-            if (disk.FailingSyncs-- > 0 || disk.Errands-- <= 0) return new SyncResult(Failed());
+            if (disk.FailingSyncs-- > 0 || disk.IoQueue-- <= 0) return new SyncResult(Failed());
             return file.Sync(later);
         }
 

@@ -63,7 +63,7 @@ public sealed class NodeMetricsTests
         group.Propose(group[1], (1, "a"), (2, "b"));
         group.Stabilize(group.Nodes);
 
-        metrics.Look(group[1].State);
+        metrics.Sample(group[1].State);
 
         collector.Collect("akkaraft.peer.lag").ShouldBe(
             new Dictionary<string, double> { [$"{Node} peer=2"] = 0, [$"{Node} peer=3"] = 2 }, ignoreOrder: true);
@@ -95,7 +95,7 @@ public sealed class NodeMetricsTests
 
         (double, double) Shown()
         {
-            metrics.Look(state);
+            metrics.Sample(state);
             return (collector.Collect("akkaraft.node.repairing")[Node],
                 collector.Collect("akkaraft.storage.corruptions")[Node]);
         }
@@ -121,7 +121,7 @@ public sealed class NodeMetricsTests
             metrics.Stored(TimeSpan.FromMilliseconds(1));
             metrics.Stepped(state);
             metrics.Applied(1);
-            metrics.Look(state);
+            metrics.Sample(state);
         }
     }
 

@@ -24,7 +24,7 @@ public sealed class ActiveNodeTests
     {
         _leader.Node.Step(new AppendEntries(Entries.Node(2), new Term(2), 1, EntryId.Zero, [], LogIndex.Zero));
 
-        _leader.Calls.SkipWhile(call => call != nameof(TellRole)).Take(2).ShouldBe([nameof(TellRole), "lost"]);
+        _leader.Calls.SkipWhile(call => call != nameof(RoleChange)).Take(2).ShouldBe([nameof(RoleChange), "lost"]);
         _leader.Calls.Count(call => call == "lost").ShouldBe(1);
     }
 
@@ -38,7 +38,7 @@ public sealed class ActiveNodeTests
 
     [Fact]
     public void An_effect_that_no_feature_handles_is_an_error() =>
-        Should.Throw<ArgumentOutOfRangeException>(() => new FeatureSet().OnEffect(new TellLeader(Term.Zero, null)));
+        Should.Throw<ArgumentOutOfRangeException>(() => new FeatureSet().OnEffect(new LeaderChange(Term.Zero, null)));
 
     [Fact]
     public void A_known_type_of_message_goes_straight_to_its_feature()

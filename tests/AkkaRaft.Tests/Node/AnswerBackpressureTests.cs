@@ -19,7 +19,7 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
         CommitNoOp();
         var (stopped, far) = FarClient(1);
 
-        Ask(node, far, 200, new QueryTerms(consistency)
+        Ask(node, far, 200, new QueryOptions(consistency)
             { MaxStaleness = consistency == ReadConsistency.Local ? TimeSpan.FromSeconds(1) : null });
         Serve();
 
@@ -146,9 +146,9 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
 
     readonly List<Taker> _clients = [];
 
-    static void Ask(IActorRef node, IActorRef client, int queries, QueryTerms? terms = null) =>
+    static void Ask(IActorRef node, IActorRef client, int queries, QueryOptions? terms = null) =>
         node.Tell(new QueryBatch(Cluster, GroupName, [.. Enumerable.Range(0, queries)
-            .Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Terms = terms ?? QueryTerms.AtLeader }, client);
+            .Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Terms = terms ?? QueryOptions.AtLeader }, client);
 
     (Taker Taker, IActorRef Ref) FarClient(int number)
     {

@@ -44,10 +44,10 @@ public sealed class NodeActivityTests(ITestOutputHelper output) : NodeTestKit(ou
     public void Commands_that_are_refused_in_one_second_are_one_event()
     {
         _activity.Ended(ClientOutcome.Overloaded, 3);
-        _activity.Gather(s_start);
+        _activity.FlushOutcomes(s_start);
         _activity.Ended(ClientOutcome.Overloaded, 4);
         _activity.Ended(ClientOutcome.Unknown, 1);
-        _activity.Gather(s_start.AddMilliseconds(900));
+        _activity.FlushOutcomes(s_start.AddMilliseconds(900));
         _activity.Ended(ClientOutcome.Overloaded, 5);
 
         var told = Report(s_start.AddMilliseconds(1100));

@@ -19,8 +19,8 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         Drain();
 
         node.Tell(new PeerAddressHint(Node(2), Moved));
-        Greeted(Peers[Address(2)]).ShouldBeTrue("it may be there still");
-        Greeted(_there).ShouldBeTrue();
+        AfterHandshake(Peers[Address(2)]).ShouldBeTrue("it may be there still");
+        AfterHandshake(_there).ShouldBeTrue();
         Ticks(5);
         IsAppendedTo(Peers[Address(2)]).ShouldBeTrue("an address book may be wrong");
         IsAppendedTo(_there).ShouldBeFalse();
@@ -55,7 +55,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         for (var second = 0; second < 3; second++)
         {
             Ticks(44);
-            Greeted(_there).ShouldBeTrue();
+            AfterHandshake(_there).ShouldBeTrue();
         }
 
         StatusOf(node).Peers.Single(peer => peer.Node == Node(2)).Address.ShouldBe(Address(2));
@@ -142,7 +142,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         foreach (var probe in Peers.Values.Append(_there)) _ = All(probe);
     }
 
-    static bool Greeted(TestProbe probe) => All(probe).Any(message => message is Handshake { IsReply: false });
+    static bool AfterHandshake(TestProbe probe) => All(probe).Any(message => message is Handshake { IsReply: false });
 
     static bool IsAppendedTo(TestProbe probe) =>
         All(probe).Any(message => message is PeerMessage { Message: AppendEntries });

@@ -10,7 +10,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     public void A_follower_asks_the_leader_and_answers_from_its_own_machine()
     {
         var node = StartFollower();
-        Client.Send(node, Query(new QueryTerms(ReadConsistency.Linearizable) { AnyNode = true }));
+        Client.Send(node, Query(new QueryOptions(ReadConsistency.Linearizable) { AnyNode = true }));
         var request = Leader.FishForMessage<PeerMessage>(m => m.Message is ReadIndexRequest)
             .Message.ShouldBeOfType<ReadIndexRequest>();
         request.Term.ShouldBe(new Term(4));
@@ -27,7 +27,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     {
         var node = StartFollower();
 
-        Client.Send(node, Query(QueryTerms.AtLeader));
+        Client.Send(node, Query(QueryOptions.AtLeader));
 
         var refusal = Client.ExpectMsg<ClientReplyBatch>();
         refusal.Replies.ShouldHaveSingleItem().Outcome.ShouldBe(ClientOutcome.NotLeader);
@@ -40,7 +40,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
         var node = StartFollower();
         while (Leader.HasMessages) Leader.ReceiveOne();
 
-        Client.Send(node, Query(new QueryTerms(ReadConsistency.Local) { AnyNode = true, MinIndex = new LogIndex(1) }));
+        Client.Send(node, Query(new QueryOptions(ReadConsistency.Local) { AnyNode = true, MinIndex = new LogIndex(1) }));
         Answer("well");
 
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Outcome.ShouldBe(ClientOutcome.Ok);
@@ -51,7 +51,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     public void A_local_query_that_is_not_met_in_time_is_too_stale_and_says_how_far_the_node_is()
     {
         var node = StartFollower();
-        Client.Send(node, Query(new QueryTerms(ReadConsistency.Local)
+        Client.Send(node, Query(new QueryOptions(ReadConsistency.Local)
         {
             AnyNode = true, MinIndex = new LogIndex(2), MaxWait = TimeSpan.FromMilliseconds(100),
         }));
@@ -69,7 +69,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     public void A_query_that_no_leader_confirms_ends_after_an_election_timeout()
     {
         var node = StartFollower();
-        Client.Send(node, Query(new QueryTerms(ReadConsistency.Linearizable) { AnyNode = true }));
+        Client.Send(node, Query(new QueryOptions(ReadConsistency.Linearizable) { AnyNode = true }));
 
         for (var i = 0; i < 52; i++) Advance(25);
 
@@ -83,7 +83,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
     {
         var node = StartFollower();
         while (Leader.HasMessages) Leader.ReceiveOne();
-        var terms = new QueryTerms(ReadConsistency.Lease) { AnyNode = true };
+        var terms = new QueryOptions(ReadConsistency.Lease) { AnyNode = true };
 
         Client.Send(node, new QueryBatch(Cluster, GroupName,
             [.. Enumerable.Range(1, 5).Select(id => new ClientRequest(id, TextCodec.Of("how")))]) { Terms = terms });
@@ -153,6 +153,6 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
         Machine.Send(Child("machine"), new QueriesAnswered([new QueryAnswered(Machine.ExpectMsg<RunQueries>()
             .Queries.Single().ReadId, new LogIndex(1), TextCodec.Of(text), null)]));
 
-    static QueryBatch Query(QueryTerms terms) =>
+    static QueryBatch Query(QueryOptions terms) =>
         new(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]) { Terms = terms };
 }

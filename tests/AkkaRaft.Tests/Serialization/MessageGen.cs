@@ -139,9 +139,9 @@ internal static class MessageGen
     static readonly Gen<TimeSpan> Micros =
         Gen.Long[0, 86_400_000_000].Select(micros => TimeSpan.FromTicks(micros * TimeSpan.TicksPerMicrosecond));
 
-    static readonly Gen<QueryTerms> Terms = Gen.Select(Gen.Enum<ReadConsistency>(), Gen.Bool, Index, Gen.Bool, Micros,
+    static readonly Gen<QueryOptions> Terms = Gen.Select(Gen.Enum<ReadConsistency>(), Gen.Bool, Index, Gen.Bool, Micros,
         Micros, (c, any, i, bound, age, wait) =>
-        new QueryTerms(c) { AnyNode = any, MinIndex = i, MaxStaleness = bound && age > TimeSpan.Zero ? age : null,
+        new QueryOptions(c) { AnyNode = any, MinIndex = i, MaxStaleness = bound && age > TimeSpan.Zero ? age : null,
             MaxWait = wait });
 
     public static readonly Gen<IRaftWireMessage> Wire = Gen.OneOf(

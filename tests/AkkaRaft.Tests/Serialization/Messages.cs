@@ -321,11 +321,11 @@ internal static class Messages
         }),
         ["query-batch-lease"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])
         {
-            Terms = new QueryTerms(ReadConsistency.Lease) { AnyNode = true },
+            Terms = new QueryOptions(ReadConsistency.Lease) { AnyNode = true },
         },
         ["query-batch-local"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])
         {
-            Terms = new QueryTerms(ReadConsistency.Local)
+            Terms = new QueryOptions(ReadConsistency.Local)
             {
                 AnyNode = true, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250),
                 MaxWait = TimeSpan.FromSeconds(3),

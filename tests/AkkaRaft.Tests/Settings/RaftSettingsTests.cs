@@ -254,7 +254,7 @@ public sealed class RaftSettingsTests
         var used = Directory.CreateTempSubdirectory("akkaraft-founded-");
         try
         {
-            NodeStorage.Open(used.FullName, new ClusterId("orders"), new GroupId("default"), new NodeId("2")).Dispose();
+            SqliteStorage.Open(used.FullName, new ClusterId("orders"), new GroupId("default"), new NodeId("2")).Dispose();
             From($"{Complete}\n{Members(65)}").WithDataDir(used.FullName).Errors().ShouldBeEmpty();
         }
         finally

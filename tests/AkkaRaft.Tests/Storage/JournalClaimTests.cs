@@ -75,7 +75,7 @@ public sealed class JournalClaimTests
         _claim.OthersSpeakFor.ShouldBe(TimeSpan.Zero);
         _claim.WaitForSnapshots.ShouldBe(TimeSpan.Zero);
         _time.Advance(Validity);
-        _claim.WaitForSnapshots.ShouldBe(_claim.LookInterval, "another process may have begun");
+        _claim.WaitForSnapshots.ShouldBe(_claim.PollInterval, "another process may have begun");
     }
 
     [Fact]

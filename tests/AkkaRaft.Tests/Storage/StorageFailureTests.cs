@@ -134,8 +134,8 @@ public sealed class StorageFailureTests
         var layered = new OpenCircuitException(both, TimeSpan.Zero);
 
         StorageFailure.Remedy(layered).ShouldNotBeNull();
-        StorageFailure.Words(layered).ShouldBe("permission denied for table journal");
-        StorageFailure.Words(new ServerErrorAround(new IOException("Connection refused")))
+        StorageFailure.MessageOf(layered).ShouldBe("permission denied for table journal");
+        StorageFailure.MessageOf(new ServerErrorAround(new IOException("Connection refused")))
             .ShouldBe("Failed to connect: Connection refused");
     }
 

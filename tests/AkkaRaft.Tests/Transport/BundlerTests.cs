@@ -82,7 +82,7 @@ public sealed class BundlerTests : TestKit
         var links = new PeerLinks(me, new PeerAdmission(me, "memory"), header.FromAddress, 1, RaftSettings.Create(Sys),
             _ => Remote(TestActor), _sending.Log, _ => { }) { Bundler = Bundler.Of(_sending) };
         links.Follow(Messages.Voters, TimeSpan.Zero);
-        links.IsNewsOfFormats(header with { From = header.To, HighestFormat = peer });
+        links.UpdateHighestFormat(header with { From = header.To, HighestFormat = peer });
         var bundles = InPlaceOfReceiver();
 
         WhileBusy(() =>

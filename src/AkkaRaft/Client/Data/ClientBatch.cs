@@ -45,6 +45,6 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         requests > 0 && (requests == settings.MaxBatchRequests || bytes > settings.MaxBatchBytes);
 
     public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
-        QueryTerms terms) =>
+        QueryOptions terms) =>
         new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, HighestFormat = Formats.Newest };
 }

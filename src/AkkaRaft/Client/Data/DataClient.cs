@@ -58,7 +58,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         var (payload, limit) = (Encode(isCommand: false, query), channel.LimitOf(timeout));
         return channel.Submit(new CommandOrQuery(false, payload, limit)
         {
-            Terms = isDefault ? QueryTerms.AtLeader : options.ToTerms(limit.Timeout),
+            Terms = isDefault ? QueryOptions.AtLeader : options.ToTerms(limit.Timeout),
             From = options.FromOrDefault,
             Span = OperationMetrics.Trace(Settings, isCommand: false, query),
         }, cancellation);

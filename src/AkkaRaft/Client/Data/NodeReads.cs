@@ -57,7 +57,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     public void Send(TimeSpan now, int format)
     {
         if (_ready.Count == 0) return;
-        var routed = new List<(NodeAddress To, QueryTerms Terms, NodeRead Read)>();
+        var routed = new List<(NodeAddress To, QueryOptions Terms, NodeRead Read)>();
         foreach (var read in _ready.Values)
         {
             if (NextAddress(read) is { } to) routed.Add((to, TermsOf(read.Operation, now), read));
@@ -125,7 +125,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     }
 
     // The node must answer before the client gives up.
-    static QueryTerms TermsOf(CommandOrQuery operation, TimeSpan now)
+    static QueryOptions TermsOf(CommandOrQuery operation, TimeSpan now)
     {
         if (operation.Deadline == TimeSpan.MaxValue) return operation.Terms;
         var left = operation.Deadline - now;
@@ -135,7 +135,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
             : operation.Terms with { MaxWait = ReadOptions.WaitWithin(left) };
     }
 
-    long MarkSent(NodeRead read, NodeAddress to, QueryTerms terms, TimeSpan now)
+    long MarkSent(NodeRead read, NodeAddress to, QueryOptions terms, TimeSpan now)
     {
         var id = table.NextRequestId();
         read.Requests.Add(id);

@@ -39,7 +39,7 @@ internal sealed class ChangesOperation(RaftMember node, long reader, string feed
 {
     readonly List<byte[]> _rows = [];
     ulong _history = after.History;
-    ActionOrdinal _last = after.Place;
+    ActionOrdinal _last = after.ActionOrdinal;
 
     public override TimeSpan? RetryInterval => 2.5 * FeedProtocol.LongestWait;
 

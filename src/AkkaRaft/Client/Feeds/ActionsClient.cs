@@ -66,7 +66,7 @@ internal sealed class ActionsClient(RequestChannel channel, IPayloadCodec codec)
             { Json = JsonOf(message.Message) };
     }
 
-    static string TypeOf(Proto.Payload payload) => TypeNames.PresentIn(payload.Manifest);
+    static string TypeOf(Proto.Payload payload) => TypeNames.CurrentIn(payload.Manifest);
 
     static string? JsonOf(Proto.Payload payload) =>
         payload.Serializer == Serialization.Json.JsonPayloadSerializer.Id && !payload.Data.IsEmpty

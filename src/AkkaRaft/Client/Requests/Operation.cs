@@ -103,7 +103,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public EncodedRequest Body { get; }
 
-    public QueryTerms Terms { get; init; } = QueryTerms.AtLeader;
+    public QueryOptions Terms { get; init; } = QueryOptions.AtLeader;
 
     public ReadFrom From { get; init; } = ReadFrom.Leader;
 

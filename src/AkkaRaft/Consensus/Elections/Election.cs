@@ -86,7 +86,7 @@ internal static class Election
         if (reply.Kind != expected || reply.Round != node.CampaignRound) return;
         if (reply.CandidateIsRemoved)
         {
-            node.WasToldRemoved = true;
+            node.IsReportedRemoved = true;
             RoleChanges.BecomeFollower(node, node.Term, $"node {reply.From} says that it was removed", effects);
             return;
         }

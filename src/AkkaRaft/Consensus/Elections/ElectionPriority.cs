@@ -14,15 +14,15 @@ internal static class ElectionPriority
     /// A new random wait (Raft 5.2). At the default it lies between the two election timeouts; at 100 in the earlier
     /// half; at 0 after all nodes with the default. Never below the minimum: leaders and leases rely on that.
     /// </summary>
-    public static TimeSpan Wait(CoreOptions options, ElectionRandom random, int fruitless)
+    public static TimeSpan Wait(CoreOptions options, ElectionRandom random, int failedCampaigns)
     {
         var (min, max) = (options.ElectionTimeoutMin, options.ElectionTimeoutMax);
-        var weight = (options.ElectionPriority - Default) / (double)Default / (1L << Math.Min(fruitless, 32));
+        var weight = (options.ElectionPriority - Default) / (double)Default / (1L << Math.Min(failedCampaigns, 32));
         var span = max - min;
         var (from, to) = weight >= 0
             ? (min, max - (span * (weight / 2)))
             : (min - (span * weight), max - (span * weight));
         // Clients wait for the first campaign. Should it split the votes, the next ones are spread evenly.
-        return fruitless == 0 ? random.EarlyBetween(from, to) : random.Between(from, to);
+        return failedCampaigns == 0 ? random.EarlyBetween(from, to) : random.Between(from, to);
     }
 }

@@ -101,7 +101,7 @@ internal static class LeadershipTransfer
         if (peer.Match < node.Log.Last.Index) return;
 
         // Wait briefly to answer this term's proposals, since no later leader could report their outcome.
-        if (node.Applied < node.Log.Last.Index && now < transfer.SettleUntil) return;
+        if (node.Applied < node.Log.Last.Index && now < transfer.DrainUntil) return;
         if (now < transfer.NextCall) return;
 
         // Repeated, since a lost call would cost the whole attempt; a second one changes nothing.
@@ -195,7 +195,7 @@ internal sealed class PendingTransfer(NodeId target, TimeSpan begun, TimeSpan li
     public TimeSpan Deadline => begun + limit;
 
     /// <summary>Until then it also waits for the leader's own state machine.</summary>
-    public TimeSpan SettleUntil => begun + (limit / 2);
+    public TimeSpan DrainUntil => begun + (limit / 2);
 
     public TimeSpan NextCall { get; set; }
 

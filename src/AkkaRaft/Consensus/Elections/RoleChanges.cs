@@ -78,7 +78,7 @@ internal static class RoleChanges
         Invariant.Holds(node.Role == RaftRole.Candidate && node.TermAndVote.IsVoteDurable
             && node.TermAndVote.VotedFor == node.Self);
         var next = node.Log.Last.Index.Next;
-        node.FruitlessCampaigns = 0;
+        node.FailedCampaigns = 0;
         node.Leadership = new LeaderState
         {
             FirstIndex = next, NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval,
@@ -97,7 +97,7 @@ internal static class RoleChanges
     {
         if (node.Leader == leader) return;
         node.Leader = leader;
-        effects.Add(new TellLeader(node.Term, leader));
+        effects.Add(new LeaderChange(node.Term, leader));
         FollowerReads.OnLeaderChanged(node, effects);
     }
 
@@ -105,7 +105,7 @@ internal static class RoleChanges
     {
         node.CampaignRound++;
         node.CampaignIsTransfer = false;
-        node.FruitlessCampaigns++;
+        node.FailedCampaigns++;
         node.VotesGranted.Clear();
         node.VotesRefused.Clear();
         node.RestartElectionTimer();
@@ -134,6 +134,6 @@ internal static class RoleChanges
         };
         if (!legal) Invariant.Broken($"a {from} cannot become a {to}");
         node.Role = to;
-        effects.Add(new TellRole(from, to, node.Term, reason));
+        effects.Add(new RoleChange(from, to, node.Term, reason));
     }
 }

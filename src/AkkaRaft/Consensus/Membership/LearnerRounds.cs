@@ -18,7 +18,7 @@ internal sealed class LearnerRounds
             if (learner is not { PromoteWhenCaughtUp: true, Id: var id } || !MemberStorages.IsKnown(node, learner))
                 continue;
             // A leader that is temporarily a learner has the entire log.
-            if (id == node.Self || leader.Learners.Look(node, leader.Peers[id])) return id;
+            if (id == node.Self || leader.Learners.Advance(node, leader.Peers[id])) return id;
         }
 
         return null;
@@ -36,7 +36,7 @@ internal sealed class LearnerRounds
         peer is { State: ProgressState.Replicate } && node.Log.Last.Index - peer.Match <= node.Options.MaxAppendEntries;
 
     /// <returns>Whether the last round was short, and the learner is still reachable and close.</returns>
-    bool Look(NodeState node, Progress peer)
+    bool Advance(NodeState node, Progress peer)
     {
         var now = node.Now.Monotonic;
         if (!_rounds.TryGetValue(peer.Node, out var round)) round = (node.Log.Last.Index, now, 1, false);

@@ -43,7 +43,7 @@ internal static class MemberStorages
     public static bool IsOfAnother(LeaderState leader, RaftMessage reply) =>
         reply.FromStorage is { } storage && leader.MetStorages.TryGetValue(reply.From, out var met) && met != storage;
 
-    public static bool HasNews(NodeState node)
+    public static bool HasNewStorages(NodeState node)
     {
         foreach (var member in node.Configuration.Members)
         {
@@ -69,7 +69,7 @@ internal static class MemberStorages
     public static IReadOnlyList<LogEntry> FirstEntries(NodeState node, NoOpEntry noOp)
     {
         var isUnwritten = node.Log.Last == EntryId.Zero && node.Configuration.Names(node.Self, node.Storage);
-        if (node.Configurations.EffectiveIndex > node.CommitIndex || !(isUnwritten || HasNews(node))) return [noOp];
+        if (node.Configurations.EffectiveIndex > node.CommitIndex || !(isUnwritten || HasNewStorages(node))) return [noOp];
         return [noOp, new ConfigurationEntry(new EntryId(noOp.Index.Next, noOp.Term), noOp.Time,
             Bind(node, node.Configuration)) { Moment = noOp.Moment }];
     }

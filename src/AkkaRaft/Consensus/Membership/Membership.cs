@@ -43,7 +43,7 @@ internal static class Membership
         var isJoint = node.Configuration.IsJoint;
         if (!isJoint && LearnerRounds.CaughtUp(node, leader) is { } learner)
             Append(node, Promote(node.Configuration, learner), effects);
-        else if (!isJoint && MemberStorages.HasNews(node)) Append(node, node.Configuration, effects);
+        else if (!isJoint && MemberStorages.HasNewStorages(node)) Append(node, node.Configuration, effects);
         else if (!node.Quorum.Contains(node.Self)) RemovedMembers.Advance(node, leader, effects);
     }
 

@@ -45,7 +45,7 @@ internal static class LocalReads
 
     static bool IsMet(NodeState node, LocalRead read)
     {
-        if (node.IsMachineTaken || node.Applied < read.MinIndex) return false;
+        if (node.IsMachineRestoring || node.Applied < read.MinIndex) return false;
         return read.MaxStaleness is not { } most || (FreshAt(node) is { } at && node.Now.Monotonic - at <= most);
     }
 
@@ -57,7 +57,7 @@ internal static class LocalReads
         // A leader's state is as new as the last moment when a majority surely followed it.
         if (node.Leadership is { } leader && node.CommitIndex >= leader.FirstIndex)
             node.Freshness.Heard(MajorityFollowed(node, leader), new EntryId(node.CommitIndex, node.Term));
-        node.Freshness.Settle(node.Applied, node.Log);
+        node.Freshness.Advance(node.Applied, node.Log);
         return node.Freshness.At;
     }
 
@@ -70,7 +70,7 @@ internal static class LocalReads
     }
 
     static void Refuse(NodeState node, LocalRead read, Effects effects) => effects.Add(new ReadRefused(
-        read.ReadId, node.IsMachineTaken || node.Applied < read.MinIndex
+        read.ReadId, node.IsMachineRestoring || node.Applied < read.MinIndex
             ? RequestRefusal.NotApplied
             : RequestRefusal.TooStale) { Applied = node.Applied });
 }

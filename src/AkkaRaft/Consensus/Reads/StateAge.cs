@@ -20,7 +20,7 @@ internal sealed class StateAge
         _newest = (at, commit);
     }
 
-    public void Settle(LogIndex applied, RaftLog log)
+    public void Advance(LogIndex applied, RaftLog log)
     {
         if (_oldest is { } oldest && applied >= oldest.Commit.Index)
         {

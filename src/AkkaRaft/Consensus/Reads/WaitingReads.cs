@@ -34,7 +34,7 @@ internal static class ReadAnswers
     public static void Give(NodeState node, Effects effects)
     {
         // During a restore the state machine has no state to read.
-        if (node.IsMachineTaken) return;
+        if (node.IsMachineRestoring) return;
         while (node.Reads.Confirmed.TryPeek(out var read) && read.Index <= node.Applied)
         {
             node.Reads.Confirmed.Dequeue();

@@ -86,8 +86,8 @@ internal static class FollowerReplication
         // timer also starts there, however long the message then waited for our disk.
         node.LeaderContact = at;
         node.Promise(at);
-        node.FruitlessCampaigns = 0;
-        node.WasToldRemoved = false;
+        node.FailedCampaigns = 0;
+        node.IsReportedRemoved = false;
         node.RestartElectionTimer(at);
     }
 

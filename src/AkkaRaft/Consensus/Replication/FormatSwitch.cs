@@ -7,9 +7,9 @@ namespace AkkaRaft.Consensus;
 internal static class FormatSwitch
 {
     /// <summary>Each node reports its highest readable format at least once after each start.</summary>
-    public static void OnTold(NodeState node, ReadsFormat told, Effects effects)
+    public static void OnPeerFormat(NodeState node, PeerFormatSeen told, Effects effects)
     {
-        node.FormatsRead[told.Node] = told.Newest;
+        node.PeerFormats[told.Node] = told.Newest;
         Advance(node, effects);
     }
 
@@ -19,7 +19,7 @@ internal static class FormatSwitch
         if (next > node.Options.MaxFormat) return;
         if (node.Leadership is not { Transfer: null } leader || node.CommitIndex < leader.FirstIndex) return;
         if (!node.Configuration.Members.All(member => member.Id == node.Self
-            || IsThereAndReads(node, leader, member.Id, next))) return;
+            || IsReachableAndReads(node, leader, member.Id, next))) return;
 
         if (next == Formats.GroupClock) leader.Clock = (TimeSpan.Zero, node.Now.Monotonic);
         // A seed tells the state machines that a leadership begins: they discard the fragments of a large command, and
@@ -50,15 +50,15 @@ internal static class FormatSwitch
     /// </summary>
     public static int OfFirstEntry(NodeState node) =>
         node.Log.Last == EntryId.Zero
-        && node.FormatsRead.Values.Append(node.Options.MaxFormat).Min() is >= Formats.Tables and var shared
-        && node.VotesGranted.All(voter => voter == node.Self || node.FormatsRead.ContainsKey(voter))
+        && node.PeerFormats.Values.Append(node.Options.MaxFormat).Min() is >= Formats.Tables and var shared
+        && node.VotesGranted.All(voter => voter == node.Self || node.PeerFormats.ContainsKey(voter))
             ? shared
             : node.LastMoment.Format;
 
     /// <summary>Whether all members read a newer format, so that the switch only waits for contact with them.</summary>
     public static bool IsPending(NodeState node) => node.LastMoment.Format < node.Options.MaxFormat
         && node.Configuration.Members.All(member => member.Id == node.Self
-            || node.FormatsRead.GetValueOrDefault(member.Id, Formats.First) > node.LastMoment.Format);
+            || node.PeerFormats.GetValueOrDefault(member.Id, Formats.First) > node.LastMoment.Format);
 
     /// <summary>Why the group of this leader stays in its format; null if it has the newest, or switches now.</summary>
     public static string? HeldUp(NodeState node)
@@ -70,8 +70,8 @@ internal static class FormatSwitch
         List<string> waiting =
         [
             .. node.Configuration.Members.Where(member => member.Id != node.Self
-                && !IsThereAndReads(node, node.Leadership!, member.Id, next))
-                .Select(member => node.FormatsRead.TryGetValue(member.Id, out var reads) && reads < next
+                && !IsReachableAndReads(node, node.Leadership!, member.Id, next))
+                .Select(member => node.PeerFormats.TryGetValue(member.Id, out var reads) && reads < next
                     ? $"node {member.Id}, which reads format {reads}"
                     : $"node {member.Id}, which is unreachable"),
         ];
@@ -79,8 +79,8 @@ internal static class FormatSwitch
     }
 
     // An unreachable member may come back as an older release.
-    static bool IsThereAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>
-        node.FormatsRead.GetValueOrDefault(member, Formats.First) >= format
+    static bool IsReachableAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>
+        node.PeerFormats.GetValueOrDefault(member, Formats.First) >= format
         && leader.Peers.GetValueOrDefault(member) is { Leaves: null, HasAnswered: true } peer
         && node.Now.Monotonic - peer.LastContact <= node.Options.ElectionTimeoutMax;
 }

@@ -52,7 +52,7 @@ internal static class LeaderReplication
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
         // A quiescent group uses coalesced heartbeats, so only unreachable peers get one here. They are a minority, so
         // such a round confirms nothing.
-        if (node.Quiescence.IsQuiescent) BeginRound(node, peer => Quiescence.IsAway(node, peer), effects, isForLease: false);
+        if (node.Quiescence.IsQuiescent) BeginRound(node, peer => Quiescence.IsUnreachable(node, peer), effects, isForLease: false);
         else BeginRound(node, _ => true, effects);
     }
 
@@ -110,7 +110,7 @@ internal static class LeaderReplication
                 Invariant.Broken($"node {reply.From} claims to hold {reply.Match} (verified {reply.Verified}) of a "
                     + $"log that ends at {node.Log.Last}");
             if (peer.Accepted(reply.Match, reply.Verified)) AdvanceCommit(node, effects);
-            if (peer.FollowsSnapshot && peer.Match >= node.Snapshot?.Last.Index) peer.FollowsAsOthers();
+            if (peer.FollowsSnapshot && peer.Match >= node.Snapshot?.Last.Index) peer.StopRetainingLog();
         }
         else
         {

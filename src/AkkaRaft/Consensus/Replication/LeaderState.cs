@@ -24,7 +24,7 @@ internal sealed class LeaderState
     public bool HasDeadlines { get; set; }
 
     /// <summary>Up to here this leadership's entries are durable and applied here.</summary>
-    public LogIndex Settled { get; private set; }
+    public LogIndex Released { get; private set; }
 
     public long UnsettledBytes { get; private set; }
 
@@ -72,12 +72,12 @@ internal sealed class LeaderState
     /// Releases the proposal budget of entries that are applied and durable here. Entries that wait for the leader's
     /// own disk still occupy memory, even if a majority has them.
     /// </summary>
-    public void Settle(NodeState node)
+    public void ReleasePending(NodeState node)
     {
         var upTo = LogIndex.Min(node.Applied, node.Log.Durable);
-        for (var index = LogIndex.Max(Settled.Next, FirstIndex); index <= upTo; index = index.Next)
+        for (var index = LogIndex.Max(Released.Next, FirstIndex); index <= upTo; index = index.Next)
             UnsettledBytes -= node.Log[index].Size;
-        Settled = LogIndex.Max(Settled, upTo);
+        Released = LogIndex.Max(Released, upTo);
     }
 
     /// <summary>

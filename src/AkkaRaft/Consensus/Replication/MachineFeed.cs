@@ -6,7 +6,7 @@ internal static class MachineFeed
     public static void Feed(NodeState node, Effects effects)
     {
         // A state machine that restores a snapshot is given nothing (B56).
-        if (node.IsMachineTaken || node.Buffers.AreFull || SnapshotTaking.WaitsForDisk(node)) return;
+        if (node.IsMachineRestoring || node.Buffers.AreFull || SnapshotTaking.WaitsForDisk(node)) return;
         var last = LogIndex.Min(node.CommitIndex, node.Applied + node.Options.MaxApplyEntries);
         if (last <= node.Applying) return;
         var entries = node.Log.Slice(node.Applying.Next, last, int.MaxValue, long.MaxValue);
@@ -23,7 +23,7 @@ internal static class MachineFeed
     {
         Invariant.Holds(applied.Index >= node.Applied && applied.Index <= node.Applying);
         node.Applied = applied.Index;
-        node.Leadership?.Settle(node);
+        node.Leadership?.ReleasePending(node);
         // A replica in doubt takes no snapshots, since it has to apply these entries again.
         if (node.Machine != RaftMachineCondition.InDoubt) node.Backlog.Release(applied.Index);
         node.Buffers.OnApplied(applied, node.LastSnapshotTry);

@@ -41,7 +41,7 @@ internal sealed class Progress
     public TimeSpan LastContact { get; private set; }
 
     /// <summary>When a quiescent leader last got any other message from it.</summary>
-    public TimeSpan SpokeAt { get; set; }
+    public TimeSpan ActiveAt { get; set; }
 
     /// <summary>The last moment at which the peer surely followed this leader.</summary>
     public TimeSpan FollowedAt { get; private set; }
@@ -121,7 +121,7 @@ internal sealed class Progress
     }
 
     /// <summary>The peer has lost entries: nothing is known of its log, and earlier replies do not count.</summary>
-    public void StartOver(RepairAnswer repair, long firstRound, long firstTransfer)
+    public void Reset(RepairAnswer repair, long firstRound, long firstTransfer)
     {
         (Repair, FirstRound, FirstTransfer) = (repair, firstRound, firstTransfer);
         (Match, Next) = (LogIndex.Zero, repair.Last.Index.Next);
@@ -187,7 +187,7 @@ internal sealed class Progress
     public bool FollowsSnapshot { get; private set; }
 
     /// <summary>The peer has caught up, or has taken too long: the log is no longer retained for it.</summary>
-    public void FollowsAsOthers() => FollowsSnapshot = false;
+    public void StopRetainingLog() => FollowsSnapshot = false;
 
     /// <summary>Without a <paramref name="transfer"/> it waits for one.</summary>
     public void NeedsSnapshot(LogIndex compacted, OutgoingSnapshot? transfer)

@@ -25,7 +25,7 @@ internal static class Proposals
         var next = node.Log.Last.Index.Next;
         // Entries count until they are applied and durable here: so a slow state machine or local disk also causes
         // backpressure, and memory stays bounded.
-        var waiting = next.Previous - LogIndex.Max(leader.Settled, leader.FirstIndex);
+        var waiting = next.Previous - LogIndex.Max(leader.Released, leader.FirstIndex);
         var bytes = leader.UnsettledBytes;
         foreach (var proposal in propose.Proposals)
         {

@@ -24,14 +24,14 @@ internal static class Quiescence
     }
 
     /// <summary>A peer that was unreachable is back, and needs heartbeats from its leader.</summary>
-    public static void OnSpoke(NodeState node, NodeId from)
+    public static void OnPeerActive(NodeState node, NodeId from)
     {
         if (node.Leadership is { } leader && leader.Peers.TryGetValue(from, out var peer))
-            peer.SpokeAt = node.Now.Monotonic;
+            peer.ActiveAt = node.Now.Monotonic;
     }
 
     /// <summary>After each step.</summary>
-    public static void Settle(NodeState node)
+    public static void AfterStep(NodeState node)
     {
         if (node.Options.QuiesceAfter is not { } after) return;
         var state = node.Quiescence;
@@ -40,20 +40,20 @@ internal static class Quiescence
         {
             // A peer that answers a later round knows that the entire log is committed.
             if (!isIdle) (state.BusyAt, state.QuietFrom) = (node.Now.Monotonic, leader.Round + 1);
-            state.TellsOthers = isIdle && node.Now.Monotonic - state.BusyAt >= after && MayQuiesce(node, leader);
-            state.IsQuiescent = state.TellsOthers
-                && leader.Peers.Values.All(peer => IsAway(node, peer) || Rests(node, peer.Node));
+            state.IsAnnounced = isIdle && node.Now.Monotonic - state.BusyAt >= after && MayQuiesce(node, leader);
+            state.IsQuiescent = state.IsAnnounced
+                && leader.Peers.Values.All(peer => IsUnreachable(node, peer) || IsPeerQuiescent(node, peer.Node));
         }
         else
         {
-            state.TellsOthers = state.IsQuiescent = isIdle && node.Role == RaftRole.Follower
-                && node.Leader is { } known && Rests(node, known);
+            state.IsAnnounced = state.IsQuiescent = isIdle && node.Role == RaftRole.Follower
+                && node.Leader is { } known && IsPeerQuiescent(node, known);
         }
     }
 
     /// <summary>Whether this node needs the coalesced heartbeats of other processes.</summary>
     public static bool Listens(NodeState node) =>
-        node.Options.QuiesceAfter is not null && (node.Quiescence.TellsOthers
+        node.Options.QuiesceAfter is not null && (node.Quiescence.IsAnnounced
             || (node.Role == RaftRole.Follower && node.Leader is { } leader && ReadsCoalesced(node, leader)
                 && IsIdle(node)));
 
@@ -62,14 +62,14 @@ internal static class Quiescence
     /// </summary>
     public static IEnumerable<NodeId> ReliesOn(NodeState node) =>
         node.Leadership is { } leader
-            ? leader.Peers.Values.Where(peer => !IsAway(node, peer)).Select(peer => peer.Node)
+            ? leader.Peers.Values.Where(peer => !IsUnreachable(node, peer)).Select(peer => peer.Node)
         : node.Leader is { } known ? [known] : [];
 
     /// <summary>The peers to which this node announces its quiescence: those that rely on it.</summary>
-    public static IEnumerable<NodeId> ToldTo(NodeState node) => node.Quiescence.TellsOthers ? ReliesOn(node) : [];
+    public static IEnumerable<NodeId> AnnouncedTo(NodeState node) => node.Quiescence.IsAnnounced ? ReliesOn(node) : [];
 
-    public static bool IsAway(NodeState node, Progress peer) =>
-        node.Now.Monotonic - (peer.SpokeAt > peer.LastContact ? peer.SpokeAt : peer.LastContact)
+    public static bool IsUnreachable(NodeState node, Progress peer) =>
+        node.Now.Monotonic - (peer.ActiveAt > peer.LastContact ? peer.ActiveAt : peer.LastContact)
             > node.Options.ElectionTimeoutMax;
 
     /// <summary>
@@ -89,7 +89,7 @@ internal static class Quiescence
     // The follower had answered this leadership before the leader announced quiescence.
     static void OnFollower(QuiescenceState state, LeaderState leader, PeerHeartbeat heartbeat)
     {
-        if (!state.TellsOthers || !leader.Peers.TryGetValue(heartbeat.Node, out var peer)) return;
+        if (!state.IsAnnounced || !leader.Peers.TryGetValue(heartbeat.Node, out var peer)) return;
         peer.HeardBy(heartbeat.Arrival.Latest);
         peer.Followed(heartbeat.Arrival.Earliest);
     }
@@ -109,8 +109,8 @@ internal static class Quiescence
     /// </summary>
     static bool MayQuiesce(NodeState node, LeaderState leader) =>
         leader.Peers.Values.All(peer => peer is { Leaves: null, Transfer: null }
-            && (IsAway(node, peer) || HasAll(node, peer)))
-        && node.Quorum.Holds(voter => leader.Of(node, voter, true, peer => !IsAway(node, peer), false));
+            && (IsUnreachable(node, peer) || HasAll(node, peer)))
+        && node.Quorum.Holds(voter => leader.Of(node, voter, true, peer => !IsUnreachable(node, peer), false));
 
     static bool HasAll(NodeState node, Progress peer) =>
         peer.State == ProgressState.Replicate && peer.Match == node.Log.Last.Index
@@ -118,10 +118,10 @@ internal static class Quiescence
         && !peer.IsRepairing && ReadsCoalesced(node, peer.Node);
 
     static bool ReadsCoalesced(NodeState node, NodeId peer) =>
-        node.FormatsRead.GetValueOrDefault(peer, Formats.First) >= Formats.OwnLog;
+        node.PeerFormats.GetValueOrDefault(peer, Formats.First) >= Formats.OwnLog;
 
     // The timeout is short enough for normal ticks to resume before any node may campaign.
-    static bool Rests(NodeState node, NodeId peer)
+    static bool IsPeerQuiescent(NodeState node, NodeId peer)
     {
         foreach (var heartbeat in node.Quiescence.Heartbeats)
         {
@@ -136,7 +136,7 @@ internal static class Quiescence
 internal sealed class QuiescenceState
 {
     /// <summary>The process lists this node as quiescent in its coalesced heartbeats.</summary>
-    public bool TellsOthers { get; set; }
+    public bool IsAnnounced { get; set; }
 
     /// <summary>The node needs few ticks, and a leader sends no heartbeats.</summary>
     public bool IsQuiescent { get; set; }

@@ -9,7 +9,7 @@ internal sealed class RaftLog
     readonly EntryList _entries = [];
 
     long _lastWrite;
-    long _lastCut;
+    long _lastTruncation;
 
     public RaftLog(EntryId @base, IEnumerable<LogEntry> durable)
     {
@@ -30,10 +30,10 @@ internal sealed class RaftLog
 
     public bool IsWriting => Durable < Last.Index;
 
-    public LogEntry this[LogIndex index] => _entries[PlaceOf(index)];
+    public LogEntry this[LogIndex index] => _entries[SlotOf(index)];
 
     /// <summary>Whether it is a command that each access decodes anew (<see cref="EntryList"/>).</summary>
-    public bool IsPacked(LogIndex index) => _entries.IsPacked(PlaceOf(index));
+    public bool IsPacked(LogIndex index) => _entries.IsPacked(SlotOf(index));
 
     public IEnumerable<LogEntry> Landmarks() => _entries.Landmarks();
 
@@ -43,7 +43,7 @@ internal sealed class RaftLog
         id = index == Base.Index ? Base : default;
         if (index == Base.Index) return true;
         if (index < Base.Index || index > Last.Index) return false;
-        id = _entries[PlaceOf(index)].Id;
+        id = _entries[SlotOf(index)].Id;
         return true;
     }
 
@@ -100,7 +100,7 @@ internal sealed class RaftLog
         if (known == entries.Count) return null;
 
         var firstNew = entries[known].Index;
-        if (firstNew <= Last.Index) CutFrom(firstNew, committed);
+        if (firstNew <= Last.Index) TruncateFrom(firstNew, committed);
 
         var before = Last;
         var added = known == 0 ? entries : [.. entries.Skip(known)];
@@ -116,7 +116,7 @@ internal sealed class RaftLog
     public bool Confirm(EntriesPersisted write)
     {
         Invariant.Holds(write.WriteId <= _lastWrite);
-        if (write.WriteId < _lastCut || write.Last.Index <= Durable) return false;
+        if (write.WriteId < _lastTruncation || write.Last.Index <= Durable) return false;
         if (!TryGetId(write.Last.Index, out var mine) || mine.Term != write.Last.Term) return false;
         Durable = write.Last.Index;
         return true;
@@ -127,7 +127,7 @@ internal sealed class RaftLog
     {
         Invariant.Holds(index > Base.Index && index <= Durable);
         var last = this[index].Id;
-        _entries.RemoveRange(0, PlaceOf(index) + 1);
+        _entries.RemoveRange(0, SlotOf(index) + 1);
         Base = last;
     }
 
@@ -148,19 +148,19 @@ internal sealed class RaftLog
         _entries.Clear();
         Base = snapshot;
         Durable = snapshot.Index;
-        _lastCut = ++_lastWrite;
+        _lastTruncation = ++_lastWrite;
         return new RestartLog(_lastWrite, snapshot);
     }
 
-    void CutFrom(LogIndex first, LogIndex committed)
+    void TruncateFrom(LogIndex first, LogIndex committed)
     {
         if (first <= committed || first <= Base.Index)
             Invariant.Broken($"a leader's log conflicts at index {first} with entries that are committed up to "
                 + $"{committed} here");
-        var slot = PlaceOf(first);
+        var slot = SlotOf(first);
         _entries.RemoveRange(slot, _entries.Count - slot);
         Durable = LogIndex.Min(Durable, first.Previous);
-        _lastCut = _lastWrite + 1;
+        _lastTruncation = _lastWrite + 1;
     }
 
     void Add(LogEntry entry)
@@ -172,5 +172,5 @@ internal sealed class RaftLog
         _entries.Add(entry);
     }
 
-    int PlaceOf(LogIndex index) => checked((int)(index - Base.Index - 1));
+    int SlotOf(LogIndex index) => checked((int)(index - Base.Index - 1));
 }

@@ -19,7 +19,7 @@ internal static class Repairing
         peer.IsRepairing = repair != 0;
         if (repair == 0 || peer.Repair?.Id == repair) return;
         var leader = node.Leadership!;
-        peer.StartOver(new RepairAnswer(repair, node.Log.Last), ++leader.Round, leader.LastTransfer + 1);
+        peer.Reset(new RepairAnswer(repair, node.Log.Last), ++leader.Round, leader.LastTransfer + 1);
         // A transfer to the peer may have ended.
         if (node.Snapshot is not null) SnapshotTaking.Retain(node, effects);
     }
@@ -42,7 +42,7 @@ internal static class Repairing
     /// After each step. The repair ends when the part of the log that is durable and equals the leader's reaches the
     /// floor: from then on the log itself refuses what the floor refused.
     /// </summary>
-    public static void Settle(NodeState node, Effects effects)
+    public static void AfterStep(NodeState node, Effects effects)
     {
         if (node.Repair is not { } repair) return;
         var isComplete = node.Role == RaftRole.Leader || (repair.IsAnswered

@@ -38,7 +38,7 @@ internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snaps
     }
 
     /// <summary>Rewinds to retransmit all unacknowledged bytes.</summary>
-    public void GoBack(TimeSpan at)
+    public void Rewind(TimeSpan at)
     {
         Sent = Acknowledged;
         LastProgress = at;

@@ -57,7 +57,7 @@ internal static class SnapshotReceiving
     {
         if (node.Incoming is not { FeedsMachine: true } incoming || incoming.Transfer != renewed.Transfer) return;
         incoming.FeedsMachine = false;
-        GoOnWithout(node, effects);
+        ContinueWithout(node, effects);
     }
 
     /// <summary>
@@ -128,11 +128,11 @@ internal static class SnapshotReceiving
     {
         var wasFed = StopFeeding(node, effects);
         node.Incoming = null;
-        if (wasFed) GoOnWithout(node, effects);
+        if (wasFed) ContinueWithout(node, effects);
     }
 
     // Continues without the snapshot: the log may have the same entries.
-    static void GoOnWithout(NodeState node, Effects effects)
+    static void ContinueWithout(NodeState node, Effects effects)
     {
         MachineFeed.Feed(node, effects);
         ReadAnswers.Give(node, effects);
@@ -143,16 +143,16 @@ internal static class SnapshotReceiving
         if (!request.Bytes.IsEmpty && request.Offset == incoming.Next)
         {
             incoming.Next += request.Bytes.Length;
-            incoming.GapTold = false;
+            incoming.IsGapReported = false;
             Invariant.Holds(incoming.Next <= incoming.Snapshot.Length);
             effects.Add(new StoreSnapshotChunk(incoming.Transfer, request.Offset, request.Bytes));
         }
         else if (request.Offset > incoming.Next)
         {
             // Report a gap only once: otherwise each chunk after the missing one would trigger a retransmission.
-            if (!incoming.GapTold)
+            if (!incoming.IsGapReported)
                 Tell(node, request.From, incoming.Transfer, InstallOutcome.Gap, incoming.Next, effects);
-            incoming.GapTold = true;
+            incoming.IsGapReported = true;
         }
         else
         {

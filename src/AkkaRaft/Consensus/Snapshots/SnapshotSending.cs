@@ -55,7 +55,7 @@ internal static class SnapshotSending
         }
 
         transfer.Stored(reply.Next, node.Now.Monotonic);
-        if (reply.Outcome == InstallOutcome.Gap) transfer.GoBack(node.Now.Monotonic);
+        if (reply.Outcome == InstallOutcome.Gap) transfer.Rewind(node.Now.Monotonic);
         SendPieces(node, peer, effects);
     }
 
@@ -93,7 +93,7 @@ internal static class SnapshotSending
                 continue;
             }
 
-            transfer.GoBack(node.Now.Monotonic);
+            transfer.Rewind(node.Now.Monotonic);
             if (transfer.HasMore) SendPieces(node, peer, effects, most: 1);
             else Send(node, peer, transfer, transfer.Sent, 0, effects);
         }

@@ -153,7 +153,7 @@ internal static class SnapshotTaking
         foreach (var peer in following)
         {
             var isSilent = node.Now.Monotonic - peer.LastContact > 2 * node.Options.ElectionTimeoutMax;
-            if (isSilent || peer.Match < first || peer.Match >= snapshot.Last.Index) peer.FollowsAsOthers();
+            if (isSilent || peer.Match < first || peer.Match >= snapshot.Last.Index) peer.StopRetainingLog();
         }
 
         return following.FindAll(peer => peer.FollowsSnapshot);
@@ -166,8 +166,8 @@ internal static class SnapshotTaking
         // A flush is cheap, and no transfer may delay it: the state machine would soon wait.
         if (node.Options.TablesOnDisk)
             return MayTake(node)
-                && (IsAskedFor(node) || HaveGone(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
-        return MayTake(node) && (IsAskedFor(node) || (HaveGone(node, share) && IsWorthWriting(node, share)))
+                && (IsAskedFor(node) || HavePassed(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
+        return MayTake(node) && (IsAskedFor(node) || (HavePassed(node, share) && IsWorthWriting(node, share)))
             && Kept(node).Count < MaxKept;
     }
 
@@ -175,7 +175,7 @@ internal static class SnapshotTaking
     static bool IsWorthWriting(NodeState node, double share) =>
         node.Snapshot is not { Length: > SmallSnapshot and var length }
         || node.BytesSinceSnapshot >= length * 2 * share
-        || HaveGone(node, share * node.Options.SnapshotMaxIntervals);
+        || HavePassed(node, share * node.Options.SnapshotMaxIntervals);
 
     static bool IsAskedFor(NodeState node) => node.Now.Monotonic >= node.ReplaceSnapshotAt
         || (node.Applying > LogIndex.Zero && node.SnapshotRequests.Exists(request => !IsEnough(node, request)));
@@ -198,7 +198,7 @@ internal static class SnapshotTaking
     {
         if (node.Leadership is not { } leader || node.Snapshot is null) return;
         if (!node.Options.TablesOnDisk
-            && (!MayTake(node) || !HaveGone(node, IntervalsForSlowPeers) || Kept(node).Count < MaxKept)) return;
+            && (!MayTake(node) || !HavePassed(node, IntervalsForSlowPeers) || Kept(node).Count < MaxKept)) return;
         List<Progress>? slow = null;
         foreach (var peer in leader.Peers.Values)
         {
@@ -224,7 +224,7 @@ internal static class SnapshotTaking
     static bool MayTake(NodeState node) => node.Options.TakesSnapshots && node.Taking is null && !node.IsInstalling;
 
     /// <summary>Counts from the last snapshot, or the last try.</summary>
-    static bool HaveGone(NodeState node, double intervals)
+    static bool HavePassed(NodeState node, double intervals)
     {
         var entries = node.Applying - node.LastSnapshotTry;
         return entries >= 1

@@ -47,7 +47,7 @@ internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
                 case Send { To: var candidate, Message: VoteReply { Kind: ElectionKind.Vote, Granted: true } grant }:
                     Tell(new VoteGranted(grant.Term, candidate));
                     break;
-                case TellRole { To: RaftRole.Leader, Term: var term }:
+                case RoleChange { To: RaftRole.Leader, Term: var term }:
                     Tell(new BeganToLead(term));
                     break;
             }
@@ -86,7 +86,7 @@ internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
     {
         _term = written.Term;
         // _last, from the journal: this step may already have truncated the log in memory.
-        if (written.VotedFor == _self) Tell(new StoodForElection(_term, _last));
+        if (written.VotedFor == _self) Tell(new CampaignStarted(_term, _last));
         else Tell(new TermRose(_term));
     }
 

@@ -4,7 +4,7 @@ namespace AkkaRaft.Diagnostics;
 internal abstract record TraceEvent;
 
 /// <summary><c>cand</c>: term, own vote and <paramref name="Last"/> are durable.</summary>
-internal sealed record StoodForElection(Term Term, EntryId Last) : TraceEvent;
+internal sealed record CampaignStarted(Term Term, EntryId Last) : TraceEvent;
 
 /// <summary><c>vote</c>: a durable vote is sent, perhaps again.</summary>
 internal sealed record VoteGranted(Term Term, NodeId For) : TraceEvent;

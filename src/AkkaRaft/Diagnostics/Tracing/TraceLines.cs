@@ -39,7 +39,7 @@ internal sealed class TraceLines(TimeProvider time, long after = 0)
     {
         switch (@event)
         {
-            case StoodForElection { Term: var term, Last: var last }:
+            case CampaignStarted { Term: var term, Last: var last }:
                 Begin("cand", term);
                 Write("last", last);
                 break;

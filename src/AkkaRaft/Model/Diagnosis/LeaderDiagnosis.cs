@@ -11,7 +11,7 @@ internal static class LeaderDiagnosis
             if (heard <= leader.ElectionTimeoutMin) return new RaftAnswer(Leads(group, leader), []);
             var verdict = $"Node {leader.Status.Node} leads term {leader.Status.Term} but has lost the majority; it "
                 + "will step down.";
-            return new RaftAnswer(verdict, [CutOff(leader, heard), .. NoMajority(group), .. HeldUp(group)]);
+            return new RaftAnswer(verdict, [Partitioned(leader, heard), .. NoMajority(group), .. HeldUp(group)]);
         }
 
         if (UnreachedLeader(group) is { } unreached)
@@ -21,7 +21,7 @@ internal static class LeaderDiagnosis
         List<RaftFinding> findings = [.. NoMajority(group), .. HeldUp(group), .. Refused(group)];
         if (RepairDiagnosis.NoCompleteLog(group) is { } floors)
             findings = [floors, .. findings.Where(finding => finding.Cause != RaftCause.LogBehind)];
-        if (findings.Count == 0) findings.Add(UnderWay(group));
+        if (findings.Count == 0) findings.Add(InProgress(group));
         return new RaftAnswer("There is no leader.", findings);
     }
 
@@ -35,7 +35,7 @@ internal static class LeaderDiagnosis
             + $"{(missing.Count == 1 ? "takes" : "take")} no part.";
     }
 
-    static RaftFinding CutOff(RaftExplanation leader, TimeSpan heard) => new(RaftCause.LeaderCutOff,
+    static RaftFinding Partitioned(RaftExplanation leader, TimeSpan heard) => new(RaftCause.LeaderCutOff,
         $"A leader that hears no majority for {Phrase.Time(leader.ElectionTimeoutMax)} steps down, so that others "
         + "can lead.",
         [new RaftEvidence(leader.Status.Node,
@@ -104,7 +104,7 @@ internal static class LeaderDiagnosis
     {
         { WhyStopped: { } why } => why,
         { Status.Role: RaftRole.Stopping } => "is stopping",
-        { Status.Journal: { Trouble: not null } journal } => LogText.Trouble(journal),
+        { Status.Journal: { Trouble: not null } journal } => LogText.OutageOf(journal),
         _ => answer.Status.Journal.Failures > 0
             ? $"opens its journals again after {answer.Status.Journal.Failures} failures"
             : $"reads its journals{(answer.Status.Uptime is { } up ? $", up for {Phrase.Time(up)}" : "")}",
@@ -252,7 +252,7 @@ internal static class LeaderDiagnosis
         _ => $"; it never heard node {voter} since it started",
     };
 
-    static RaftFinding UnderWay(GroupEvidence group) => new(RaftCause.ElectionUnderWay,
+    static RaftFinding InProgress(GroupEvidence group) => new(RaftCause.ElectionUnderWay,
         "Nothing is wrong: an election is in progress, or an election timer is running.",
         "Ask again after an election timeout.",
         [.. group.Active.Select(a => new RaftEvidence(a.Status.Node, a.Obstacle switch

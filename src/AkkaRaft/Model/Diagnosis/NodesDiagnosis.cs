@@ -17,7 +17,7 @@ internal static class NodesDiagnosis
             .. group.Silent.Select(silent => silent.Node)
                 .Where(node => !reported.Contains(node) && (members is null || members.Find(node) is not null))
                 .Select(node => Silent(group, node)),
-            .. group.Answers.SelectMany(answer => Odd(answer, reported.Contains(answer.Status.Node)))
+            .. group.Answers.SelectMany(answer => FindingsOf(answer, reported.Contains(answer.Status.Node)))
                 .Where(own => own.Cause != RaftCause.BootstrapRefused
                     || noLeader.Findings.All(finding => finding.Cause != own.Cause)),
             .. Diverged(group),
@@ -54,23 +54,23 @@ internal static class NodesDiagnosis
                 : ""),
         [.. group.SilenceOf(node)]);
 
-    static IEnumerable<RaftFinding> Odd(RaftExplanation answer, bool isTold)
+    static IEnumerable<RaftFinding> FindingsOf(RaftExplanation answer, bool isReported)
     {
         var (status, node) = (answer.Status, answer.Status.Node);
         if (answer.WhyStopped is { } why)
         {
-            if (!isTold)
+            if (!isReported)
                 yield return Finding(RaftCause.NodeStopped, "has stopped.", "Fix the cause and restart the node.", why);
             yield break;
         }
 
         if (status.Journal.Trouble is not null)
         {
-            if (!isTold)
+            if (!isReported)
                 yield return Finding(RaftCause.StorageFails, "cannot use its storage.",
-                    "Fix the storage; the node then resumes without a restart.", LogText.Trouble(status.Journal));
+                    "Fix the storage; the node then resumes without a restart.", LogText.OutageOf(status.Journal));
         }
-        else if (status.Role == RaftRole.Recovering && !isTold)
+        else if (status.Role == RaftRole.Recovering && !isReported)
         {
             yield return Finding(RaftCause.NodeRecovering, "takes no part yet.", "Wait until it has read its journals.",
                 $"reads its journals{(status.Uptime is { } up ? $", up for {Phrase.Time(up)}" : "")}");
@@ -93,7 +93,7 @@ internal static class NodesDiagnosis
         if (status.Bootstrap.PreventedBy is not null)
             yield return Finding(RaftCause.BootstrapRefused, "does not bootstrap a cluster, because one exists.",
                 ClustersDiagnosis.InsteadOfBootstrap, HeardOfCluster(status));
-        if (status.Bootstrap.Waiting is { } waiting && !isTold)
+        if (status.Bootstrap.Waiting is { } waiting && !isReported)
             yield return Finding(RaftCause.NodeWaitsToJoin, "is not a member yet.",
                 "It joins by itself, unless the reason names something to do.", waiting);
         if (status.IsRemoved)

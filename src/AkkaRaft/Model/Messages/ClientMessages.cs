@@ -53,20 +53,20 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
 {
     public IEnumerable<long> RequestIds => Requests.Select(request => request.RequestId);
 
-    public QueryTerms Terms { get; init; } = QueryTerms.AtLeader;
+    public QueryOptions Terms { get; init; } = QueryOptions.AtLeader;
 
     /// <summary>The newest format that the client reads.</summary>
     public int HighestFormat { get; init; } = Formats.First;
 }
 
 /// <summary>The consistency options of a query.</summary>
-internal sealed record QueryTerms(ReadConsistency Consistency)
+internal sealed record QueryOptions(ReadConsistency Consistency)
 {
     /// <summary>The upper bound of each duration in this record.</summary>
     public static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
 
     /// <summary>Linearizable, answered by the leader.</summary>
-    public static readonly QueryTerms AtLeader = new(ReadConsistency.Linearizable);
+    public static readonly QueryOptions AtLeader = new(ReadConsistency.Linearizable);
 
     /// <summary>The node may answer though it does not lead.</summary>
     public bool AnyNode { get; init; }

@@ -32,7 +32,7 @@ internal static class LogText
                 .Append($", {status.Pending.Unapplied} entries to apply");
         }
 
-        if (status.Journal.Trouble is not null) text.Append($"; {Trouble(status.Journal)}");
+        if (status.Journal.Trouble is not null) text.Append($"; {OutageOf(status.Journal)}");
         else if (status.Journal.Failures > 0) text.Append($"; {status.Journal.Failures} journal failures");
         if (status.StateCheck.Divergence is { } diverged) text.Append($"; {diverged}");
         if (status.Repair != RaftRepairStatus.None) text.Append($"; {status.Repair}");
@@ -57,7 +57,7 @@ internal static class LogText
         return parts.Count == 0 ? "has found no corrupt data" : string.Join("; ", parts);
     }
 
-    public static string Trouble(RaftJournalStatus journal) =>
+    public static string OutageOf(RaftJournalStatus journal) =>
         $"its journals have failed for {Time(journal.FailingFor ?? TimeSpan.Zero)}, {journal.Failures} times in a row"
         + (journal.RetryIn is { } retry ? $"; it tries again in {Time(retry)}" : "")
         + $"; last failure: {journal.Trouble}";

@@ -20,8 +20,8 @@ internal sealed class NodeTelemetry(NodeContext context, RaftCore core, Membersh
 
     public void OnTick()
     {
-        context.Metrics.Look(core.State);
-        context.Options.Activity.Gather(context.Now.Utc);
+        context.Metrics.Sample(core.State);
+        context.Options.Activity.FlushOutcomes(context.Now.Utc);
         membership.ReportFormat(core.State);
     }
 }

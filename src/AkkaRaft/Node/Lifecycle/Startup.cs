@@ -13,7 +13,7 @@ internal abstract record StartupStep
         public static readonly Wait Instance = new();
     }
 
-    public sealed record MarkLog(StorageId Storage) : StartupStep;
+    public sealed record InitializeLog(StorageId Storage) : StartupStep;
 
     /// <summary>Stores the identity. The node sends no handshake before that is durable.</summary>
     public sealed record Store(NodeIdentity Identity) : StartupStep;
@@ -76,7 +76,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     bool _restoring;
     NodeIdentity? _identity;
     StorageId? _logStorage;
-    bool _marking;
+    bool _initializingLog;
     bool _storing;
     bool _recording;
     SnapshotUnreadable? _unreadable;
@@ -293,9 +293,9 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         }
 
         if (_logStorage is not { } storage)
-            return _marking
+            return _initializingLog
                 ? StartupStep.Wait.Instance
-                : Once(ref _marking, new StartupStep.MarkLog(new StorageId($"{entropy():x16}{entropy():x16}")));
+                : Once(ref _initializingLog, new StartupStep.InitializeLog(new StorageId($"{entropy():x16}{entropy():x16}")));
         return Once(ref _storing, new StartupStep.Store(new NodeIdentity(settings.ClusterId, settings.GroupId,
             settings.NodeId, storage, settings.AutoJoin ? Configuration.Empty : settings.ToFirstConfiguration())));
     }

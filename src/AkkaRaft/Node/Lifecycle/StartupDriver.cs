@@ -18,7 +18,7 @@ internal static class StartupDriver
         var (step, children) = (startup.On(answer), context.Children);
         switch (step)
         {
-            case StartupStep.MarkLog mark:
+            case StartupStep.InitializeLog mark:
                 children.LogJournal.Tell(new CreateLog(mark.Storage));
                 break;
             case StartupStep.RestartTheLog restart:

@@ -16,7 +16,7 @@ internal static class ReadFormat
         new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), WireChecks.Index(m.Index, "index"));
 
     /// <summary>A linearizable read at the leader needs no fields, as in the first release.</summary>
-    public static void Write(QueryTerms terms, Proto.ClientRequestBatch batch)
+    public static void Write(QueryOptions terms, Proto.ClientRequestBatch batch)
     {
         batch.Consistency = WireEnum<ReadConsistency, Proto.ReadConsistency>.Write(terms.Consistency,
             "read consistency");
@@ -26,7 +26,7 @@ internal static class ReadFormat
         batch.MaxWaitUs = Micros(terms.MaxWait);
     }
 
-    public static QueryTerms Read(Proto.ClientRequestBatch batch) =>
+    public static QueryOptions Read(Proto.ClientRequestBatch batch) =>
         new(WireEnum<ReadConsistency, Proto.ReadConsistency>.Read(batch.Consistency, "read consistency"))
     {
         AnyNode = batch.AnyNode,
@@ -36,11 +36,11 @@ internal static class ReadFormat
     };
 
     static long Micros(TimeSpan time) =>
-        time >= TimeSpan.Zero && time <= QueryTerms.LongestTime
+        time >= TimeSpan.Zero && time <= QueryOptions.LongestTime
         ? time.Ticks / TimeSpan.TicksPerMicrosecond
         : throw WireChecks.Bad($"its time {time} is out of range");
 
-    static TimeSpan Time(long micros) => micros >= 0 && micros <= (long)QueryTerms.LongestTime.TotalMicroseconds
+    static TimeSpan Time(long micros) => micros >= 0 && micros <= (long)QueryOptions.LongestTime.TotalMicroseconds
         ? TimeSpan.FromTicks(micros * TimeSpan.TicksPerMicrosecond)
         : throw WireChecks.Bad($"its time of {micros} microseconds is out of range");
 }

@@ -244,7 +244,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         {
             throw new PayloadUnreadableException(
                 payload.SerializerId, payload.Manifest,
-                $"A payload of type \"{TypeNames.PresentIn(payload.Manifest)}\" (serializer {payload.SerializerId}, "
+                $"A payload of type \"{TypeNames.CurrentIn(payload.Manifest)}\" (serializer {payload.SerializerId}, "
                 + $"{payload.Bytes.Length} bytes) cannot be read: {Innermost(e).Message}. Nothing was changed.", e);
         }
     }

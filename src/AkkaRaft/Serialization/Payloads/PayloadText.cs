@@ -21,7 +21,7 @@ internal static class PayloadText
 
     /// <summary>The name of the payload's type, without assembly names.</summary>
     public static string TypeOf(Payload payload) => PlainValue(payload) is { } plain ? plain.GetType().ToString()
-        : TypeNames.Parse(TypeNames.PresentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
+        : TypeNames.Parse(TypeNames.CurrentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
 
     /// <summary>The bytes of an unknown serializer are shown in base64.</summary>
     public static string Of(Payload? payload, bool raw)

@@ -85,7 +85,7 @@ internal sealed class PayloadTypeSet
     /// </summary>
     public SerializationException Unknown(string name, string location = "")
     {
-        name = TypeNames.PresentIn(name);
+        name = TypeNames.CurrentIn(name);
         if (TypeNames.Parse(name) is not { } parsed) return new($"\"{name}\" is not the name of a type");
         var part = PartUnknown(parsed);
         var missing = part == parsed ? name : TypeNames.Comparable(part);

@@ -25,7 +25,7 @@ internal static class TypeNames
     public static string WithFormer(Type type, TypeChanges changes) => type.IsConstructedGenericType
         ? Of(type) : string.Join(Former, changes.FormerNames(type).Prepend(Of(type)));
 
-    public static string PresentIn(string names) => names.IndexOf(Former) is var end and > 0 ? names[..end] : names;
+    public static string CurrentIn(string names) => names.IndexOf(Former) is var end and > 0 ? names[..end] : names;
 
     /// <summary>The name for error messages.</summary>
     public static string Readable(Type type) => type.IsGenericParameter ? type.Name : type.ToString();

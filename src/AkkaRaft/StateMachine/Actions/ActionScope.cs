@@ -118,7 +118,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
                 why = $"it cannot be read: {QuotedError.WithoutOutcome(cause.Message).TrimEnd('.')}";
             }
 
-            throw new IncompatibleStateException($"it has {what} of type {TypeNames.PresentIn(sample.Manifest)}, and "
+            throw new IncompatibleStateException($"it has {what} of type {TypeNames.CurrentIn(sample.Manifest)}, and "
                 + $"{why}. Keep the type and its {needed} until none of them is left in a snapshot");
         }
     }

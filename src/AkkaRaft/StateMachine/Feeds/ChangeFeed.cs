@@ -51,7 +51,7 @@ public readonly record struct ChangePosition
 
     internal int Ordinal { get; }
 
-    internal ActionOrdinal Place => new(Index, Ordinal);
+    internal ActionOrdinal ActionOrdinal => new(Index, Ordinal);
 
     /// <summary>Reads the text of <see cref="ToString"/>.</summary>
     /// <exception cref="FormatException">The text is not a position.</exception>

@@ -66,7 +66,7 @@ internal sealed class OutboxSection : IStateSection
     {
         var (selected, id) = (0L, order.Selection.Name);
         foreach (var row in id is null ? View.Rows.Scan()
-            : ChangePosition.TryParse(id, out var named) ? [_rows.Find(named.Place.Key)] : [])
+            : ChangePosition.TryParse(id, out var named) ? [_rows.Find(named.ActionOrdinal.Key)] : [])
         {
             if (!row.Exists) continue;
             var message = ActionRows.MessageIn(row);

@@ -37,5 +37,5 @@ internal sealed record NodeFault(JournalKind Component, FaultType Kind, string W
     public override string ToString() =>
         Cause is null || What.Contains(Cause.Message, StringComparison.Ordinal)
             ? What.TrimEnd('.')
-            : $"{What}: {StorageFailure.Words(Cause).TrimEnd('.')}";
+            : $"{What}: {StorageFailure.MessageOf(Cause).TrimEnd('.')}";
 }

@@ -38,10 +38,10 @@ internal static class StorageFailure
 
     /// <summary>What failed and why, short enough for a status.</summary>
     public static string Describe(string what, Exception? cause) =>
-        QuotedError.Short(cause is null ? what : $"{what}: {Words(cause)}");
+        QuotedError.Short(cause is null ? what : $"{what}: {MessageOf(cause)}");
 
     /// <summary>The message of the database or the disk, without the exceptions that wrap it.</summary>
-    public static string Words(Exception? cause)
+    public static string MessageOf(Exception? cause)
     {
         var all = All(cause).ToList();
         var relevant = all.Find(one => one is DbException)

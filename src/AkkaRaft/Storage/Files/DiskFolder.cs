@@ -37,7 +37,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         bool Fails(Action step)
         {
             if (FileErrors.Try(step) is not { } failure) return false;
-            done(null, new IOException($"The file {PathOf(name)} cannot be created: {FileErrors.Words(failure)}. "
+            done(null, new IOException($"The file {PathOf(name)} cannot be created: {FileErrors.MessageOf(failure)}. "
                 + FileErrors.Remedy(failure), failure));
             return true;
         }

@@ -61,7 +61,7 @@ internal static class FileErrors
         _ => null,
     };
 
-    public static string Words(Exception failure) => failure.Message.TrimEnd('.');
+    public static string MessageOf(Exception failure) => failure.Message.TrimEnd('.');
 
     // Windows: the lower half of an HRESULT.
     static bool Is(IOException failure, int[] unix, params int[] windows) =>

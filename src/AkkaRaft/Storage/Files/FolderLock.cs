@@ -39,7 +39,7 @@ internal sealed class FolderLock : IDisposable
         FileStream? held = null;
         failure = FileErrors.Try(() => held = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         if (failure is null || (failure is IOException error && FileErrors.IsHeld(error))) return held;
-        throw new RaftStorageException($"The data folder {folder} cannot be written: {FileErrors.Words(failure)}. "
+        throw new RaftStorageException($"The data folder {folder} cannot be written: {FileErrors.MessageOf(failure)}. "
             + $"Nothing was changed. {FileErrors.Remedy(failure)}", failure);
     }
 

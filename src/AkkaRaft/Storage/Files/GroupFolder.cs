@@ -25,7 +25,7 @@ internal sealed class GroupFolder : IDisposable
         var path = PathOf(dataFolder, group);
         if (FileErrors.Try(() => DurableFolder.Create(path)) is { } broken)
             throw new RaftStorageException(
-                $"The data folder {path} of node \"{node}\" cannot be created: {FileErrors.Words(broken)}. "
+                $"The data folder {path} of node \"{node}\" cannot be created: {FileErrors.MessageOf(broken)}. "
                 + $"{FileErrors.Remedy(broken)} It is named by akka.raft.data-dir.", broken);
 
         var folderLock = FolderLock.Take(path);

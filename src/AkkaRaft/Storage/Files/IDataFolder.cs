@@ -52,7 +52,7 @@ internal sealed class DataFolder(string path) : IDataFolder
     {
         var folder = GroupFolder.PathOf(path, group);
         // A link to an unmounted disk is no proof that the folder was emptied.
-        return !NodeStorage.Exists(folder)
+        return !SqliteStorage.Exists(folder)
             && (Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null);
     }
 }

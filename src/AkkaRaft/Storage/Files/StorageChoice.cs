@@ -22,12 +22,12 @@ internal static class StorageChoice
         var folder = GroupFolder.Open(settings.DataDir, settings.GroupId, settings.NodeId, isRestoring);
         try
         {
-            var isEmpty = !NodeStorage.Exists(folder.Path);
+            var isEmpty = !SqliteStorage.Exists(folder.Path);
             if (FindLog(settings, folder, owner, setup.Entropy) is { } marker)
                 return OpenLog(system, settings, folder, marker, isEmpty, isOffline);
             if (!isOffline && UsesLog(settings)
                 && new SqliteMigration(system, settings, folder).Run(owner) is { } migrated) return migrated;
-            return new NodeStorage(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
+            return new SqliteStorage(folder, settings.ClusterId, settings.GroupId, settings.NodeId);
         }
         catch
         {
@@ -46,7 +46,7 @@ internal static class StorageChoice
         catch (RaftStorageException) when (isEmpty && marker.State == LogMarkerState.New)
         {
             // Another process may hold the WAL. Undo, so that the node can still start with SQLite.
-            File.Delete(NodeStorage.FileIn(folder.Path));
+            File.Delete(SqliteStorage.FileIn(folder.Path));
             File.Delete(Path.Combine(folder.Path, LogMarker.FileName));
             throw;
         }
@@ -58,7 +58,7 @@ internal static class StorageChoice
     /// <summary>Null if the data is in SQLite, or is to begin there.</summary>
     static LogMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
-        var file = NodeStorage.FileIn(folder.Path);
+        var file = SqliteStorage.FileIn(folder.Path);
         var marker = ReadMarker(settings, folder.Files, owner);
         if (marker?.State == LogMarkerState.Moving)
         {
@@ -68,7 +68,7 @@ internal static class StorageChoice
             marker.Store(folder.Files);
         }
 
-        var isNew = !NodeStorage.Exists(folder.Path);
+        var isNew = !SqliteStorage.Exists(folder.Path);
         if (marker is null)
         {
             if (!isNew || !UsesLog(settings)) return null;

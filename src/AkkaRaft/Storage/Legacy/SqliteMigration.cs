@@ -26,7 +26,7 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
 
     readonly ILoggingAdapter _log = LogStorage.Logger(system);
 
-    string File => NodeStorage.FileIn(folder.Path);
+    string File => SqliteStorage.FileIn(folder.Path);
 
     /// <summary>Returns the storage with the migrated data; null if the data stays in SQLite for now.</summary>
     /// <exception cref="RaftStorageException">The file is another node's, or cannot be read.</exception>
@@ -48,8 +48,8 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
             storage = LogStorage.Open(system, new DataFolder(settings.DataDir), marker, folder);
             storage.AddTo(system);
             Copy(connection, Persistence.Instance.Apply(system).JournalFor(storage.JournalPluginId));
-            if (FileErrors.Exists(NodeStorage.SnapshotsIn(folder.Path)))
-                SnapshotMove.Copy(NodeStorage.SnapshotsIn(folder.Path),
+            if (FileErrors.Exists(SqliteStorage.SnapshotsIn(folder.Path)))
+                SnapshotMove.Copy(SqliteStorage.SnapshotsIn(folder.Path),
                     SnapshotStore.PersistenceIdOf(settings.ClusterId, settings.GroupId, settings.NodeId),
                     storage.SnapshotFolder);
             isCopied = true;
@@ -114,7 +114,7 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
 
     void RequireFreeSpace()
     {
-        var snapshots = new FileInfo(NodeStorage.SnapshotsIn(folder.Path));
+        var snapshots = new FileInfo(SqliteStorage.SnapshotsIn(folder.Path));
         var needed = new FileInfo(File).Length + (snapshots.Exists ? snapshots.Length : 0) + SpareBytes;
         var free = new DriveInfo(folder.Path).AvailableFreeSpace;
         if (free < needed)

@@ -8,7 +8,7 @@ internal sealed record SnapshotOptions
     public required string PluginId { get; init; }
 
     /// <summary>Where the snapshots are stored, for error messages.</summary>
-    public required string Place { get; init; }
+    public required string Location { get; init; }
 
     /// <summary>If set, snapshots are files there, and no plug-in is used.</summary>
     public IDiskFolder? Folder { get; init; }
@@ -52,7 +52,7 @@ internal sealed record BackupChunkRead(IActorRef Client, BackupChunkRequest Requ
 /// <summary>
 /// SnapshotStore to node: an error to log, and the last entry of the snapshot that it aborted, if any.
 /// </summary>
-internal sealed record SnapshotTrouble(string What, Exception? Cause, EntryId? Snapshot = null)
+internal sealed record SnapshotWarning(string What, Exception? Cause, EntryId? Snapshot = null)
     : INoSerializationVerificationNeeded;
 
 /// <summary>SnapshotStore to node: a snapshot cannot be read; or the directory, if none is given.</summary>

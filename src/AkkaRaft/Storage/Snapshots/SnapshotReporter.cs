@@ -18,7 +18,7 @@ internal sealed class SnapshotReporter(IActorRef node, IActorRef store, string l
     public void TellCore(Input input) => Tell(new Written(input));
 
     public void Warn(string what, Exception? cause, EntryId? snapshot = null) =>
-        Tell(new SnapshotTrouble(what, cause, snapshot));
+        Tell(new SnapshotWarning(what, cause, snapshot));
 
     public void Unreadable(string what, Exception cause, StoredSnapshot? snapshot, bool isBeingRestored) =>
         Tell(new SnapshotUnreadable($"{what} in {location} cannot be read: {cause.Message}", cause, snapshot)

@@ -28,7 +28,7 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
 
     protected override void PreStart()
     {
-        var node = new SnapshotReporter(Context.Parent, Self, options.Place);
+        var node = new SnapshotReporter(Context.Parent, Self, options.Location);
         try
         {
             _slots = options.Folder is { } folder

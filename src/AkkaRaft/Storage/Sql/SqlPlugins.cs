@@ -41,7 +41,7 @@ internal static class SqlPlugins
         {
             // A timeout does not undo a commit that waits for a synchronous standby: the server then reports success
             // for rows that only it has. Of two equal keys, the last one wins.
-            var unlimited = NodeStorage.Quoted($"{connection.TrimEnd(';', ' ')};Command Timeout=0");
+            var unlimited = SqliteStorage.Quoted($"{connection.TrimEnd(';', ' ')};Command Timeout=0");
             changed = ConfigurationFactory.ParseString($"connection-string = {unlimited}").WithFallback(changed);
         }
 

@@ -2,7 +2,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// A multi-version store on disk for the sorted rows of numbered tables. A row that a write replaces stays visible in
-/// older versions until <see cref="Tidy"/>, so a long read holds no transaction open. The simulation has its
+/// older versions until <see cref="CollectGarbage"/>, so a long read holds no transaction open. The simulation has its
 /// own implementation.
 /// </summary>
 /// <remarks>
@@ -40,7 +40,7 @@ internal interface IRowFile : IDisposable
     /// <param name="versions">The versions to keep.</param>
     /// <param name="tables">The tables to keep. Those with a higher id than all of these are kept too.</param>
     /// <returns>Whether another step is needed.</returns>
-    bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables);
+    bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables);
 }
 
 internal enum RowFileMode

@@ -38,7 +38,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         catch (Exception unusable)
         {
             throw new RaftStorageException($"Node \"{node}\" refuses to start: tables on disk need SQLite, which "
-                + $"cannot be loaded: {FileErrors.Words(unusable.GetBaseException())}. No data was changed. Deploy "
+                + $"cannot be loaded: {FileErrors.MessageOf(unusable.GetBaseException())}. No data was changed. Deploy "
                 + "the native library e_sqlite3 with the application; with glibc it needs version 2.34 or later. A "
                 + "node that has no tables on disk yet can use akka.raft.table-store = memory.", unusable);
         }

@@ -106,8 +106,8 @@ internal sealed class SqliteRowFile : IRowFile
         done(null);
     }
 
-    public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables) =>
-        _writer.Tidy(versions, tables);
+    public bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables) =>
+        _writer.CollectGarbage(versions, tables);
 
     public void Dispose()
     {

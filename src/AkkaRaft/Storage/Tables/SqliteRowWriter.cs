@@ -38,7 +38,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         _link.Step(replace);
     });
 
-    public bool Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
+    public bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
     {
         var hasMore = false;
         Transact(() =>

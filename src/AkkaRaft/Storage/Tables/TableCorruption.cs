@@ -46,7 +46,7 @@ internal sealed class TableCorruption(TimeProvider time)
     /// A read error leads to a repair only if it persists. A repair discards the file, and a brief error on all nodes
     /// must not make them all do that.
     /// </summary>
-    public void Note(int file, Exception cause)
+    public void Record(int file, Exception cause)
     {
         if (cause is not (InvalidDataException or ReadErrorException)) return;
         lock (_gate)

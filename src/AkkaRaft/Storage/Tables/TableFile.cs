@@ -97,8 +97,8 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         lock (_pins) _pins.Remove(holder);
     }
 
-    /// <inheritdoc cref="IRowFile.Tidy" />
-    public bool Tidy()
+    /// <inheritdoc cref="IRowFile.CollectGarbage" />
+    public bool CollectGarbage()
     {
         HashSet<long> versions;
         HashSet<int> tables;
@@ -112,7 +112,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         }
 
         var hasMore = false;
-        Modify(() => hasMore = _rows.Tidy(versions, tables));
+        Modify(() => hasMore = _rows.CollectGarbage(versions, tables));
         return hasMore;
     }
 
@@ -141,7 +141,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     /// <returns>Always true, for use in an exception filter.</returns>
     bool Record(Exception failure, bool isMachineRead)
     {
-        corruption.Note(number, failure);
+        corruption.Record(number, failure);
         if (isMachineRead || corruption.Of(number) is not null) _fault ??= failure;
         return true;
     }

@@ -9,7 +9,7 @@ internal sealed class EventReader(EventStream stream, string name, long from = 0
 {
     readonly long _first = Math.Max(from, stream.DeletedTo + 1);
     readonly EntryId? _lastEntry = stream.LastEntryAfter(stream.Highest);
-    readonly string? _corruption = stream.Damage;
+    readonly string? _corruption = stream.Corruption;
 
     public EventLocation[] Locations { get; } = RangeOf(stream, from, to, max);
 

@@ -36,7 +36,7 @@ internal sealed class EventStream(ulong group, string name)
     public bool IsRecent { get; set; }
 
     /// <summary>What is missing, and where the WAL is corrupt; null if the stream is intact.</summary>
-    public string? Damage { get; private set; }
+    public string? Corruption { get; private set; }
 
     /// <summary>The last event that was missing when the log was read.</summary>
     public long MissingTo { get; private set; }
@@ -80,7 +80,7 @@ internal sealed class EventStream(ulong group, string name)
     {
         Highest = Math.Max(Highest, highest);
         DeletedTo = Math.Max(DeletedTo, deletedTo);
-        if (DeletedTo >= MissingTo) Damage = null;
+        if (DeletedTo >= MissingTo) Corruption = null;
         if (!_isSorted) return;
         while (_count > 0 && _locations[_first].Sequence <= DeletedTo) RemoveFirst();
     }
@@ -119,10 +119,10 @@ internal sealed class EventStream(ulong group, string name)
             next++;
         }
 
-        if (next <= Highest) Damage = $"event {next} of {Name} is missing or corrupt: {corruptions()}";
+        if (next <= Highest) Corruption = $"event {next} of {Name} is missing or corrupt: {corruptions()}";
         if (!isEndKnown)
         {
-            Damage ??= $"events of {Name} after event {Highest} may be missing: {corruptions()}";
+            Corruption ??= $"events of {Name} after event {Highest} may be missing: {corruptions()}";
             // Skip numbers, so that each later start finds a gap too. No earlier run can have used a number this high,
             // so if the lost events become readable again, they sort before all new ones.
             Highest = Math.Max(Highest + (1L << 32), (long)nextFile << 33);

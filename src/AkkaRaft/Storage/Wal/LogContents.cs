@@ -64,7 +64,7 @@ internal sealed class LogContents
         var stream = Find(record) ?? Stream(record.Group, record.Name);
         if (record.Kind == LogRecordKind.Event)
         {
-            stream.Add(new EventLocation(EventRecord.SequenceOf(record), segment, at, record.Whole.Length));
+            stream.Add(new EventLocation(EventRecord.SequenceOf(record), segment, at, record.Bytes.Length));
             return;
         }
 

@@ -42,9 +42,9 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
             or FormatException or KeyNotFoundException or ArgumentException or OverflowException
             or InvalidDataException)
         {
-            return FromVote($"{path} cannot be read: {FileErrors.Words(unreadable)}")
+            return FromVote($"{path} cannot be read: {FileErrors.MessageOf(unreadable)}")
                 ?? throw new RaftStorageException($"The file {path}, which says where the node's data is, cannot be "
-                    + $"read: {FileErrors.Words(unreadable)}. Nothing was changed. "
+                    + $"read: {FileErrors.MessageOf(unreadable)}. Nothing was changed. "
                     + (unreadable is IOException ? Remedies.OfReadError : Remedies.OfLostEnd), unreadable);
         }
 

@@ -28,20 +28,20 @@ internal readonly ref struct LogRecord
     const int GroupAt = HeadBytes + 1;
     const int NameAt = GroupAt + sizeof(ulong);
 
-    public ReadOnlySpan<byte> Whole { get; private init; }
+    public ReadOnlySpan<byte> Bytes { get; private init; }
 
-    public LogRecordKind Kind => (LogRecordKind)Whole[HeadBytes];
+    public LogRecordKind Kind => (LogRecordKind)Bytes[HeadBytes];
 
     /// <summary>Group and name, as <see cref="EventStream.Key"/> has them.</summary>
-    public ReadOnlySpan<byte> Key => Whole[GroupAt..RestAt];
+    public ReadOnlySpan<byte> Key => Bytes[GroupAt..RestAt];
 
-    public ulong Group => BinaryPrimitives.ReadUInt64LittleEndian(Whole[GroupAt..]);
+    public ulong Group => BinaryPrimitives.ReadUInt64LittleEndian(Bytes[GroupAt..]);
 
-    public string Name => Encoding.UTF8.GetString(Whole[(NameAt + 1)..RestAt]);
+    public string Name => Encoding.UTF8.GetString(Bytes[(NameAt + 1)..RestAt]);
 
-    public ReadOnlySpan<byte> Rest => Whole[RestAt..];
+    public ReadOnlySpan<byte> Rest => Bytes[RestAt..];
 
-    int RestAt => NameAt + 1 + Whole[NameAt];
+    int RestAt => NameAt + 1 + Bytes[NameAt];
 
     /// <summary>False if no intact record begins there.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out LogRecord record)
@@ -53,13 +53,13 @@ internal readonly ref struct LogRecord
             || from[HeadBytes] is 0 or > (byte)LogRecordKind.Group) return false;
         var bytes = from[..length];
         if (Crc32.HashToUInt32(bytes[HeadBytes..]) != BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])) return false;
-        record = new LogRecord { Whole = bytes };
+        record = new LogRecord { Bytes = bytes };
         return record.RestAt <= length;
     }
 
     /// <summary>Reads a record that <see cref="TryRead" /> has already verified.</summary>
     public static LogRecord ReadAgain(ReadOnlySpan<byte> from) =>
-        new() { Whole = from[..BinaryPrimitives.ReadInt32LittleEndian(from)] };
+        new() { Bytes = from[..BinaryPrimitives.ReadInt32LittleEndian(from)] };
 
     /// <summary>Writes the length and checksum of an otherwise complete record.</summary>
     public static void Seal(Span<byte> record)

@@ -64,7 +64,7 @@ internal sealed class LogScan
 
     /// <summary>Whether events are missing, or may be.</summary>
     public bool HasLoss => LostEnd is not null || (!HasBatches && ReadError is not null)
-        || Contents.Streams.Any(stream => stream.Damage is not null);
+        || Contents.Streams.Any(stream => stream.Corruption is not null);
 
     /// <summary>The events of the last batch. They may be only in the page cache.</summary>
     public IReadOnlyList<(EventStream Stream, EventLocation Location)> LastEvents => _lastEvents;
@@ -287,7 +287,7 @@ internal sealed class LogScan
         for (var at = LogBatch.HeadBytes; at < batch.Length;)
         {
             if (!LogRecord.TryRead(batch[at..], out var record)) return false;
-            at += record.Whole.Length;
+            at += record.Bytes.Length;
         }
 
         return true;
@@ -330,7 +330,7 @@ internal sealed class LogScan
         Contents.Read(record, segment, at);
         if (record.Kind == LogRecordKind.Event && Contents.Find(record) is { } stream)
             _lastEvents.Add((stream, stream.Events[^1]));
-        return record.Whole.Length;
+        return record.Bytes.Length;
     }
 
     /// <summary>A file begins with the state of all groups and streams.</summary>

@@ -34,7 +34,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
         marker.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
     public static string PluginIdOf(string logFolder) =>
-        $"akka.persistence.journal.raft-log~{NodeStorage.FolderHash(logFolder)}";
+        $"akka.persistence.journal.raft-log~{SqliteStorage.FolderHash(logFolder)}";
 
     /// <summary>Logs under the source that users know, the extension's. That type is in a higher layer.</summary>
     public static ILoggingAdapter Logger(ActorSystem system) => Logging.GetLogger(system, Type.GetType(LogSource));
@@ -76,7 +76,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
             throw new RaftStorageException($"The data folder {Path.GetDirectoryName(data.Log.Path)} cannot be written: "
-                + $"{FileErrors.Words(broken)}. Nothing was changed. {FileErrors.Remedy(broken)}", broken);
+                + $"{FileErrors.MessageOf(broken)}. Nothing was changed. {FileErrors.Remedy(broken)}", broken);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
             {{JournalPluginId}} {
               class = "{{typeof(Journals.SegmentJournal).FullName}}, AkkaRaft"
-              folder = {{NodeStorage.Quoted(store.Path)}}
+              folder = {{SqliteStorage.Quoted(store.Path)}}
               plugin-dispatcher = {{RaftDispatcher.Id}}
               recovery-event-timeout = 30s
               replay-filter.mode = fail

@@ -215,8 +215,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     string? WhyCannotStart(LogGroup group, LogContents contents)
     {
         var logStream = contents.Find(group.Number, JournalKind.Log);
-        var log = WhyLost(group, contents) ?? logStream?.Damage;
-        var corruption = contents.Find(group.Number, JournalKind.Term)?.Damage ?? log;
+        var log = WhyLost(group, contents) ?? logStream?.Corruption;
+        var corruption = contents.Find(group.Number, JournalKind.Term)?.Corruption ?? log;
         if (corruption is null || group.IsOffline) return null;
         if (VoteOf(group) is not { State: var state }) return corruption;
         return state is { Basis.IsOnlyVoter: true } && !IsRewritten(logStream) ? log : null;
@@ -237,7 +237,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     }
 
     // Whether a repair has rewritten the log after the corruption; the old events are just not deleted yet.
-    static bool IsRewritten(EventStream? log) => log?.Damage is not null
+    static bool IsRewritten(EventStream? log) => log?.Corruption is not null
         && log.Events[log.IndexFrom(log.MissingTo + 1)..].ToArray().Any(location =>
             location.TryRead(out var record)
             && EventRecord.Read(record).Manifest == RaftJournalSerializer.LogRestartedManifest);

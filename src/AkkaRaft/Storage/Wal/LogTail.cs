@@ -36,7 +36,7 @@ internal static class LogTail
             {
                 if (BatchNote.Of(record) is { } note)
                     (blankness, isClosing) = (Math.Max(blankness, note.Blankness), isClosing || note.IsClosing);
-                at += record.Whole.Length;
+                at += record.Bytes.Length;
                 continue;
             }
 
@@ -67,7 +67,7 @@ internal static class LogTail
     {
         if (BlanknessOfFirst(tail) > 0) return TailState.Torn;
         var at = LogBatch.HeadBytes;
-        while (at < tail.Length && LogRecord.TryRead(tail[at..], out var record)) at += record.Whole.Length;
+        while (at < tail.Length && LogRecord.TryRead(tail[at..], out var record)) at += record.Bytes.Length;
         return at > LogBatch.HeadBytes && !tail[at..].ContainsAnyExcept((byte)0)
             ? TailState.Salvageable
             : TailState.Corrupt;

@@ -249,7 +249,7 @@ internal sealed class SegmentLog : IDisposable
     {
         foreach (var (stream, location) in found.LastEvents.Where(last => last.Stream.Has(last.Location)))
         {
-            if (location.TryRead(out var record)) _writing.AddCopy(stream, location, record.Whole);
+            if (location.TryRead(out var record)) _writing.AddCopy(stream, location, record.Bytes);
         }
     }
 

@@ -85,11 +85,11 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
         var bytes = new byte[length];
         from.File.Read(bytes, at);
         for (var next = LogBatch.HeadBytes; LogRecord.TryRead(bytes.AsSpan(next), out var record);
-            next += record.Whole.Length)
+            next += record.Bytes.Length)
         {
             if (record.Kind != LogRecordKind.Event || contents.Find(record) is not { } stream) continue;
-            var location = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Whole.Length);
-            if (stream.Has(location)) target.AddCopy(stream, location, record.Whole);
+            var location = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Bytes.Length);
+            if (stream.Has(location)) target.AddCopy(stream, location, record.Bytes);
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class FrameConnection : IDisposable
 
     readonly Socket _socket;
     readonly Lock _gate = new();
-    ArrayBufferWriter<byte> _gathered = new(64 * 1024);
+    ArrayBufferWriter<byte> _batched = new(64 * 1024);
     ArrayBufferWriter<byte> _leaving = new(64 * 1024);
     bool _sending;
 
@@ -57,13 +57,13 @@ internal sealed class FrameConnection : IDisposable
         var length = body.Length + (key is null ? 0 : sizeof(int));
         lock (_gate)
         {
-            var header = _gathered.GetSpan(Header + sizeof(int));
+            var header = _batched.GetSpan(Header + sizeof(int));
             BinaryPrimitives.WriteInt32LittleEndian(header, length);
             BinaryPrimitives.WriteInt32LittleEndian(header[sizeof(int)..], id);
             header[2 * sizeof(int)] = kind;
             if (key is { } number) BinaryPrimitives.WriteInt32LittleEndian(header[Header..], number);
-            _gathered.Advance(Header + length - body.Length);
-            _gathered.Write(body);
+            _batched.Advance(Header + length - body.Length);
+            _batched.Write(body);
             if (_sending) return;
             _sending = true;
         }
@@ -118,13 +118,13 @@ internal sealed class FrameConnection : IDisposable
             {
                 lock (_gate)
                 {
-                    if (_gathered.WrittenCount == 0)
+                    if (_batched.WrittenCount == 0)
                     {
                         _sending = false;
                         return;
                     }
 
-                    (_gathered, _leaving) = (_leaving, _gathered);
+                    (_batched, _leaving) = (_leaving, _batched);
                 }
 
                 for (var rest = _leaving.WrittenMemory; !rest.IsEmpty; rest =

@@ -17,7 +17,7 @@ internal sealed class Core
         {
             Base = compacted > 0 ? log[compacted - 1].Id : EntryId.Zero,
             Snapshot = snapshot,
-            OthersSpeakFor = TimeSpan.FromMilliseconds(othersSpeakFor),
+            PredecessorLease = TimeSpan.FromMilliseconds(othersSpeakFor),
         };
         _core = new RaftCore(Entries.Node(1), Options, recovered, seed, Time);
     }

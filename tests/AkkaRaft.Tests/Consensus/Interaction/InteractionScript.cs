@@ -287,7 +287,7 @@ internal sealed partial class InteractionScript
     void Tell(ClusterNode node, Effect effect)
     {
         // Results for users are printed even while the rest is quiet.
-        var details = !_quiet && (!_calm || effect is TellRole);
+        var details = !_quiet && (!_calm || effect is RoleChange);
         if (details || effect is ProposalRefused or ReadReady or ReadRefused or TransferEnded or MembershipEnded) Line($"{node.Number} {Trace.Of(effect)}");
     }
 

@@ -156,7 +156,7 @@ public sealed class MembershipStories
         var ended = new List<(RaftRole To, LogIndex Commit)>();
         cluster.OnEffect = (node, effect) =>
         {
-            if (effect is TellRole change && node.Number == 1) ended.Add((change.To, node.State.CommitIndex));
+            if (effect is RoleChange change && node.Number == 1) ended.Add((change.To, node.State.CommitIndex));
             if (effect is Send { Message: TimeoutNow }) cluster.Nodes.Count(n => n.Number != 1 && n.State.CommitIndex >= node.State.Configurations.EffectiveIndex).ShouldBeGreaterThanOrEqualTo(2, "told");
         };
 

@@ -18,7 +18,7 @@ public sealed class StallBugs
 
         leader.Waits(50);
         leader.Role.ShouldBe(RaftRole.Follower);
-        leader.Effects.OfType<TellRole>().Single().Reason.ShouldBe("its own journal has confirmed nothing for 1250 ms");
+        leader.Effects.OfType<RoleChange>().Single().Reason.ShouldBe("its own journal has confirmed nothing for 1250 ms");
     }
 
     [Fact, Trait("RaftBug", "B90")]

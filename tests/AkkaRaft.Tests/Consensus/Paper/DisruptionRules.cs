@@ -92,7 +92,7 @@ public sealed class DisruptionRules
 
         leader.Role.ShouldBe(RaftRole.Follower);
         leader.Term.ShouldBe(3);
-        leader.Effects.OfType<TellRole>().Single().Reason.ShouldContain("no majority has answered for 1250 ms");
+        leader.Effects.OfType<RoleChange>().Single().Reason.ShouldContain("no majority has answered for 1250 ms");
     }
 
     /// <summary>Thesis 6.2.</summary>

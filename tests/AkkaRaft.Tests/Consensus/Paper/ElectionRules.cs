@@ -235,7 +235,7 @@ public sealed class ElectionRules
     {
         var cluster = new CoreCluster(nodes);
         var campaigns = 0;
-        cluster.OnEffect = (_, effect) => campaigns += effect is TellRole { To: RaftRole.PreCandidate } ? 1 : 0;
+        cluster.OnEffect = (_, effect) => campaigns += effect is RoleChange { To: RaftRole.PreCandidate } ? 1 : 0;
         for (var passed = 0; passed < 5000 && cluster.Leader is null; passed += 50)
         {
             foreach (var node in cluster.Nodes) cluster.Tick(node, CoreCluster.TickInterval);

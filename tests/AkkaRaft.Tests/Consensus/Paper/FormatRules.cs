@@ -220,5 +220,5 @@ public sealed class FormatRules
         }
     }
 
-    static ReadsFormat Reads(int node, int newest) => new(Entries.Node(node), newest);
+    static PeerFormatSeen Reads(int node, int newest) => new(Entries.Node(node), newest);
 }

@@ -18,11 +18,11 @@ public sealed class PriorityRules
 
     /// <summary>Clients wait for the first campaign; the later ones have to end a split vote.</summary>
     [Theory, InlineData(0, 695), InlineData(1, 900)]
-    public void Only_the_first_wait_is_more_often_short_than_long(int fruitless, int median)
+    public void Only_the_first_wait_is_more_often_short_than_long(int failedCampaigns, int median)
     {
         var random = new ElectionRandom(7);
 
-        var waits = Enumerable.Range(0, 10_000).Select(_ => ElectionPriority.Wait(Options, random, fruitless).TotalMilliseconds);
+        var waits = Enumerable.Range(0, 10_000).Select(_ => ElectionPriority.Wait(Options, random, failedCampaigns).TotalMilliseconds);
 
         waits.Order().ElementAt(5000).ShouldBe(median, tolerance: 10);
     }
@@ -31,14 +31,14 @@ public sealed class PriorityRules
     public void A_priority_counts_half_as_much_after_each_fruitless_campaign(int priority)
     {
         var options = Options with { ElectionPriority = priority };
-        double Longest(int fruitless)
+        double Longest(int failedCampaigns)
         {
             var random = new ElectionRandom(7);
-            return Enumerable.Range(0, 2000).Max(_ => ElectionPriority.Wait(options, random, fruitless).TotalMilliseconds);
+            return Enumerable.Range(0, 2000).Max(_ => ElectionPriority.Wait(options, random, failedCampaigns).TotalMilliseconds);
         }
 
         var expected = priority == 0 ? new[] { 1500, 1350, 1275, 1200 } : [1050, 1125, 1162, 1200];
-        foreach (var (fruitless, longest) in new[] { 1, 2, 3, 60 }.Zip(expected)) Longest(fruitless).ShouldBeInRange(longest - 15, longest + 1);
+        foreach (var (failedCampaigns, longest) in new[] { 1, 2, 3, 60 }.Zip(expected)) Longest(failedCampaigns).ShouldBeInRange(longest - 15, longest + 1);
     }
 
     [Fact]
@@ -46,11 +46,11 @@ public sealed class PriorityRules
     {
         var node = Core.Recovered(term: 3, log: "1");
         node.TimesOut().TimesOut();
-        node.State.FruitlessCampaigns.ShouldBe(2);
+        node.State.FailedCampaigns.ShouldBe(2);
 
         node.Receives(Messages.Append(from: 2, term: 3, after: "1/1"));
 
-        node.State.FruitlessCampaigns.ShouldBe(0);
+        node.State.FailedCampaigns.ShouldBe(0);
     }
 
     [Theory]

@@ -10,7 +10,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_group_without_work_sends_nothing()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         var sent = Sent(cluster);
 
         Passes(cluster, 10_000, () => false);
@@ -23,7 +23,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_write_wakes_the_group_at_once_and_afterwards_it_is_quiescent_again()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
 
         Committed(cluster, "a");
 
@@ -35,7 +35,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void Linearizable_reads_still_ask_a_majority()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         cluster.Cut(2, 1);
         cluster.Cut(3, 1);
 
@@ -51,7 +51,7 @@ public sealed class QuiescenceRules
         var times = new List<double>();
         for (var seed = 0; seed < 20; seed++)
         {
-            var cluster = Resting(nodes);
+            var cluster = Quiescent(nodes);
             Passes(cluster, 50 * seed, () => false);
             var died = cluster[2].Clock;
             cluster.Crash(cluster[1]);
@@ -67,7 +67,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_quiescent_leader_that_is_partitioned_steps_down()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         Isolate(cluster, 1);
 
         Passes(cluster, 1400, () => !cluster[1].IsLeader).ShouldBeTrue();
@@ -77,7 +77,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_leader_that_leads_no_more_keeps_nobody_quiet()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         cluster.Crash(cluster[1]);
         cluster.Start(cluster[1]);
 
@@ -88,7 +88,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_leader_whose_process_was_paused_wakes_before_it_announces_quiescence()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         cluster[1].Clock += TimeSpan.FromSeconds(5);
 
         cluster.Read(cluster[1], 1);
@@ -105,7 +105,7 @@ public sealed class QuiescenceRules
         Passes(cluster, 5000, () => cluster[1].State.Quiescence.IsQuiescent && cluster[2].State.Quiescence.IsQuiescent).ShouldBeTrue();
 
         cluster.Start(cluster[3]);
-        cluster.Step(cluster[1], new PeerSpoke(cluster[3].Id));
+        cluster.Step(cluster[1], new PeerActive(cluster[3].Id));
 
         Passes(cluster, 300, () => cluster[3].State.CommitIndex == cluster[1].State.CommitIndex).ShouldBeTrue();
         cluster[1].IsLeader.ShouldBeTrue();
@@ -115,9 +115,9 @@ public sealed class QuiescenceRules
     public void While_a_member_lacks_coalesced_heartbeats_all_have_heartbeats()
     {
         var cluster = Led(3, options: Options);
-        cluster.Step(cluster[1], new ReadsFormat(cluster[3].Id, Formats.Upgrades));
+        cluster.Step(cluster[1], new PeerFormatSeen(cluster[3].Id, Formats.Upgrades));
 
-        Passes(cluster, 5000, () => cluster.Nodes.Any(node => node.State.Quiescence.TellsOthers)).ShouldBeFalse();
+        Passes(cluster, 5000, () => cluster.Nodes.Any(node => node.State.Quiescence.IsAnnounced)).ShouldBeFalse();
     }
 
     [Fact]
@@ -127,30 +127,30 @@ public sealed class QuiescenceRules
         cluster[3].DiskHeld = true;
         Committed(cluster, "a");
 
-        Passes(cluster, 1100, () => cluster[1].State.Quiescence.TellsOthers).ShouldBeFalse("node 3 has not stored it");
+        Passes(cluster, 1100, () => cluster[1].State.Quiescence.IsAnnounced).ShouldBeFalse("node 3 has not stored it");
         cluster[3].DiskHeld = false;
 
-        Passes(cluster, 1000, () => cluster[1].State.Quiescence.TellsOthers).ShouldBeTrue();
+        Passes(cluster, 1000, () => cluster[1].State.Quiescence.IsAnnounced).ShouldBeTrue();
     }
 
     [Fact]
     public void A_leader_sends_heartbeats_until_all_followers_are_quiescent()
     {
         var cluster = Led(3, options: Options);
-        cluster.LosesPulse = (from, _) => from == 3;
+        cluster.LosesCoalesced = (from, _) => from == 3;
         Passes(cluster, 2000, () => false);
-        cluster[1].State.Quiescence.TellsOthers.ShouldBeTrue();
+        cluster[1].State.Quiescence.IsAnnounced.ShouldBeTrue();
         cluster[3].State.Quiescence.IsQuiescent.ShouldBeTrue("it has nothing to do");
         cluster[1].State.Quiescence.IsQuiescent.ShouldBeFalse();
 
-        cluster.LosesPulse = (_, _) => false;
+        cluster.LosesCoalesced = (_, _) => false;
         Passes(cluster, 200, () => cluster[1].State.Quiescence.IsQuiescent).ShouldBeTrue();
     }
 
     [Fact]
     public void An_idle_hour_is_not_lost_when_another_node_leads()
     {
-        var cluster = Resting(3, Options with { MaxFormat = Formats.GroupClock });
+        var cluster = Quiescent(3, Options with { MaxFormat = Formats.GroupClock });
         var (clock, since) = cluster[1].State.Leadership!.Clock;
         clock.ShouldBe(TimeSpan.Zero);
         Passes(cluster, 60_000, () => false);
@@ -173,7 +173,7 @@ public sealed class QuiescenceRules
         cluster.Cut(1, 3);
         cluster[1].DiskHeld = cluster[2].DiskHeld = false;
 
-        Passes(cluster, 1000, () => cluster[1].State.Quiescence.TellsOthers).ShouldBeFalse();
+        Passes(cluster, 1000, () => cluster[1].State.Quiescence.IsAnnounced).ShouldBeFalse();
 
         cluster[3].State.Log.Durable.ShouldBe(cluster[1].State.CommitIndex);
         cluster[3].State.CommitIndex.ShouldBeLessThan(cluster[1].State.CommitIndex);
@@ -182,7 +182,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_leader_whose_majority_is_unreachable_is_not_quiescent()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         cluster[1].Clock += Options.ElectionTimeoutMax * 2;
 
         cluster.Step(cluster[1], new HeartbeatsHeard(cluster[1].Clock, []));
@@ -193,7 +193,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_follower_wakes_when_its_leaders_last_coalesced_heartbeat_is_too_old()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         var last = cluster[2].State.Quiescence.Heartbeats;
         cluster[2].Clock += Options.CoalescedTimeout + TimeSpan.FromMilliseconds(1);
 
@@ -205,7 +205,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void A_coalesced_heartbeat_that_waited_for_a_paused_follower_is_as_old_as_the_pause()
     {
-        var cluster = Resting(3);
+        var cluster = Quiescent(3);
         var (last, paused) = (cluster[2].State.Quiescence.Heartbeats.Single(), cluster[2].Clock);
         cluster[2].Clock += TimeSpan.FromSeconds(5);
 
@@ -214,7 +214,7 @@ public sealed class QuiescenceRules
         LocalReads.FreshAt(cluster[2].State).ShouldBe(paused);
     }
 
-    static CoreCluster Resting(int nodes, CoreOptions? options = null)
+    static CoreCluster Quiescent(int nodes, CoreOptions? options = null)
     {
         var cluster = Led(nodes, options: options ?? Options);
         Passes(cluster, 3000, () => cluster.Nodes.All(node => node.State.Quiescence.IsQuiescent))

@@ -49,18 +49,18 @@ public sealed class ClusterProperties(ITestOutputHelper output)
     public void Nodes_that_quiesce_now_and_then_keep_the_invariants_too(int nodes, int iterations)
     {
         iterations = PropertyHunt.Iterations(iterations);
-        long elections = 0, rested = 0;
+        long elections = 0, quiesced = 0;
         Event.Array[200, 800].Sample(events =>
         {
-            var chaos = new Chaos(nodes, rests: true);
+            var chaos = new Chaos(nodes, quiesces: true);
             foreach (var (kind, a, b) in events) chaos.Happens(kind, a, b);
             chaos.HealsAndServes();
             Interlocked.Add(ref elections, chaos.Elections);
-            Interlocked.Add(ref rested, chaos.Rested);
+            Interlocked.Add(ref quiesced, chaos.Quiesced);
         }, iter: iterations);
 
-        output.WriteLine($"{elections} elections, {rested} effects of nodes that rest");
-        rested.ShouldBeGreaterThan(0);
+        output.WriteLine($"{elections} elections, {quiesced} effects of nodes that rest");
+        quiesced.ShouldBeGreaterThan(0);
     }
 
     /// <summary>Thesis 6.4.1.</summary>

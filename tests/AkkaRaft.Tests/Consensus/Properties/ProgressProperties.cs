@@ -11,7 +11,7 @@ public sealed class ProgressProperties
         var peer = new Progress(Entries.Node(2), new LogIndex(1), TimeSpan.Zero, new CoreOptions());
         peer.Accepted(new LogIndex(50), new LogIndex(50));
 
-        peer.StartOver(new RepairAnswer(7, new EntryId(new LogIndex(50), new Term(1))), 2, 1);
+        peer.Reset(new RepairAnswer(7, new EntryId(new LogIndex(50), new Term(1))), 2, 1);
 
         peer.Match.ShouldBe(LogIndex.Zero);
         peer.Rejected(new LogIndex(50), hint: new LogIndex(20)).ShouldBeTrue();

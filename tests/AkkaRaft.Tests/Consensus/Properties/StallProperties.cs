@@ -20,10 +20,10 @@ public sealed class StallProperties
             for (var seed = 0; seed < (int)PropertyHunt.Seeds(5, 20); seed++)
             {
                 var cluster = Led(nodes, options: options);
-                var changes = new List<TellRole>();
+                var changes = new List<RoleChange>();
                 cluster.OnEffect = (_, effect) =>
                 {
-                    if (effect is TellRole { From: var from, To: var to } change && from != to) changes.Add(change);
+                    if (effect is RoleChange { From: var from, To: var to } change && from != to) changes.Add(change);
                 };
                 var pauses = new Pattern(seed, work, node => node <= (nodes / 2) + 1 ? most : 3000);
 

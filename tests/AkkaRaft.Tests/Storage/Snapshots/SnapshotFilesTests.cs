@@ -179,17 +179,17 @@ public sealed class SnapshotFilesTests : IDisposable
         using var run = new StoreRun(disk);
         run.Recovered();
         run.Take(Meta(3), Bytes(300));
-        disk.Room = 8000;
+        disk.FreeBytes = 8000;
 
         run.Store.Tell(new WriteSnapshot(Meta(9), Pieces(Bytes(9000))));
-        run.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("The disk is full.");
+        run.Node.ExpectMsg<SnapshotWarning>().Cause!.Message.ShouldBe("The disk is full.");
         run.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Meta(9));
         run.AwaitFiles("snapshot-1", "snapshots");
 
         run.Receive(First, Stored(20, Bytes(9000)), Bytes(9000));
         run.Node.FishForMessage<Written>(written => written.Input is SnapshotNotReceived);
         run.AwaitFiles("snapshot-1", "snapshots");
-        disk.Room = long.MaxValue;
+        disk.FreeBytes = long.MaxValue;
         run.Take(Meta(12), Bytes(9000));
     }
 
@@ -287,7 +287,7 @@ public sealed class SnapshotFilesTests : IDisposable
             Store = Node.ChildActorOf(SnapshotStore.Props(Cluster, Group, ThisNode, new SnapshotOptions
             {
                 PluginId = "none",
-                Place = folder.Path,
+                Location = folder.Path,
                 Folder = folder,
                 RowBytes = 100,
                 BlockBytes = 4,

@@ -42,7 +42,7 @@ public sealed class SnapshotMoveTests : IDisposable
         for (var errands = 0; completedAfter == 0; errands++)
         {
             foreach (var name in Names()) File.Delete(Path.Combine(_new.Path, name));
-            var disk = new TestDisk(_new.Path) { Errands = errands };
+            var disk = new TestDisk(_new.Path) { IoQueue = errands };
             try
             {
                 SnapshotMove.Copy(file, Id, disk);

@@ -17,7 +17,7 @@ public sealed class SnapshotPluginTests : Akka.TestKit.Xunit2.TestKit
     {
         _claim = new JournalClaim(7, Patience, _time) { IsWatched = true };
         _store = CreateTestProbe();
-        var options = new SnapshotOptions { PluginId = "unused", Place = "a probe", Time = _time, Claim = _claim };
+        var options = new SnapshotOptions { PluginId = "unused", Location = "a probe", Time = _time, Claim = _claim };
         _plugin = new SnapshotPlugin(_store, TestActor, options, (_, wait, _) => _waits.Add(wait));
     }
 
@@ -25,7 +25,7 @@ public sealed class SnapshotPluginTests : Akka.TestKit.Xunit2.TestKit
     public void No_request_is_sent_while_the_previous_process_may_still_write()
     {
         _plugin.Load("snapshots", long.MaxValue, (_, _) => { });
-        _waits.ShouldHaveSingleItem().ShouldBe(_claim.LookInterval);
+        _waits.ShouldHaveSingleItem().ShouldBe(_claim.PollInterval);
         See(JournalKind.Term, JournalKind.Log);
         _plugin.SendNext();
         _waits[^1].ShouldBe(Patience, TimeSpan.FromMilliseconds(1));

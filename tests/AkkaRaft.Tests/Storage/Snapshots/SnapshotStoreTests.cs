@@ -144,7 +144,7 @@ public sealed class SnapshotStoreTests : IDisposable
         run.Store.Tell((object)new AbandonReceiving(transfer));
 
         run.Store.Tell(new WriteSnapshot(Meta(5, 1), Failing(300)));
-        run.Node.ExpectMsg<SnapshotTrouble>().Cause!.Message.ShouldBe("no more");
+        run.Node.ExpectMsg<SnapshotWarning>().Cause!.Message.ShouldBe("no more");
         run.Node.ExpectWritten<SnapshotNotStored>().At.ShouldBe(Meta(5, 1));
 
         run.Take(Meta(5, 1), Bytes(100));
@@ -315,13 +315,13 @@ public sealed class SnapshotStoreTests : IDisposable
 
     sealed class StoreRun : IDisposable
     {
-        readonly NodeStorage _storage;
+        readonly SqliteStorage _storage;
         readonly ActorSystem _system;
         readonly Akka.TestKit.Xunit2.TestKit _kit;
 
         public StoreRun(string folder, long writeRate = 1_000_000_000)
         {
-            _storage = NodeStorage.Open(folder, Cluster, Group, ThisNode);
+            _storage = SqliteStorage.Open(folder, Cluster, Group, ThisNode);
             _system = ActorSystem.Create("snapshots",
                 "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
             SerializerRegistration.Register((ExtendedActorSystem)_system);
@@ -332,7 +332,7 @@ public sealed class SnapshotStoreTests : IDisposable
             Store = Node.ChildActorOf(SnapshotStore.Props(Cluster, Group, ThisNode, new SnapshotOptions
             {
                 PluginId = _storage.SnapshotPluginId,
-                Place = _storage.SnapshotPath,
+                Location = _storage.SnapshotPath,
                 RowBytes = 100,
                 WriteRate = writeRate,
             }));

@@ -28,7 +28,7 @@ public sealed class LogCorruptionTests : IDisposable
         for (var start = 0; start < 3; start++)
         {
             using var log = Open();
-            log[1, "term"].Damage.ShouldNotBeNull($"start {start}").ShouldContain("00000001.log");
+            log[1, "term"].Corruption.ShouldNotBeNull($"start {start}").ShouldContain("00000001.log");
         }
     }
 
@@ -47,7 +47,7 @@ public sealed class LogCorruptionTests : IDisposable
 
         using var next = Open();
 
-        next[1, "term"].Damage.ShouldNotBeNull().ShouldContain(file);
+        next[1, "term"].Corruption.ShouldNotBeNull().ShouldContain(file);
         log.Dispose();
     }
 
@@ -65,7 +65,7 @@ public sealed class LogCorruptionTests : IDisposable
         Change("00000001.log", bytes => bytes[2 * SegmentLayout.Block] ^= 1);
 
         using var next = Open();
-        next[1, "log"].Damage.ShouldBeNull();
+        next[1, "log"].Corruption.ShouldBeNull();
         next.Read(1, "log").ShouldBe([.. Enumerable.Range(0, events).Select(i => $"{i}"), "last"]);
     }
 
@@ -91,7 +91,7 @@ public sealed class LogCorruptionTests : IDisposable
         Zero(second, BlockOf(second, "two of two"), 1);
 
         using var next = Open();
-        next[2, "log"].Damage.ShouldNotBeNull().ShouldContain(second);
+        next[2, "log"].Corruption.ShouldNotBeNull().ShouldContain(second);
     }
 
     /// <summary>An operator may want to examine it.</summary>
@@ -110,7 +110,7 @@ public sealed class LogCorruptionTests : IDisposable
         for (var start = 0; start < 2; start++)
         {
             using var log = Open();
-            log[1, "log"].Damage.ShouldNotBeNull().ShouldContain(file);
+            log[1, "log"].Corruption.ShouldNotBeNull().ShouldContain(file);
         }
     }
 
@@ -126,8 +126,8 @@ public sealed class LogCorruptionTests : IDisposable
         else if (fate == "cut") File.WriteAllBytes(path, BytesOf(file)[..(2 * SegmentLayout.Block)]);
         else Change(file, Array.Clear);
 
-        using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull().ShouldContain(file);
-        using (var log = Open()) log[1, "term"].Damage.ShouldNotBeNull();
+        using (var log = Open()) log[1, "term"].Corruption.ShouldNotBeNull().ShouldContain(file);
+        using (var log = Open()) log[1, "term"].Corruption.ShouldNotBeNull();
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class LogCorruptionTests : IDisposable
 
         using var next = Open();
 
-        (next[1, "log"].Highest, next[1, "log"].Damage).ShouldBe((1, null));
+        (next[1, "log"].Highest, next[1, "log"].Corruption).ShouldBe((1, null));
         foreign.ShouldAllBe(file => File.Exists(file));
     }
 
@@ -163,8 +163,8 @@ public sealed class LogCorruptionTests : IDisposable
         }
 
         using var next = Open();
-        next[1, "term"].Damage.ShouldNotBeNull();
-        next[2, "log"].Damage.ShouldBeNull();
+        next[1, "term"].Corruption.ShouldNotBeNull();
+        next[2, "log"].Corruption.ShouldBeNull();
     }
 
     DrivenLog Open() => new(new DiskFolder(_folder.Path), s_sizes);

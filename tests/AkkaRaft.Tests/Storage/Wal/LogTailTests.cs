@@ -126,7 +126,7 @@ public sealed class LogTailTests : IDisposable
 
         using var next = new DrivenLog(new DiskFolder(_folder.Path));
 
-        (next[1, "log"].Highest, next[1, "log"].Damage).ShouldBe((0, null));
+        (next[1, "log"].Highest, next[1, "log"].Corruption).ShouldBe((0, null));
         File.ReadAllText(Path.Combine(_folder.Path, "dropped")).ShouldContain(new string('t', Sector));
     }
 
@@ -172,7 +172,7 @@ public sealed class LogTailTests : IDisposable
         found.Close();
 
         found.LostEnd.ShouldEndWith($"{First} at byte 12288");
-        found.Contents.Stream(1, "log").Damage.ShouldNotBeNull();
+        found.Contents.Stream(1, "log").Corruption.ShouldNotBeNull();
     }
 
     static TailState Judge(byte[] tail) => LogTail.Of(tail, LogBatch.ReadHead(tail)?.Length);

@@ -24,9 +24,9 @@ public sealed class SegmentLogTests : IDisposable
         var (file, at) = Flip("first of one");
 
         using var corrupted = Open();
-        corrupted[1, "log"].Damage.ShouldNotBeNull()
+        corrupted[1, "log"].Corruption.ShouldNotBeNull()
             .ShouldContain($"{file} at byte {at / SegmentLayout.Block * SegmentLayout.Block}");
-        corrupted[2, "log"].Damage.ShouldBeNull();
+        corrupted[2, "log"].Corruption.ShouldBeNull();
         corrupted.Read(2, "log").ShouldBe(["first of two", "second of two"]);
     }
 
@@ -35,12 +35,12 @@ public sealed class SegmentLogTests : IDisposable
     {
         var disk = new TestDisk(_folder.Path);
         using var log = new DrivenLog(disk);
-        disk.Errands = 1;
+        disk.IoQueue = 1;
 
         for (var group = 1UL; group <= 100; group++) log.Add(group, "log", "entry");
         log.Write();
 
-        disk.Errands.ShouldBe(0);
+        disk.IoQueue.ShouldBe(0);
         log.Contents.Streams.Count(stream => stream.Highest == 1).ShouldBe(100);
     }
 
@@ -55,7 +55,7 @@ public sealed class SegmentLogTests : IDisposable
         Flip("last");   // the process never ended the log
 
         using var next = Open();
-        next[1, "log"].Damage.ShouldNotBeNull();
+        next[1, "log"].Corruption.ShouldNotBeNull();
         next.Read(1, "log").ShouldBe(["stored"]);
         log.Dispose();
     }
@@ -74,7 +74,7 @@ public sealed class SegmentLogTests : IDisposable
         Flip("last");
 
         using var next = Open();
-        next[1, "log"].Damage.ShouldNotBeNull().ShouldContain("event 2");
+        next[1, "log"].Corruption.ShouldNotBeNull().ShouldContain("event 2");
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class SegmentLogTests : IDisposable
         File.Delete(FileWith("stored"));
 
         using var next = Open();
-        next[1, "log"].Damage.ShouldNotBeNull();
+        next[1, "log"].Corruption.ShouldNotBeNull();
     }
 
     /// <summary>Ninety-nine groups wrote once, long ago; one is busy and deletes what it has written.</summary>

@@ -181,7 +181,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         var what = $"The leader's process ended during each of the last {lost} attempts";
         var isFatal = lost >= MaxLostAttempts;
         context.Log.Warning("node {0}: outbox message {1} of type {2} {3}. {4}; its handler may be the cause.",
-            context.Id, OutboxSection.IdOf(delivery.Ordinal, stored), TypeNames.PresentIn(stored.Message.Manifest),
+            context.Id, OutboxSection.IdOf(delivery.Ordinal, stored), TypeNames.CurrentIn(stored.Message.Manifest),
             isFatal ? "has failed, and is kept for akkaraft outbox retry" : "is delivered alone", what);
         if (!isFatal)
         {

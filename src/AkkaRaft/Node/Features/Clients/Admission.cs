@@ -100,7 +100,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     }
 
     PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, int format,
-        QueryTerms? terms) => new(++_lastId, client, request.RequestId, decoded)
+        QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
         { HighestFormat = format, Terms = terms, Trace = context.Traced.Arrived(request.Trace) };
 
     /// <summary>Refuses a request that is too large, and starts the download of one that has a reference.</summary>

@@ -24,7 +24,7 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
     public int HighestFormat { get; init; } = Formats.Newest;
 
     /// <summary>Null unless it is a query.</summary>
-    public QueryTerms? Terms { get; init; }
+    public QueryOptions? Terms { get; init; }
 
     public bool IsQuery => Terms is not null;
 

@@ -11,7 +11,7 @@ internal sealed class ReadBatch
 
     public int Count { get; private set; }
 
-    public void Add(long id, QueryTerms terms)
+    public void Add(long id, QueryOptions terms)
     {
         Count++;
         if (terms.Consistency == ReadConsistency.Local)

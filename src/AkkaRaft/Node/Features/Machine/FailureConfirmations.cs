@@ -165,7 +165,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         : failure.Answers.TryGetValue(peer, out var outcome) ? outcome : null;
 
     bool IsOfOlderRelease(NodeId peer) => node.State.LastMoment.Format < Formats.Containment
-        && node.State.FormatsRead.GetValueOrDefault(peer, Formats.First) < Formats.Containment;
+        && node.State.PeerFormats.GetValueOrDefault(peer, Formats.First) < Formats.Containment;
 
     void Ask()
     {

@@ -32,13 +32,13 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
 
     public bool OnEffect(Effect effect)
     {
-        if (effect is TellRole role) OnRoleChanged(role);
-        else if (effect is TellLeader leader) OnLeaderChanged(leader);
+        if (effect is RoleChange role) OnRoleChanged(role);
+        else if (effect is LeaderChange leader) OnLeaderChanged(leader);
         else return false;
         return true;
     }
 
-    void OnRoleChanged(TellRole changed)
+    void OnRoleChanged(RoleChange changed)
     {
         if (changed.From == changed.To) return;
         context.Log.Info("node {0}: {1} -> {2} in term {3}: {4}", context.Id, changed.From, changed.To, changed.Term,
@@ -49,7 +49,7 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
         if (changed.From == RaftRole.Leader) context.Bundler.Run();
     }
 
-    void OnLeaderChanged(TellLeader changed)
+    void OnLeaderChanged(LeaderChange changed)
     {
         if (changed.Leader is not { } leader)
         {

@@ -169,7 +169,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     }
 
     /// <summary>Records a member's highest format. Returns whether it has changed.</summary>
-    public bool IsNewsOfFormats(PeerHeader header)
+    public bool UpdateHighestFormat(PeerHeader header)
     {
         if (!_peers.TryGetValue(header.From, out var peer) || peer.HighestFormat == header.HighestFormat) return false;
         peer.HighestFormat = header.HighestFormat;

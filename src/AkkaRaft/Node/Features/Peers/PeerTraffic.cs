@@ -67,7 +67,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     {
         if (!Accepts(handshake.Header, handshake.IsReply)) return null;
         if (WhatIsMissing(handshake) is { } missing) return missing;
-        node.Step(new PeerSpoke(handshake.Header.From));
+        node.Step(new PeerActive(handshake.Header.From));
         agreement.OnHandshake(handshake.Header, handshake.Capabilities);
         peers.OnHandshake(handshake, memory.BeforeStartOf(handshake.Header), context.Self);
         return null;
@@ -101,7 +101,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         }
 
         peers.OnMessage(header, now);
-        if (peers.IsNewsOfFormats(header)) node.Step(new ReadsFormat(header.From, header.HighestFormat));
+        if (peers.UpdateHighestFormat(header)) node.Step(new PeerFormatSeen(header.From, header.HighestFormat));
         var isInitialMember = MemberStorages.IsBootstrapping(state) && admission.IsUnnamed(header);
         if (isInitialMember
             && !(state.MetInitialMembers.TryGetValue(header.From, out var met) && met == header.FromStorage))

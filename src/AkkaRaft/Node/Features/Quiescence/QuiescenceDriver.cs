@@ -43,10 +43,10 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
     public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
     {
         var state = node.State;
-        if (_quiescent is null || !(state.Quiescence.TellsOthers || _isAdvertised)) return;
-        _isAdvertised = state.Quiescence.TellsOthers;
+        if (_quiescent is null || !(state.Quiescence.IsAnnounced || _isAdvertised)) return;
+        _isAdvertised = state.Quiescence.IsAnnounced;
         context.Options.Heartbeats!.Advertise(_quiescent,
-            peers.IncarnationsOf(Quiescence.ToldTo(state)).Select(peer => peer.Address),
+            peers.IncarnationsOf(Quiescence.AnnouncedTo(state)).Select(peer => peer.Address),
             state.Quiescence.IsQuiescent, context.Now.Monotonic);
         if (IsQuiescent == state.Quiescence.IsQuiescent) return;
         IsQuiescent = !IsQuiescent;

@@ -69,7 +69,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
                 if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
                     peers.Send(read.To, read.Message);
                 return true;
-            case SnapshotTrouble trouble when sender.Equals(context.Children.SnapshotStore):
+            case SnapshotWarning trouble when sender.Equals(context.Children.SnapshotStore):
                 context.Log.Warning("node {0}: {1}{2}", context.Id, trouble.What,
                     trouble.Cause is { } cause ? $": {cause.Message}" : "");
                 if (trouble.Snapshot is not { } last) return true;

@@ -123,7 +123,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>Why an older leader refuses a command of a newer application; null if no member knows it.</summary>
     public string? WhyNotYet(Payload command, Configuration members)
     {
-        var name = TypeNames.PresentIn(command.Manifest);
+        var name = TypeNames.CurrentIn(command.Manifest);
         var lacking = Lacking(members, known => known.Commands.Contains(name));
         if (lacking.Count == members.Members.Length) return null;
         if (lacking.Count > 0) return NotYet($"commands of type {name}", "has no handler for it", lacking);

@@ -73,9 +73,9 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         // The bytes of a large command are in other entries, or in the snapshot.
         if (PayloadReference.In(command) is { } large)
         {
-            var name = TypeNames.PresentIn(command.Manifest);
+            var name = TypeNames.CurrentIn(command.Manifest);
             return large.SerializerId != Serialization.Json.JsonPayloadSerializer.Id || _mine.Commands.Overlaps(
-                command.Manifest.Split(TypeNames.Former).Select(TypeNames.PresentIn)) ? null : NoHandler(name);
+                command.Manifest.Split(TypeNames.Former).Select(TypeNames.CurrentIn)) ? null : NoHandler(name);
         }
 
         try
@@ -84,9 +84,9 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
             return _types.Contains(type) ? null : NoHandler(type.ToString());
         }
         catch (PayloadUnreadableException) when (!_types.Any(
-            type => TypeNames.Of(type) == TypeNames.PresentIn(command.Manifest)))
+            type => TypeNames.Of(type) == TypeNames.CurrentIn(command.Manifest)))
         {
-            return NoHandler(TypeNames.PresentIn(command.Manifest));
+            return NoHandler(TypeNames.CurrentIn(command.Manifest));
         }
         catch (PayloadUnreadableException unreadable)
         {

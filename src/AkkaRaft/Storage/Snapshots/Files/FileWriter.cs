@@ -77,7 +77,7 @@ internal sealed class FileWriter : ISlotWriter
         var length = (int)Math.Min(Math.Min(_written - offset, _pieceBytes), _blocks.ContiguousFrom(offset));
         _readBack ??= GC.AllocateUninitializedArray<byte>(_pieceBytes);
         // The blocks are not verified here: the state machine verifies the checksum of the entire snapshot.
-        return [_readBack.AsMemory(0, _file!.Read(_readBack.AsSpan(0, length), _blocks.PlaceOf(offset)))];
+        return [_readBack.AsMemory(0, _file!.Read(_readBack.AsSpan(0, length), _blocks.PositionOf(offset)))];
     }
 
     void OnCreated(IDiskFile? file, Exception? failure)
@@ -119,7 +119,7 @@ internal sealed class FileWriter : ISlotWriter
         while (!bytes.IsEmpty)
         {
             var part = bytes[..(int)Math.Min(bytes.Length, _blocks.ContiguousFrom(_written))];
-            _file!.Write(part, _blocks.PlaceOf(_written));
+            _file!.Write(part, _blocks.PositionOf(_written));
             bytes = bytes[part.Length..];
             while (!part.IsEmpty)
             {

@@ -229,7 +229,7 @@ internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOpti
     void CollectGarbage(TableFile file)
     {
         var hasMore = _collecting[file] = false;
-        disk.Run(() => hasMore = file.Tidy(), _ =>
+        disk.Run(() => hasMore = file.CollectGarbage(), _ =>
         {
             if (hasMore || _collecting[file]) CollectGarbage(file);
             else _collecting.Remove(file);

@@ -15,7 +15,7 @@ internal readonly record struct SnapshotBlocks(int Bytes)
     public long GroupBytes => (long)Bytes * BlocksPerGroup;
 
     /// <summary>The position in the file of a byte of the snapshot.</summary>
-    public long PlaceOf(long offset) => offset + (((offset / GroupBytes) + 1) * PageBytes);
+    public long PositionOf(long offset) => offset + (((offset / GroupBytes) + 1) * PageBytes);
 
     public long PageOf(long group) => group * (GroupBytes + PageBytes);
 

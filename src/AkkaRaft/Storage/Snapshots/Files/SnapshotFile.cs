@@ -40,12 +40,12 @@ internal sealed class SnapshotFile(IDiskFile file, string path, SnapshotSlot slo
         {
             var part = target[..(int)Math.Min(target.Length, _blocks.ContiguousFrom(offset))];
             LoadPage(offset / _blocks.GroupBytes);
-            Fill(part, _blocks.PlaceOf(offset));
+            Fill(part, _blocks.PositionOf(offset));
             for (var at = 0; at < part.Length; at += slot.ChunkBytes)
             {
                 var block = part[at..Math.Min(part.Length, at + slot.ChunkBytes)];
                 if (!_blocks.IsIntact(_page, offset + at, block))
-                    throw new InvalidDataException($"the {block.Length} bytes from {_blocks.PlaceOf(offset + at)} "
+                    throw new InvalidDataException($"the {block.Length} bytes from {_blocks.PositionOf(offset + at)} "
                         + $"on in {path} are not those that were written");
             }
 

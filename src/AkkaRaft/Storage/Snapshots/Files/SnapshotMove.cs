@@ -23,7 +23,7 @@ internal static class SnapshotMove
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static void Copy(string snapshotsDb, string persistenceId, IDiskFolder folder)
     {
-        var options = new SnapshotOptions { PluginId = "", Place = folder.Path, Folder = folder };
+        var options = new SnapshotOptions { PluginId = "", Location = folder.Path, Folder = folder };
         var existing = SnapshotNames.ReadDirectory(folder);
         DeleteOthers(folder, existing);
         using var rows = new SqliteConnection(new SqliteConnectionStringBuilder

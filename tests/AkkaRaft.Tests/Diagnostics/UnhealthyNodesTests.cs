@@ -3,7 +3,7 @@ using static AkkaRaft.Tests.Status.Told;
 namespace AkkaRaft.Tests.Status;
 
 /// <summary>A group does without a minority of its voters, and hides what is wrong with them.</summary>
-public sealed class OddNodesTests
+public sealed class UnhealthyNodesTests
 {
     static readonly RaftExplanation s_leader = ByLeader(commit: 9, stored: [9, 9, 9]);
 

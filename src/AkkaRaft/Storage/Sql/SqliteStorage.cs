@@ -5,7 +5,7 @@ using Akka.Configuration;
 namespace AkkaRaft.Storage;
 
 /// <summary>The SQLite storage engine: two files in the group's folder, and a plug-in for each.</summary>
-internal sealed class NodeStorage : INodeStorage
+internal sealed class SqliteStorage : INodeStorage
 {
     readonly GroupFolder _folder;
     readonly SqliteJournalFile _file;
@@ -14,7 +14,7 @@ internal sealed class NodeStorage : INodeStorage
     readonly SqliteJournalFile _snapshots;
 
     /// <exception cref="RaftStorageException">The files are another node's, or cannot be written.</exception>
-    public NodeStorage(GroupFolder folder, ClusterId cluster, GroupId group, NodeId node)
+    public SqliteStorage(GroupFolder folder, ClusterId cluster, GroupId group, NodeId node)
     {
         _folder = folder;
         _file = new SqliteJournalFile(FileIn(Folder));
@@ -59,7 +59,7 @@ internal sealed class NodeStorage : INodeStorage
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new RaftStorageException($"It is not known whether {path} holds a node's data: "
-                + $"{FileErrors.Words(failure)}. Nothing was changed. " + (failure is IOException
+                + $"{FileErrors.MessageOf(failure)}. Nothing was changed. " + (failure is IOException
                     ? Remedies.OfReadError
                     : "Let the user that this process runs as read and write there."), failure);
         }
@@ -70,12 +70,12 @@ internal sealed class NodeStorage : INodeStorage
     public static string SnapshotsIn(string folder) => Path.Combine(folder, "snapshots.db");
 
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
-    public static NodeStorage Open(string dataFolder, ClusterId cluster, GroupId group, NodeId node)
+    public static SqliteStorage Open(string dataFolder, ClusterId cluster, GroupId group, NodeId node)
     {
         var folder = GroupFolder.Open(dataFolder, group, node, isRestoring: false);
         try
         {
-            return new NodeStorage(folder, cluster, group, node);
+            return new SqliteStorage(folder, cluster, group, node);
         }
         catch
         {

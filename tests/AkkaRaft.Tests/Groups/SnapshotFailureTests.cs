@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Groups;
 
-public sealed class SnapshotTroubleTests
+public sealed class SnapshotFailureTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 

@@ -5,7 +5,7 @@ using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Journals;
 
-public sealed class NodeStorageTests : IDisposable
+public sealed class SqliteStorageTests : IDisposable
 {
     readonly TempFolder _data = new();
 
@@ -16,7 +16,7 @@ public sealed class NodeStorageTests : IDisposable
     {
         var folder = Path.Combine(_data.Path, "not", "yet", "there");
 
-        using var storage = NodeStorage.Open(folder, Cluster, Group, ThisNode);
+        using var storage = SqliteStorage.Open(folder, Cluster, Group, ThisNode);
 
         storage.Folder.ShouldBe(Path.Combine(folder, "main"));
         foreach (var (name, pageBytes) in new[] { ("journal.db", 4096L), ("snapshots.db", 32768L) })
@@ -46,22 +46,22 @@ public sealed class NodeStorageTests : IDisposable
     [Fact, Trait("RaftBug", "B94")]
     public void A_folder_in_use_is_refused_and_free_again_after_dispose()
     {
-        using (NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+        using (SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode))
         {
             var refused =
-                Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode));
+                Should.Throw<RaftStorageException>(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode));
             refused.Message.ShouldContain(Path.Combine(_data.Path, "main"));
             refused.Message.ShouldContain("in use");
         }
 
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
     }
 
     /// <summary>flock(1) is the other process.</summary>
     [FactWith(Needs.Linux), Trait("RaftBug", "B94")]
     public void A_folder_locked_by_another_process_is_refused_until_that_process_is_gone()
     {
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
         var path = Path.Combine(_data.Path, "main", "node.lock");
         using var other = Process.Start(
             new ProcessStartInfo("flock", ["--exclusive", "--no-fork", path, "sh", "-c", "echo locked; exec sleep 60"])
@@ -71,7 +71,7 @@ public sealed class NodeStorageTests : IDisposable
         try
         {
             other.StandardOutput.ReadLine().ShouldBe("locked");
-            Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+            Should.Throw<RaftStorageException>(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode))
                 .Message.ShouldContain("in use");
         }
         finally
@@ -80,7 +80,7 @@ public sealed class NodeStorageTests : IDisposable
             other.WaitForExit();
         }
 
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
     }
 
     /// <summary>Without working locks a second node could write too.</summary>
@@ -113,7 +113,7 @@ public sealed class NodeStorageTests : IDisposable
     [Fact, Trait("RaftBug", "B90")]
     public void A_hung_write_times_out_after_seconds()
     {
-        using var storage = NodeStorage.Open(_data.Path, Cluster, Group, ThisNode);
+        using var storage = SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode);
 
         var limit = storage.Config.GetConfig(storage.JournalPluginId).GetTimeSpan("circuit-breaker.call-timeout", null);
 
@@ -125,14 +125,14 @@ public sealed class NodeStorageTests : IDisposable
     [InlineData("orders", "main", "3")]
     public void A_folder_of_another_node_is_refused_and_left_as_it_is(string cluster, string group, string node)
     {
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
 
         var refused = Should.Throw<RaftStorageException>(
-            () => NodeStorage.Open(_data.Path, ClusterId.Parse(cluster), GroupId.Parse(group), NodeId.Parse(node)));
+            () => SqliteStorage.Open(_data.Path, ClusterId.Parse(cluster), GroupId.Parse(group), NodeId.Parse(node)));
 
         refused.Message.ShouldContain("orders/main/2");
         refused.Message.ShouldContain($"{cluster}/{group}/{node}");
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class NodeStorageTests : IDisposable
         File.WriteAllText(Path.Combine(_data.Path, "main", "journal.db"),
             string.Concat(Enumerable.Repeat("this is not SQLite ", 100)));
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+        Should.Throw<RaftStorageException>(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode))
             .Message.ShouldContain("journal.db");
     }
 
@@ -152,23 +152,23 @@ public sealed class NodeStorageTests : IDisposable
         var file = Path.Combine(_data.Path, "file");
         File.WriteAllText(file, "in the way");
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(Path.Combine(file, "data"), Cluster, Group, ThisNode))
+        Should.Throw<RaftStorageException>(() => SqliteStorage.Open(Path.Combine(file, "data"), Cluster, Group, ThisNode))
             .Message.ShouldContain("cannot be created");
     }
 
     [Fact]
     public void A_folder_is_in_use_only_if_another_one_holds_its_lock()
     {
-        using (NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
-            Why(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).ShouldContain("is in use: another node");
+        using (SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode))
+            Why(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode)).ShouldContain("is in use: another node");
 
         var lockFile = Path.Combine(_data.Path, "main", "node.lock");
         File.Delete(lockFile);
         Directory.CreateDirectory(lockFile);
-        Why(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode)).ShouldNotContain("in use");
+        Why(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode)).ShouldNotContain("in use");
 
         Why(() => FolderLock.Take(Path.Combine(_data.Path, "absent"))).ShouldNotContain("in use");
-        Why(() => NodeStorage.Open(Path.Combine(_data.Path, new string('x', 300)), Cluster, Group, ThisNode))
+        Why(() => SqliteStorage.Open(Path.Combine(_data.Path, new string('x', 300)), Cluster, Group, ThisNode))
             .ShouldContain("Choose a shorter path.");
     }
 
@@ -192,14 +192,14 @@ public sealed class NodeStorageTests : IDisposable
     [Fact]
     public void A_file_that_cannot_be_written_is_refused()
     {
-        NodeStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
+        SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode).Dispose();
         using var writer =
             new SqliteConnection($"Data Source={Path.Combine(_data.Path, "main", "journal.db")};Pooling=false");
         writer.Open();
         Scalar(writer,
             "CREATE TRIGGER broken BEFORE UPDATE ON raft_owner BEGIN SELECT RAISE(ABORT, 'disk I/O error'); END");
 
-        Should.Throw<RaftStorageException>(() => NodeStorage.Open(_data.Path, Cluster, Group, ThisNode))
+        Should.Throw<RaftStorageException>(() => SqliteStorage.Open(_data.Path, Cluster, Group, ThisNode))
             .Message.ShouldContain("disk I/O error");
         using (FolderLock.Take(Path.Combine(_data.Path, "main"))) { }
     }
@@ -214,7 +214,7 @@ public sealed class NodeStorageTests : IDisposable
     public void A_folder_name_with_any_character_works(string name)
     {
         using var data = new TempFolder(name);
-        using (var storage = NodeStorage.Open(data.Path, Cluster, Group, ThisNode))
+        using (var storage = SqliteStorage.Open(data.Path, Cluster, Group, ThisNode))
         using (var host = new JournalHost(Akka.Configuration.Config.Empty))
         {
             storage.AddTo(host.System);
@@ -235,7 +235,7 @@ public sealed class NodeStorageTests : IDisposable
         Persistence.Instance.Apply(host.System).JournalFor("akka.persistence.journal.inmem");
         string[] groups = ["main", "a.b", "..", "a-b_c"];
         var storages = groups.Select(group =>
-            NodeStorage.Open(_data.Path, Cluster, GroupId.Parse(group), NodeId.Parse("node.1"))).ToList();
+            SqliteStorage.Open(_data.Path, Cluster, GroupId.Parse(group), NodeId.Parse("node.1"))).ToList();
         try
         {
             foreach (var (storage, group) in storages.Zip(groups))
@@ -277,7 +277,7 @@ public sealed class NodeStorageTests : IDisposable
 
         void Start(string folder, int expected, int write)
         {
-            using var storage = NodeStorage.Open(folder, Cluster, Group, ThisNode);
+            using var storage = SqliteStorage.Open(folder, Cluster, Group, ThisNode);
             storage.AddTo(host.System);
             var journal = host.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode,
                 new JournalOptions { JournalPluginId = storage.JournalPluginId }));

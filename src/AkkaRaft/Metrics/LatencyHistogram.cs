@@ -1,7 +1,7 @@
 namespace AkkaRaft.Metrics;
 
 /// <summary>A latency histogram whose buckets grow by 20 % each, up to 100 s.</summary>
-internal sealed class TimeSteps
+internal sealed class LatencyHistogram
 {
     const int StepsPerDoubling = 4;
 
