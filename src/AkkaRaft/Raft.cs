@@ -196,7 +196,7 @@ public sealed class Raft : IExtension
         try
         {
             trace = OpenTrace(settings);
-            var activity = new NodeActivity();
+            var (activity, hooks) = (new NodeActivity(), NodeSetup.Of(_system));
             var node = RaftNode.Props(new RaftNodeOptions
             {
                 Settings = settings,
@@ -214,8 +214,7 @@ public sealed class Raft : IExtension
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
-                Observer = NodeObservers.Of(
-                    NodeSetup.Of(_system).Observer, trace is null ? null : new ProtocolTrace(trace)),
+                Observer = NodeObservers.Of(hooks.Observer, trace is null ? null : new ProtocolTrace(trace)),
                 DataPath = stores.DataPath,
                 Addresses = stores.Addresses,
                 Activity = activity,
@@ -227,8 +226,8 @@ public sealed class Raft : IExtension
                 FoundAtOpen = stores.FoundAtOpen,
                 // With journals in a database, another process may claim this node at any time. The node must keep
                 // polling for that, so it cannot be quiescent.
-                Heartbeats = stores.Claim.IsWatched || NodeSetup.Of(_system).HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
-                HighestFormat = NodeSetup.Of(_system).HighestFormat,
+                Heartbeats = stores.Claim.IsWatched || hooks.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
+                HighestFormat = hooks.HighestFormat,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, marker, stores));

@@ -1,5 +1,4 @@
 using AkkaRaft.Consensus;
-using AkkaRaft.Model;
 
 namespace AkkaRaft.Hosting.Health;
 

@@ -1,4 +1,3 @@
-using Akka.Actor.Setup;
 using Akka.Actor;
 using Akka.Configuration;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence;
-using AkkaRaft.Journals;
 using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Storage;
 

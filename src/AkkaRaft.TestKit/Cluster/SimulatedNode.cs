@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Internal;
 using AkkaRaft.Diagnostics;
-using AkkaRaft.Journals;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;

@@ -44,8 +44,10 @@ internal sealed class FeedHasNoGap : ClusterInvariant
     {
         if (change is { } next)
         {
-            Holds((after.History == 0 || after.History == next.History) && after.ActionOrdinal.CompareTo(next.ActionOrdinal) < 0
-                && _before.TryGetValue((feed, next), out var before) && before.CompareTo(after.ActionOrdinal) <= 0, cluster,
+            Holds((after.History == 0 || after.History == next.History)
+                && after.ActionOrdinal.CompareTo(next.ActionOrdinal) < 0
+                && _before.TryGetValue((feed, next), out var before)
+                && before.CompareTo(after.ActionOrdinal) <= 0, cluster,
                 $"a reader of the feed {feed} gets {next} after {after}");
         }
         else

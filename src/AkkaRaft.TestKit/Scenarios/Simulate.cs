@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaRaft.TestKit.Planning;
 using AkkaRaft.TestKit.Reports;
 using AkkaRaft.TestKit.Scenarios;
 

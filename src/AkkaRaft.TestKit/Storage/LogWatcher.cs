@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Event;
 
 namespace AkkaRaft.Tool;

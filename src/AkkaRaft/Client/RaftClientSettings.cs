@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft;
 

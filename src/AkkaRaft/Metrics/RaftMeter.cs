@@ -99,7 +99,8 @@ internal static class RaftMeter
         () => BackupMetrics.Delays, "s", "Time since the next backup was due in a node's backup folder, else 0.");
 
     /// <summary>Whether a listener needs the gauges that are sampled at each tick.</summary>
-    public static bool NeedsSamples => ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
+    public static bool NeedsSamples =>
+        ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
 
     /// <summary>Shows the node's gauges, until <see cref="Remove"/>.</summary>
     public static void Add(NodeMetrics node) => Nodes.Add(node, null);

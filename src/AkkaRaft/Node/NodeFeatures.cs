@@ -1,4 +1,3 @@
-using AkkaRaft.Diagnostics;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Node;
@@ -132,7 +131,8 @@ internal sealed class NodeFeatures
             },
             ready.Recovered with
             {
-                PredecessorLease = options.Claim.OthersSpeakFor, Seed = new UInt128(options.Entropy(), options.Entropy()),
+                PredecessorLease = options.Claim.OthersSpeakFor,
+                Seed = new UInt128(options.Entropy(), options.Entropy()),
             },
             settings.ElectionSeed(options.Entropy), context.Now);
     }

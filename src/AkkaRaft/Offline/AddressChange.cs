@@ -12,7 +12,8 @@ internal static class AddressChange
                 + $"{stores.DataPath}, and akka.raft.data-dir is empty. Nothing was changed. Name a folder there, the "
                 + "same when the node is started.");
         if (FileErrors.Try(() => file.Store(moved)) is { } failure)
-            throw new RaftStorageException($"The addresses cannot be stored: {FileErrors.MessageOf(failure)}. The earlier "
+            throw new RaftStorageException(
+                $"The addresses cannot be stored: {FileErrors.MessageOf(failure)}. The earlier "
                 + $"addresses stay in force. {FileErrors.Remedy(failure)}", failure);
     }
 

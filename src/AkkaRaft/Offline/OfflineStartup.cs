@@ -14,7 +14,8 @@ internal sealed record OfflineStartup(StartupStep.Ready Ready, EntryId? Restart,
     public static OfflineStartup? Run(RaftSettings settings, OfflineStores stores, OfflineContents contents,
         RaftSetup setup)
     {
-        var startup = new Startup(settings, "", stores.DataPath, stores.HasSnapshots, setup.Entropy) { IsOffline = true };
+        var startup =
+            new Startup(settings, "", stores.DataPath, stores.HasSnapshots, setup.Entropy) { IsOffline = true };
         // A recorded loss stops a node, but must not stop an inspection.
         startup.On(contents.Term with { Lost = null });
         startup.On(contents.Log);

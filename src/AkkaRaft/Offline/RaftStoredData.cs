@@ -133,8 +133,8 @@ public sealed class RaftStoredData : IDisposable
         or InvalidDataException or SerializationException or JournalRefusedException or RaftInvariantException;
 
     static RaftStorageException Unreadable(string what, Exception cause) => new(
-        $"{what} cannot be read: {FileErrors.MessageOf(cause).TrimEnd('.')}. Nothing was changed. For a folder, akkaraft "
-        + "check says more.", cause);
+        $"{what} cannot be read: {FileErrors.MessageOf(cause).TrimEnd('.')}. Nothing was changed. For a folder, "
+        + "akkaraft check says more.", cause);
 
     async IAsyncEnumerable<RaftStoredRow> ReadRows(bool raw)
     {

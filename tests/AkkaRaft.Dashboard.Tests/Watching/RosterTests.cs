@@ -1,5 +1,5 @@
 using AkkaRaft.Dashboard.Watching;
-using AkkaRaft.Tests.Status;
+using AkkaRaft.Tests.Diagnostics;
 
 namespace AkkaRaft.Dashboard.Tests.Watching;
 

@@ -1,4 +1,4 @@
-using AkkaRaft.Tests.Status;
+using AkkaRaft.Tests.Diagnostics;
 
 namespace AkkaRaft.Tests.Client;
 

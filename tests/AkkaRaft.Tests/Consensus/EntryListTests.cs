@@ -1,13 +1,12 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.Tests.Serialization;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Consensus;
 
 public sealed class EntryListTests
 {
     /// <summary>Events of ten entries. Every seventh entry is a no-op, and commands are of three kinds.</summary>
     static readonly LogEntry[] s_log = [.. Enumerable.Range(1, 40).Select(index => index % 7 == 0
-        ? new NoOpEntry(Messages.Id(index, 1), Messages.Time)
+        ? new NoOpEntry(Serialization.Messages.Id(index, 1), Serialization.Messages.Time)
         : (LogEntry)Command(index, 1, $"kind {index % 3}"))];
 
     [Fact]
@@ -57,7 +56,7 @@ public sealed class EntryListTests
     }
 
     static CommandEntry Command(int index, int term, string kind) =>
-        new(Messages.Id(index, term), Messages.Time, new Payload(1, kind, new[] { (byte)index }));
+        new(Serialization.Messages.Id(index, term), Serialization.Messages.Time, new Payload(1, kind, new[] { (byte)index }));
 
     static EntryList Replayed(IEnumerable<LogEntry[]> events)
     {

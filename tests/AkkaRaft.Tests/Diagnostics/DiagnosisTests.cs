@@ -1,6 +1,6 @@
-using static AkkaRaft.Tests.Status.Told;
+using static AkkaRaft.Tests.Diagnostics.Told;
 
-namespace AkkaRaft.Tests.Status;
+namespace AkkaRaft.Tests.Diagnostics;
 
 public sealed class DiagnosisTests
 {

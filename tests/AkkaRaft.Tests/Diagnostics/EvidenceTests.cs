@@ -1,7 +1,7 @@
 using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Consensus;
 
-namespace AkkaRaft.Tests.Status;
+namespace AkkaRaft.Tests.Diagnostics;
 
 public sealed class EvidenceTests
 {

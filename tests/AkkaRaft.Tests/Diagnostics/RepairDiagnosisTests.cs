@@ -2,9 +2,9 @@ using AkkaRaft.Diagnostics;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Consensus;
 using AkkaRaft.Tool;
-using static AkkaRaft.Tests.Status.Told;
+using static AkkaRaft.Tests.Diagnostics.Told;
 
-namespace AkkaRaft.Tests.Status;
+namespace AkkaRaft.Tests.Diagnostics;
 
 public sealed class RepairDiagnosisTests
 {

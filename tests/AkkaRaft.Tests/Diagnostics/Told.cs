@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tests.Status;
+namespace AkkaRaft.Tests.Diagnostics;
 
 /// <summary>Timeouts are 600 and 1200 ms.</summary>
 internal static class Told

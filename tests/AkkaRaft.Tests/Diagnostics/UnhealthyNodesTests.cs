@@ -1,6 +1,6 @@
-using static AkkaRaft.Tests.Status.Told;
+using static AkkaRaft.Tests.Diagnostics.Told;
 
-namespace AkkaRaft.Tests.Status;
+namespace AkkaRaft.Tests.Diagnostics;
 
 /// <summary>A group does without a minority of its voters, and hides what is wrong with them.</summary>
 public sealed class UnhealthyNodesTests

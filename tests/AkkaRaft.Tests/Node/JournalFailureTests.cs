@@ -1,4 +1,5 @@
 using AkkaRaft.Tests.Journals;
+using AkkaRaft.Tests.Storage;
 using StorageFailed = AkkaRaft.Storage.StorageFailed;
 
 namespace AkkaRaft.Tests.Node;

@@ -3,22 +3,23 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Tests.Repository;
 
-/// <summary>The marks that serialize-messages = on needs. Akka 1.5.74 itself fails with that setting.</summary>
+/// <summary>Checks the marker interfaces that <c>serialize-messages = on</c> needs.</summary>
 public sealed class LocalMessagesTests
 {
     [Fact]
-    public void Every_message_of_the_library_goes_over_the_wire_or_says_that_it_stays()
+    public void Every_message_is_serializable_or_marked_as_local()
     {
-        string[] rooms = ["AkkaRaft.Node", "AkkaRaft.Journals", "AkkaRaft.StateMachine", "AkkaRaft.Client", "AkkaRaft.Protocol"];
-        var told = MessagesTold().ToList();
-        rooms.Except(told.Select(type => type.Namespace)).ShouldBeEmpty("a namespace without messages was renamed");
-
-        told.Where(type => !typeof(INoSerializationVerificationNeeded).IsAssignableFrom(type) && !typeof(IRaftWireMessage).IsAssignableFrom(type)).ShouldBeEmpty();
-
-        IEnumerable<Type> MessagesTold() => typeof(Raft).Assembly.GetTypes()
-            .Where(type => rooms.Contains(type.Namespace) && type.DeclaringType is null && type is { IsClass: true, IsAbstract: false })
+        string[] folders = ["Node", "Journals", "Storage", "StateMachine", "Client", "Model"];
+        var namespaces = folders.Select(folder => $"AkkaRaft.{folder}").ToList();
+        var messages = typeof(Raft).Assembly.GetTypes()
+            .Where(type => namespaces.Contains(type.Namespace!))
+            .Where(type => type is { DeclaringType: null, IsClass: true, IsAbstract: false })
             .Where(type => type.GetMethod("<Clone>$") is not null)   // messages are records
-            .Where(type => !PartsAndState.Contains(type.Name));
+            .Where(type => !PartsAndState.Contains(type.Name)).ToList();
+
+        namespaces.Except(messages.Select(type => type.Namespace)).ShouldBeEmpty("a namespace was renamed");
+        messages.Where(type => !type.IsAssignableTo(typeof(INoSerializationVerificationNeeded))
+            && !type.IsAssignableTo(typeof(IRaftWireMessage))).Select(type => type.Name).ShouldBeEmpty();
     }
 
     /// <summary>Within one process they are not serialized, so sender and receiver hold the same objects.</summary>
@@ -49,11 +50,12 @@ public sealed class LocalMessagesTests
     /// <summary>Records that travel only inside a message, or never.</summary>
     static readonly string[] PartsAndState =
     [
-        nameof(JoinReport), nameof(BootstrapOffer),
-        "ClientReply", "LeaderHint", "PeerHeader", "NodeIdentity", "NodeData", "RaftNodeOptions", "Ready", "Store", "MarkLog", "Wait", "JournalOptions", "SnapshotOptions", "SnapshotSlot", "SnapshotDirectory", "StoredRow",
-        "IdentityRecorded", "TermChanged", "LogStarted", "LogCompacted", "LogRestarted", "EntriesAppended", "NodeAddress", "Attempt", "ClientBatch",
-        "QueryTerms", "SessionResult", "MovedMember", "Confirmed", "LostRows", "LogGroup", "LogMark",
-            "SegmentLogOptions",
-        "VoteCopy",
+        "ActionView", "Attempt", "AutopilotDecision", "AutopilotMemory", "AutopilotRules", "AutopilotStep",
+        "AutopilotView", "BootstrapOffer", "ChangeBatch", "ClientBatch", "ClientReply", "Confirmed", "EntriesAppended",
+        "FeedView", "IdentityRecorded", "JoinReport", "JournalOptions", "LeaderHint", "LogCompacted", "LogGroup",
+        "LogMarker", "LogRestarted", "LogStarted", "LostRows", "MovedMember", "NodeAddress", "NodeClaim", "NodeData",
+        "NodeIdentity", "OutboxView", "PeerHeader", "QueryOptions", "RaftNodeOptions", "SegmentLogOptions",
+        "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
+        "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
     ];
 }

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AkkaRaft.Tests.Status;
+using AkkaRaft.Tests.Diagnostics;
 using AkkaRaft.Tests.Serialization;
 using AkkaRaft.Tool;
 

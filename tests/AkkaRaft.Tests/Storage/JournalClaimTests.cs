@@ -1,6 +1,7 @@
+using AkkaRaft.Tests.Journals;
 using Microsoft.Extensions.Time.Testing;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage;
 
 public sealed class JournalClaimTests
 {

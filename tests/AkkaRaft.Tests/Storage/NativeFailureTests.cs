@@ -1,6 +1,7 @@
+using AkkaRaft.Tests.Journals;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage;
 
 /// <summary>Failures of SQLite and of system calls that are easily taken for an answer.</summary>
 public sealed class NativeFailureTests

@@ -2,9 +2,10 @@ using System.Data.Common;
 using System.Runtime.Serialization;
 using Akka.Configuration;
 using Akka.Pattern;
+using AkkaRaft.Tests.Journals;
 using Microsoft.Data.Sqlite;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage;
 
 /// <summary>SQL Server's driver has no SQLSTATE, only the error number.</summary>
 internal sealed class ServerError : DbException

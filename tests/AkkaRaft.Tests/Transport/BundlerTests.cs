@@ -5,7 +5,7 @@ using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 public sealed class BundlerTests : TestKit
 {

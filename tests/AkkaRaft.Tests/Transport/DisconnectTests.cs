@@ -1,7 +1,7 @@
 using Akka.Event;
 using Akka.Remote;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 /// <summary>A client that exits, as each run of the tool does, is not an error at the node.</summary>
 public sealed class DisconnectTests : IAsyncLifetime

@@ -6,7 +6,7 @@ using Akka.Remote.Transport;
 using AkkaRaft.Transport;
 using Google.Protobuf;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 /// <summary>Has its own implementation of Akka.Remote's frames and TLS.</summary>
 internal static class FramedTls

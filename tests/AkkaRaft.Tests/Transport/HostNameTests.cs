@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using AkkaRaft.Tests.Remoting.Sockets;
+using AkkaRaft.Tests.Transport.Sockets;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 /// <summary>Names that resolve, but not to what a node needs.</summary>
 public sealed class HostNameTests : IAsyncLifetime

@@ -1,7 +1,7 @@
 using AkkaRaft.TestSupport;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 public sealed class ReconnectTests : IAsyncLifetime
 {

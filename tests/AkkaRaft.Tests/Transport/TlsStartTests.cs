@@ -1,7 +1,7 @@
 using AkkaRaft.Tls;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 /// <summary>hocon/tls.conf documents the keys.</summary>
 public sealed class TlsStartTests : IAsyncLifetime

@@ -1,7 +1,7 @@
 using Akka.Actor.Setup;
 using Akka.Event;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 internal sealed class TlsSystems : IAsyncDisposable
 {

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 public sealed class TlsTransportTests : IAsyncLifetime
 {

@@ -1,6 +1,6 @@
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting;
+namespace AkkaRaft.Tests.Transport;
 
 [Trait("Category", "Integration")]
 public sealed class UnusedTlsTests : IAsyncLifetime

@@ -69,7 +69,8 @@ internal static class MemberStorages
     public static IReadOnlyList<LogEntry> FirstEntries(NodeState node, NoOpEntry noOp)
     {
         var isUnwritten = node.Log.Last == EntryId.Zero && node.Configuration.Names(node.Self, node.Storage);
-        if (node.Configurations.EffectiveIndex > node.CommitIndex || !(isUnwritten || HasNewStorages(node))) return [noOp];
+        if (node.Configurations.EffectiveIndex > node.CommitIndex || !(isUnwritten || HasNewStorages(node)))
+            return [noOp];
         return [noOp, new ConfigurationEntry(new EntryId(noOp.Index.Next, noOp.Term), noOp.Time,
             Bind(node, node.Configuration)) { Moment = noOp.Moment }];
     }
@@ -97,6 +98,6 @@ internal static class MemberStorages
     {
         if (member == node.Self) return node.Storage;
         if (node.Leadership is { } leader && leader.MetStorages.TryGetValue(member, out var storage)) return storage;
-        return IsBootstrapping(node) && node.MetInitialMembers.TryGetValue(member, out var initialMember) ? initialMember : null;
+        return IsBootstrapping(node) && node.MetInitialMembers.TryGetValue(member, out var first) ? first : null;
     }
 }

@@ -52,7 +52,8 @@ internal static class LeaderReplication
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
         // A quiescent group uses coalesced heartbeats, so only unreachable peers get one here. They are a minority, so
         // such a round confirms nothing.
-        if (node.Quiescence.IsQuiescent) BeginRound(node, peer => Quiescence.IsUnreachable(node, peer), effects, isForLease: false);
+        if (node.Quiescence.IsQuiescent)
+            BeginRound(node, peer => Quiescence.IsUnreachable(node, peer), effects, isForLease: false);
         else BeginRound(node, _ => true, effects);
     }
 

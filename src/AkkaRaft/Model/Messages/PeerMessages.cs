@@ -1,4 +1,3 @@
-using Akka.Event;
 using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;

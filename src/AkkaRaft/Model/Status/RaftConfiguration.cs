@@ -88,6 +88,7 @@ public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOn
         }),
     ])
     {
-        RecoveryMark = Consensus.Configuration.IsRecovery(configuration.RecoveryEpoch) ? configuration.RecoveryEpoch : 0,
+        RecoveryMark =
+            Consensus.Configuration.IsRecovery(configuration.RecoveryEpoch) ? configuration.RecoveryEpoch : 0,
     };
 }

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace AkkaRaft;
 
 /// <summary>The software of a node.</summary>

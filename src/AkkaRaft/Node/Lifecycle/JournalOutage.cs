@@ -1,5 +1,3 @@
-using AkkaRaft.Storage;
-
 namespace AkkaRaft.Node;
 
 /// <summary>

@@ -295,7 +295,8 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         if (_logStorage is not { } storage)
             return _initializingLog
                 ? StartupStep.Wait.Instance
-                : Once(ref _initializingLog, new StartupStep.InitializeLog(new StorageId($"{entropy():x16}{entropy():x16}")));
+                : Once(ref _initializingLog,
+                    new StartupStep.InitializeLog(new StorageId($"{entropy():x16}{entropy():x16}")));
         return Once(ref _storing, new StartupStep.Store(new NodeIdentity(settings.ClusterId, settings.GroupId,
             settings.NodeId, storage, settings.AutoJoin ? Configuration.Empty : settings.ToFirstConfiguration())));
     }

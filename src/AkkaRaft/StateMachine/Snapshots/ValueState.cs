@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
-using AkkaRaft.Serialization.Json;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;

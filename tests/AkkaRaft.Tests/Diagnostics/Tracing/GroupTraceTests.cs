@@ -1,7 +1,7 @@
 using System.Text.Json;
 using AkkaRaft.Tests.Groups;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 [Trait("Category", "Integration")]
 public sealed class GroupTraceTests(ITestOutputHelper output) : IDisposable

@@ -1,7 +1,7 @@
 using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Node;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 public sealed class NodeTraceTests : NodeTestKit
 {

@@ -1,7 +1,7 @@
 using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Consensus;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 /// <summary>docs/trace.md, clause by clause.</summary>
 public sealed class ProtocolTraceTests

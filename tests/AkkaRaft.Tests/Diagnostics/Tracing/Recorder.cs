@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaRaft.Diagnostics;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 internal sealed class Recorder(TimeProvider? time = null) : ITraceSink
 {

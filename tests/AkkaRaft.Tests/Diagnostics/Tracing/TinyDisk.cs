@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 /// <summary>A tmpfs of 64 KiB; needs root and, in a container, the capability SYS_ADMIN.</summary>
 internal sealed class TinyDisk : IDisposable

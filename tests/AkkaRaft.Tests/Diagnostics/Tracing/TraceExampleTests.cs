@@ -2,7 +2,7 @@ using AkkaRaft.Tests.Consensus;
 using Shouldly;
 using Xunit;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 /// <summary>The example of docs/trace.md is a run.</summary>
 public sealed class TraceExampleTests

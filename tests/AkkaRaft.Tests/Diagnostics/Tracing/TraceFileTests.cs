@@ -2,7 +2,7 @@ using AkkaRaft.Diagnostics;
 using AkkaRaft.Tests.Consensus;
 using Microsoft.Extensions.Time.Testing;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 public sealed class TraceFileTests : IDisposable
 {

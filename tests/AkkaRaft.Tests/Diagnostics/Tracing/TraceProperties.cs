@@ -1,6 +1,6 @@
 using AkkaRaft.Tests.Consensus;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 [Trait("Category", "Properties")]
 public sealed class TraceProperties(ITestOutputHelper output)

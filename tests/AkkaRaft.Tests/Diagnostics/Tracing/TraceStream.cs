@@ -1,6 +1,6 @@
 using AkkaRaft.Diagnostics;
 
-namespace AkkaRaft.Tests.Tracing;
+namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 /// <summary>A trace in a stream, written at once.</summary>
 internal sealed class TraceStream(Stream stream, TimeProvider time) : ITraceSink

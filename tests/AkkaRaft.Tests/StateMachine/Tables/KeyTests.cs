@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tests.Tables;
+namespace AkkaRaft.Tests.StateMachine.Tables;
 
 public sealed class KeyTests
 {

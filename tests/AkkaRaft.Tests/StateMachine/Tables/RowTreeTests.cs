@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace AkkaRaft.Tests.Tables;
+namespace AkkaRaft.Tests.StateMachine.Tables;
 
 public sealed class RowTreeTests
 {

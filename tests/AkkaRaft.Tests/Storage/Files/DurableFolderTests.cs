@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tests.Journals;
+using AkkaRaft.Tests.Journals;
+
+namespace AkkaRaft.Tests.Storage.Files;
 
 public sealed class DurableFolderTests
 {

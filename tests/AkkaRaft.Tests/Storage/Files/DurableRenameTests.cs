@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tests.Journals;
+using AkkaRaft.Tests.Journals;
+
+namespace AkkaRaft.Tests.Storage.Files;
 
 /// <summary>The Windows code path, with simulated results of MoveFileEx.</summary>
 public sealed class DurableRenameTests

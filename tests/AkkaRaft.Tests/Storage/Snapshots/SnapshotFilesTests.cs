@@ -1,6 +1,7 @@
+using AkkaRaft.Tests.Journals;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Snapshots;
 
 /// <summary>The snapshot store on files, with small blocks: 4 bytes each, so that 4096 are a group.</summary>
 public sealed class SnapshotFilesTests : IDisposable

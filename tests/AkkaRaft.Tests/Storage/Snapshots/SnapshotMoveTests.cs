@@ -1,6 +1,7 @@
+using AkkaRaft.Tests.Journals;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Snapshots;
 
 /// <summary>From the SQLite file of released versions to files.</summary>
 public sealed class SnapshotMoveTests : IDisposable

@@ -1,7 +1,8 @@
 using Akka.Persistence;
+using AkkaRaft.Tests.Journals;
 using Microsoft.Extensions.Time.Testing;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Snapshots;
 
 public sealed class SnapshotPluginTests : Akka.TestKit.Xunit2.TestKit
 {

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
+using AkkaRaft.Tests.Journals;
 using Microsoft.Data.Sqlite;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Snapshots;
 
 public sealed class SnapshotStoreTests : IDisposable
 {

@@ -1,9 +1,10 @@
+using AkkaRaft.Tests.Journals;
 using LinqToDB;
 using LinqToDB.Data;
 using LinqToDB.Mapping;
 using LinqToDB.Metrics;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Sql;
 
 public sealed class SqliteInsertsTests : IDisposable
 {

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Akka.Persistence;
+using AkkaRaft.Tests.Journals;
 using Microsoft.Data.Sqlite;
 using static AkkaRaft.Tests.Journals.JournalTestKit;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Sql;
 
 public sealed class SqliteStorageTests : IDisposable
 {

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text;
+using AkkaRaft.Tests.Journals;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>Does what its journal's actor would do.</summary>
 internal sealed class DrivenLog : IDisposable

@@ -1,6 +1,7 @@
 using System.Text;
+using AkkaRaft.Tests.Journals;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>What a scan reports after parts of the WAL are lost.</summary>
 public sealed class LogCorruptionTests : IDisposable

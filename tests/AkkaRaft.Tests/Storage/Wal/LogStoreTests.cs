@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using AkkaRaft.Tests.Journals;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>Who may use the log's folder, and until when.</summary>
 public sealed class LogStoreTests : IDisposable

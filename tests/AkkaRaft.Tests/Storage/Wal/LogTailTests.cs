@@ -1,6 +1,7 @@
 using System.Text;
+using AkkaRaft.Tests.Journals;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>A torn last batch is dropped; a corrupt one never is.</summary>
 public sealed class LogTailTests : IDisposable

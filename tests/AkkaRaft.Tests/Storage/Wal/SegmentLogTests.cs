@@ -1,6 +1,7 @@
 using System.Text;
+using AkkaRaft.Tests.Journals;
 
-namespace AkkaRaft.Tests.Journals;
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>On a real disk; power cuts are in the simulation.</summary>
 public sealed class SegmentLogTests : IDisposable

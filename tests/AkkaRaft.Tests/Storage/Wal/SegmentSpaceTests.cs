@@ -1,4 +1,6 @@
-namespace AkkaRaft.Tests.Journals;
+using AkkaRaft.Tests.Journals;
+
+namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>How the WAL continues when files are deleted, too small, or cannot be read or created.</summary>
 public sealed class SegmentSpaceTests : IDisposable

@@ -1,7 +1,7 @@
 using Akka.Remote.Transport;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 public sealed class FrameReaderTests
 {

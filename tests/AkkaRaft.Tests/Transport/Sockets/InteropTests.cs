@@ -1,6 +1,6 @@
 using Akka.Remote;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>Interoperability with Akka.Remote's own transport.</summary>
 public sealed class InteropTests : IAsyncLifetime

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 public sealed class ManyConnectionsTests
 {

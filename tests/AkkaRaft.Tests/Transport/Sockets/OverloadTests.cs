@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using AkkaRaft.Sockets;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>More bytes than a peer reads, and more connections than the process can hold.</summary>
 public sealed class OverloadTests : IAsyncLifetime

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>A plain listener that knows nothing of Akka.</summary>
 internal sealed class RawPeer : IDisposable

@@ -1,6 +1,6 @@
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 public sealed class SendBufferTests
 {

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>A system has the same address as with Akka.Remote's own transport, and is reachable there.</summary>
 public sealed class SocketAddressTests : IAsyncLifetime

@@ -2,7 +2,7 @@ using Akka.Remote;
 using AkkaRaft.Sockets;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 public sealed class SocketSettingsTests
 {

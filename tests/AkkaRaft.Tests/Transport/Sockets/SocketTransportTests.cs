@@ -6,7 +6,7 @@ using Akka.Remote.Transport;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>Each test runs with both kinds of socket I/O: epoll on the worker pool, and the portable one.</summary>
 public sealed class SocketTransportTests : IAsyncLifetime
@@ -21,7 +21,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     public SocketTransportTests() =>
         (_system, _said) = _systems.Start("""
             akka { loglevel = INFO, stdout-loglevel = OFF }
-            akka.loggers = ["AkkaRaft.Tests.Remoting.Lines+Writer, AkkaRaft.Tests"]
+            akka.loggers = ["AkkaRaft.Tests.Transport.Lines+Writer, AkkaRaft.Tests"]
             akka.remote.flush-wait-on-shutdown = 5s
             """);
 

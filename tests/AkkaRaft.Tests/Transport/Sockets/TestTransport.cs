@@ -6,7 +6,7 @@ using AkkaRaft.Transport;
 using Google.Protobuf;
 using AkkaTransport = Akka.Remote.Transport.Transport;
 
-namespace AkkaRaft.Tests.Remoting.Sockets;
+namespace AkkaRaft.Tests.Transport.Sockets;
 
 /// <summary>The transport without Akka.Remote over it.</summary>
 internal sealed class TestTransport : IAssociationEventListener, IAsyncDisposable

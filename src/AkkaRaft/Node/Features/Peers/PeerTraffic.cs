@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 
