@@ -93,7 +93,7 @@ internal sealed class NodeFeatures
             Snapshots,
             // AfterMessage and Close: last, because it sends the replies that all others have produced.
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
-                failures, replies));
+                failures, replies, retained.Connections));
     }
 
     public FeatureSet All { get; } = new();

@@ -83,7 +83,8 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         var term = _node.ReadTerm(file.Copy, path);
         if (file.IsCorrupt) _corruption.Add($"{path} is corrupt");
         else if (file.Copy is null && term.Basis is not null) _corruption.Add($"{path} is gone");
-        return (term, file.Copy is not null);
+        // A start decides from the file alone whether a corrupt WAL may be repaired (LogStore).
+        return (term with { Basis = file.Copy?.State.Basis ?? term.Basis }, file.Copy is not null);
     }
 
     // Only the newest counts: a start deletes the others.

@@ -46,6 +46,25 @@ public sealed class OfflineCheckTests
         }
     }
 
+    /// <summary>An only voter gained a peer, and crashed after the journal's write, before the vote file's.</summary>
+    [Fact]
+    public async Task A_check_promises_no_repair_that_an_outdated_vote_file_forbids()
+    {
+        await using var cluster = await Stopped(2);
+        var folder = new DiskFolder(cluster.FolderOf(1));
+        var (group, identity, state) = VoteFile.Read(folder).ShouldNotBeNull();
+        var stored = new TaskCompletionSource<Exception?>();
+        new VoteFile(folder, group).Store(identity,
+            state with { Revision = state.Revision - 1, Basis = state.Basis!.Value with { IsOnlyVoter = true } },
+            isIntact: true, stored.SetResult);
+        (await stored.Task).ShouldBeNull();
+        Faults[0].Apply(DataOf(cluster));
+
+        RaftOfflineLog.Read(DataOf(cluster)).Nodes.ShouldHaveSingleItem().Outcome
+            .ShouldBe(RaftCheckOutcome.NeedsRecovery);
+        (await Start(cluster)).ShouldBe(RaftCheckOutcome.NeedsReplacement);
+    }
+
     [Fact]
     public async Task Foreign_files_and_folders_are_ignored()
     {

@@ -30,7 +30,8 @@ internal static class Proposals
         foreach (var proposal in propose.Proposals)
         {
             var entry = EntryOf(node, proposal, new EntryId(next, node.Term), time, moment);
-            // The node's own entries are few, and commands that were admitted rely on them.
+            // No limit applies to agreements, notes and references to large commands: they are few, and commands
+            // that were already admitted rely on them.
             var isBounded = proposal is { Agreement: null, Note: null }
                 && PayloadReference.In(proposal.Command) is null;
             if (isBounded && (waiting >= node.Options.MaxPendingProposals
@@ -63,7 +64,10 @@ internal static class Proposals
         _ => new CommandEntry(id, time, proposal.Command!) { Moment = moment, Stamp = proposal.Stamp },
     };
 
-    /// <summary>Drawn names have 56 bits, as a log index has, and the highest one set: no index gets there.</summary>
+    /// <summary>
+    /// The lowest random session id. Ids have 56 bits, like a log index, with the top bit set, so they never collide
+    /// with the log indexes that format 1 uses as session ids.
+    /// </summary>
     public static readonly LogIndex LowestDrawnName = new(1L << 55);
 
     static LogIndex DrawName(NodeState node) => new(LowestDrawnName.Value | (long)(node.Random.Next() >> 9));

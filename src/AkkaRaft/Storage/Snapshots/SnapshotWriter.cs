@@ -25,7 +25,7 @@ internal sealed class SnapshotWriter(
         catalog.Save(failure =>
         {
             if (failure is not null) Abort("no slot could be reserved for it", failure);
-            else if (write.Flush is not null) slots.Flush(_slot, write.At, write.Flush, OnFlushed);
+            else if (write.Flush is not null) Flush(write.Flush);
             else _producer = context.ActorOf(SnapshotProducer.Props(write.Content!, options));
         });
     }
@@ -48,6 +48,13 @@ internal sealed class SnapshotWriter(
     }
 
     public void Close() => _writer?.End();
+
+    // Deletions go first: on a nearly full disk the flush needs their space.
+    void Flush(TableFlush flush)
+    {
+        catalog.DeleteUnlisted();
+        slots.Flush(_slot, _at!, flush, OnFlushed);
+    }
 
     void OnFlushed(SnapshotSlot? flushed, Exception? failure)
     {

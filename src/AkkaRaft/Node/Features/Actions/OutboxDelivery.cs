@@ -85,7 +85,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         }
 
         Reoffer(now);
-        Append();
+        if (!_awaitsAppend && _ended.Count + _survived.Count + _unmarked.Count > 0) Append();
 
         var timeout = _running is [var earliest, ..] ? earliest.Deadline : TimeSpan.MaxValue;
         return _backingOff.TryPeek(out _, out var soonest) && soonest.At < timeout ? soonest.At : timeout;
@@ -341,7 +341,6 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
     void Append()
     {
-        if (_awaitsAppend || _ended.Count + _survived.Count + _unmarked.Count == 0) return;
         // A result may be of a type on which the members have yet to agree.
         upgrades.Agree();
         var notes = _ended.Select(MachineNote (each) => each.Outcome)

@@ -6,7 +6,8 @@ namespace AkkaRaft.Node;
 /// <summary>Receives commands and queries, passes them to the core in batches, and sends the replies.</summary>
 internal sealed class ClientTraffic(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints,
     TransferRequests transfers, GroupUpgrades upgrades, Admission admission, PendingWrites writes, PendingReads reads,
-    FragmentFeed fragments, CommandFailures failures, ClientReplies replies) : INodeFeature
+    FragmentFeed fragments, CommandFailures failures, ClientReplies replies, ClientConnections connections)
+    : INodeFeature
 {
     bool _watchesConnections;
     bool _isFlushScheduled;
@@ -33,6 +34,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     {
         if (!context.Options.Claim.IsCurrent) replies.Batches.WithdrawAnswers();
         SendReplies(hints.Nobody);
+        connections.Clear();
     }
 
     void OnRequests(IClientBatch batch, IActorRef sender)

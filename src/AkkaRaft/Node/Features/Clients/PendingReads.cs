@@ -21,9 +21,6 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     public int BatchCount => _batch.Count;
 
-    // Queries from before an internal restart have been refused.
-    public void Start() => connections.Clear();
-
     public void Add(PendingRequest query)
     {
         _pending.Add(query.Id, query);

@@ -2,8 +2,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// An empty node's side of a bootstrap: which attempts it accepts, and which cluster it may follow. It does no I/O. An
-/// attempt is a first configuration that names the storage of each initial member, with a random epoch. It is complete
-/// when all of them have accepted it; only then may its cluster hold an election.
+/// attempt is a proposed first configuration: the storage id of each initial member, and a random recovery epoch. It is
+/// complete when all initial members have accepted it; only then may its cluster hold an election.
 /// </summary>
 /// <remarks>
 /// <para>Of two complete attempts the earlier one never commits an entry, if one initial member keeps its storage.
@@ -22,21 +22,21 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
 {
     bool _followsCommitted;
 
-    /// <summary>Oldest first. Nothing may be reported of the last one before it is durable.</summary>
+    /// <summary>Oldest first. The node must not report the newest attempt until it is durable.</summary>
     public IReadOnlyList<Configuration> All { get; private set; } = stored;
 
-    /// <summary>The only history whose messages the node accepts while it is empty; null for any.</summary>
+    /// <summary>The only recovery epoch whose messages the node accepts while it is empty; null for any.</summary>
     public ulong? Follows { get; private set; } = stored is [.., var last] ? last.RecoveryEpoch : null;
 
     /// <summary>
-    /// The last offer lacked too many storages of an earlier attempt, whose cluster may have had data.
+    /// The last offer was refused: it omits the storage ids of a majority of an earlier attempt, which may have data.
     /// </summary>
     public bool HasLostMajority { get; private set; }
 
     public JoinReport Report(Term term) =>
         new(JoinData.Empty, All is [.., var last] ? last.RecoveryEpoch : 0, All.Count, term);
 
-    /// <summary>Only while the node is empty.</summary>
+    /// <summary>Accepts the offered attempt if that is safe. Call it only while the node is empty.</summary>
     public bool TryAccept(BootstrapOffer offer)
     {
         var attempt = offer.Attempt;

@@ -19,7 +19,7 @@ internal sealed class OutputGate(NodeContext context, FeatureSet features, Failu
 {
     readonly Queue<object> _held = [];
 
-    // It also waits while the replica is in doubt. The core begins no other snapshot meanwhile.
+    // A captured snapshot, held back while the state may lack a write (StateDoubt). The core begins no other meanwhile.
     WriteSnapshot? _snapshot;
 
     public bool OnMessage(object message, IActorRef sender)
@@ -60,7 +60,7 @@ internal sealed class OutputGate(NodeContext context, FeatureSet features, Failu
         if (output is EntriesApplied applied)
         {
             features.OnApplied(applied);
-            // The batch may have shown a divergence, which must take effect before the next output is released.
+            // The batch may have revealed that replicas differ. The core must know before more output is released.
             health.Update();
         }
         else if (output is QueriesAnswered answered)
