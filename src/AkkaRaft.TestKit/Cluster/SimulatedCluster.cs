@@ -85,10 +85,7 @@ public sealed class SimulatedCluster : IDisposable
     public void Start()
     {
         World.RequireUsable();
-        foreach (var node in World.Nodes)
-        {
-            if (node.Host is null) Restart(node.Number);
-        }
+        foreach (var node in World.Nodes) Restart(node.Number);
     }
 
     /// <summary>Proposes a command. Does not wait for it.</summary>
@@ -504,11 +501,8 @@ public sealed class SimulatedCluster : IDisposable
     internal bool IsQuery(object input)
     {
         // A next release may have more queries.
-        foreach (var node in World.Nodes)
-        {
-            if (node.Machine?.Definition.Queries.Types.Contains(input.GetType()) == true) return true;
-        }
-
+        if (World.Nodes.Any(node => node.Machine?.Definition.Queries.Types.Contains(input.GetType()) == true))
+            return true;
         return World.Nodes.Any(node => node.Machine is not null) ? false
             : throw new InvalidOperationException("No node has started yet: whether this is a command or a query is "
             + "not known. Call Start() and wait for a leader, or use Propose or Query.");

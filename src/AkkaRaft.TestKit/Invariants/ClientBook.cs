@@ -7,7 +7,6 @@ namespace AkkaRaft.TestKit.Invariants;
 /// </summary>
 internal sealed class ClientBook
 {
-    readonly List<Operation> _ended = [];
     readonly Dictionary<int, BegunOperation> _begun = [];
     readonly Dictionary<Payload, SentCommands> _commands = [];
     readonly Dictionary<Payload, Payload> _counted = [];
@@ -21,9 +20,6 @@ internal sealed class ClientBook
 
     /// <summary>Commands that no operation has sent, and that are not counted.</summary>
     public Func<Payload, bool> IsOfApplication { get; set; } = _ => false;
-
-    /// <summary>In the order of their ends.</summary>
-    public IReadOnlyList<Operation> Ended => _ended;
 
     /// <summary>A query has no command. Equal commands cannot be told apart, so they are counted.</summary>
     public void Begin(int number, Payload? command)
@@ -48,7 +44,6 @@ internal sealed class ClientBook
     /// </summary>
     public void Add(Operation operation, bool isOfAnotherHistory = false)
     {
-        _ended.Add(operation);
         if (isOfAnotherHistory) return;
         if (operation.Outcome == OperationOutcome.Done) _highest = LogIndex.Max(_highest, operation.Index);
         if (operation is { Outcome: OperationOutcome.NotDone, FailedAt: null }

@@ -97,13 +97,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             $"{Show(operation)} was acknowledged at index {index}, and a client had seen "
             + $"index {begun.Seen} before it was sent");
 
-        var holders = new HashSet<NodeId>();
-        foreach (var node in cluster.Nodes)
-        {
-            // The answer may be late, and a disk have lost the entry meanwhile.
-            if (node.Disk.Holds(entry.Entry.Id) || node.Disk.HasFloorAbove(entry.Entry.Id)) holders.Add(node.Id);
-        }
-
+        // The answer may be late, and a disk have lost the entry meanwhile.
+        var holders = cluster.IdsOf(node => node.Disk.Holds(entry.Entry.Id) || node.Disk.HasFloorAbove(entry.Entry.Id));
         if (entry.Lacking(holders) is { } lacking)
             cluster.Report(Name, $"{Show(operation)} was acknowledged at index {index}, and entry {entry.Entry.Id} is "
                 + $"on {lacking.Voters.Count(holders.Contains)} disks of {lacking.Voters.Length} voters");

@@ -77,30 +77,8 @@ internal abstract class ClusterInvariant
 
     /// <summary>The text costs nothing while the condition holds.</summary>
     protected void Holds(bool condition, ClusterView cluster,
-        [InterpolatedStringHandlerArgument(nameof(condition))] ref ViolationText what)
+        [InterpolatedStringHandlerArgument(nameof(condition))] ref Kernel.FailureText what)
     {
         if (!condition) cluster.Report(Name, what.ToStringAndClear());
     }
-}
-
-[InterpolatedStringHandler]
-internal ref struct ViolationText
-{
-    DefaultInterpolatedStringHandler _text;
-
-    public ViolationText(int literalLength, int formattedCount, bool condition, out bool isWanted)
-    {
-        isWanted = !condition;
-        _text = isWanted
-            ? new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture)
-            : default;
-    }
-
-    public void AppendLiteral(string value) => _text.AppendLiteral(value);
-
-    public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
-
-    public void AppendFormatted<T>(T value, string? format) => _text.AppendFormatted(value, format);
-
-    public string ToStringAndClear() => _text.ToStringAndClear();
 }

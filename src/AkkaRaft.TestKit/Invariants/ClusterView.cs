@@ -37,6 +37,8 @@ internal sealed class ClusterView
     /// <summary>The node's later data is of another history.</summary>
     public void Remove(NodeView node) => _nodes.Remove(node);
 
+    public HashSet<NodeId> IdsOf(Func<NodeView, bool> which) => [.. _nodes.Where(which).Select(node => node.Id)];
+
     /// <summary>With a new disk, the node counts as a different one.</summary>
     public void Replace(NodeView lost, NodeView by)
     {

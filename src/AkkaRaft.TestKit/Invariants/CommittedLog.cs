@@ -33,15 +33,8 @@ internal sealed class CommittedLog
         index > LogIndex.Zero && index <= Last ? $"there is entry {this[index].Entry.Id}" : $"ends at index {Last}";
 
     /// <summary>The newest committed configuration up to an index.</summary>
-    public (LogIndex Index, Configuration Configuration)? ChangeAt(LogIndex index)
-    {
-        for (var position = _changes.Count - 1; position >= 0; position--)
-        {
-            if (_changes[position].Index <= index) return _changes[position];
-        }
-
-        return null;
-    }
+    public (LogIndex Index, Configuration Configuration)? ChangeAt(LogIndex index) =>
+        _changes.FindLastIndex(change => change.Index <= index) is >= 0 and var position ? _changes[position] : null;
 
     public void Follow(NodeView node)
     {

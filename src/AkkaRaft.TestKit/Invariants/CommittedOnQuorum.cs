@@ -86,17 +86,8 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
             past.Held = past.Held.Next;
     }
 
-    HashSet<NodeId> HoldersOf(LogIndex index, ClusterView cluster)
-    {
-        var holders = new HashSet<NodeId>();
-        foreach (var node in cluster.Nodes)
-        {
-            if (_past[node].Held >= index || node.Disk.HasFloorAbove(committed[index].Entry.Id))
-                holders.Add(node.Id);
-        }
-
-        return holders;
-    }
+    HashSet<NodeId> HoldersOf(LogIndex index, ClusterView cluster) =>
+        cluster.IdsOf(node => _past[node].Held >= index || node.Disk.HasFloorAbove(committed[index].Entry.Id));
 
     sealed class Past
     {

@@ -28,10 +28,7 @@ internal sealed class ElectionSafety : ClusterInvariant
 
     public override void OnStep(NodeView node, ClusterView cluster)
     {
-        if (node.State is not { Role: RaftRole.Leader } state) return;
-        var past = _past[node];
-        if (ReferenceEquals(past.LastLed, state) && past.LastLedTerm == state.Term) return;
-        Elected(node, state.Term, cluster);
+        if (node.State is { Role: RaftRole.Leader } state) Elected(node, state.Term, cluster);
     }
 
     void Elected(NodeView node, Term term, ClusterView cluster)
@@ -45,16 +42,14 @@ internal sealed class ElectionSafety : ClusterInvariant
         var isFirst = _leaders.TryAdd(term, leadership);
         Holds(isFirst, cluster, $"term {term} has two leaders: {_leaders[term]}, and now {leadership}");
 
-        var votes = new HashSet<NodeId>();
-        foreach (var voter in cluster.Nodes)
-        {
-            if (_past[voter].Votes.TryGetValue(term, out var candidate) && candidate == node.Id) votes.Add(voter.Id);
-        }
-
+        var votes = VotersFor(node.Id, term, cluster);
         if (state.Quorum.Lacking(votes.Contains) is { } lacking)
             cluster.Report(Name, $"{leadership} leads term {term} with {lacking.Voters.Count(votes.Contains)} durable "
                 + $"votes of {lacking.Voters.Length} voters; a majority is {lacking.Size}");
     }
+
+    HashSet<NodeId> VotersFor(NodeId candidate, Term term, ClusterView cluster) =>
+        cluster.IdsOf(voter => _past[voter].Votes.TryGetValue(term, out var vote) && vote == candidate);
 
     void OnLeads(NodeView node, RaftMessage message, ClusterView cluster)
     {

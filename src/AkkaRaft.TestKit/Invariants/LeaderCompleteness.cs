@@ -31,9 +31,7 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
     void Elected(NodeView node, Term term, ClusterView cluster)
     {
         var leadership = new Leadership(node.Id, term, node.State!.Log);
-        var position = _byTerm.Count;
-        while (position > 0 && _byTerm[position - 1].Term > term) position--;
-        _byTerm.Insert(position, leadership);
+        _byTerm.Insert(_byTerm.FindLastIndex(earlier => earlier.Term <= term) + 1, leadership);
 
         for (var index = new LogIndex(1); index <= committed.Last; index = index.Next)
         {
@@ -84,15 +82,7 @@ internal sealed class LeaderCompleteness(CommittedLog committed) : ClusterInvari
             index == _base.Index ? $"its log began after entry {_base}"
             : TermAt(index) is { } term ? $"it had entry {index}/{term} there" : $"its log ended at index {_last}";
 
-        Term? TermAt(LogIndex index)
-        {
-            if (index > _last) return null;
-            for (var run = _runs.Count - 1; run >= 0; run--)
-            {
-                if (_runs[run].Index <= index) return _runs[run].Term;
-            }
-
-            return null;
-        }
+        Term? TermAt(LogIndex index) =>
+            index <= _last && _runs.FindLastIndex(run => run.Index <= index) is >= 0 and var at ? _runs[at].Term : null;
     }
 }

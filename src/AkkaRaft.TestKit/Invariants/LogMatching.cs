@@ -34,7 +34,7 @@ internal sealed class LogMatching : ClusterInvariant
         for (var index = first; index <= state.Log.Last.Index; index = index.Next)
         {
             state.Log.TryGetId(index.Previous, out var previous);
-            CheckEntry(node, inMemory: true, index, previous, state.Log[index], cluster);
+            CheckEntry(node, "in memory", index, previous, state.Log[index], cluster);
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class LogMatching : ClusterInvariant
         var first = past.Seen == 0 ? 0 : Math.Max(0, (int)(disk.FirstChanged - disk.LogBase.Index - 1));
         past.Seen = disk.LogVersion;
         for (var i = first; i < disk.Log.Count; i++)
-            CheckEntry(node, inMemory: false, new LogIndex(disk.LogBase.Index.Value + i + 1),
+            CheckEntry(node, "on disk", new LogIndex(disk.LogBase.Index.Value + i + 1),
                 i == 0 ? disk.LogBase : disk.Log[i - 1].Id, disk.Log[i], cluster);
     }
 
@@ -56,9 +56,8 @@ internal sealed class LogMatching : ClusterInvariant
         Holds(@base == EntryId.Zero || TryFind(@base, out _), cluster,
             $"{node} has, {where}, a log that begins after entry {@base}, which nobody ever had");
 
-    void CheckEntry(NodeView node, bool inMemory, LogIndex at, EntryId previous, LogEntry entry, ClusterView cluster)
+    void CheckEntry(NodeView node, string where, LogIndex at, EntryId previous, LogEntry entry, ClusterView cluster)
     {
-        var where = inMemory ? "in memory" : "on disk";
         Holds(entry.Index == at && entry.Term >= previous.Term, cluster,
             $"{node} has, {where}, entry {entry.Id} at index {at}, after entry {previous}");
         if (!TryFind(entry.Id, out var known))

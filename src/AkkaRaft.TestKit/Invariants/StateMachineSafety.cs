@@ -87,14 +87,8 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
     void Compare(NodeView node, LogEntry entry, ulong result, ClusterView cluster)
     {
         var position = (int)entry.Index.Value - 1;
-        if (position >= _applied.Count)
-        {
-            // Skipped entries have been reported.
-            while (_applied.Count < position) _applied.Add(default);
-            _applied.Add(new FirstApplied(node, entry, result));
-            return;
-        }
-
+        // Skipped entries have been reported.
+        while (_applied.Count <= position) _applied.Add(default);
         var first = _applied[position];
         if (first.Node is null)
         {

@@ -4,13 +4,10 @@ using Akka.Dispatch;
 namespace AkkaRaft.TestKit.Kernel;
 
 /// <summary>All dispatchers use the kernel's ready list.</summary>
-internal sealed class SimulationExecutorConfigurator : ExecutorServiceConfigurator
+internal sealed class SimulationExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+    : ExecutorServiceConfigurator(config, prerequisites)
 {
-    readonly SimulatedHost _host;
-
-    public SimulationExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
-        : base(config, prerequisites) =>
-        _host = SimulationSetup.HostOf(prerequisites.Settings);
+    readonly SimulatedHost _host = SimulationSetup.HostOf(prerequisites.Settings);
 
     public override ExecutorService Produce(string id) => new SimulationExecutor(id, _host);
 }

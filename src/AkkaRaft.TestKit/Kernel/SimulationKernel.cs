@@ -9,7 +9,7 @@ internal sealed class SimulationKernel
     const int MinStepCost = 10;     // 1 us, in ticks of 100 ns
     const int MaxStepCost = 200;    // 20 us
 
-    readonly PriorityQueue<SimulationEvent, EventOrder> _events = new();
+    readonly PriorityQueue<SimulationEvent, (long At, ulong Key, long Sequence)> _events = new();
     readonly List<Job> _ready = [];
     readonly SimulationRandom _choice;
     readonly int _thread = Environment.CurrentManagedThreadId;
@@ -78,7 +78,7 @@ internal sealed class SimulationKernel
         RequireDriver($"an event");
         var due = Math.Max(at.Ticks, _now);
         var scheduled = new SimulationEvent(host, run, key);
-        _events.Enqueue(scheduled, new EventOrder(due, key, ++_sequence));
+        _events.Enqueue(scheduled, (due, key, ++_sequence));
         return scheduled;
     }
 
@@ -107,13 +107,16 @@ internal sealed class SimulationKernel
                     continue;
                 }
 
-                Run(next);
+                if (next.Host is { } host) Run(host, next.Run);
+                else next.Run();
                 return true;
             }
 
             if (_ready.Count > 0)
             {
-                Run(TakeReady());
+                var job = TakeReady();
+                Budget = 1;
+                Run(job.Host, job.Run);
                 return true;
             }
 
@@ -142,7 +145,7 @@ internal sealed class SimulationKernel
 
     public void Release(Job job) => _ready.Add(job);
 
-    public void Release(SimulationEvent held) => _events.Enqueue(held, new EventOrder(_now, held.Key, ++_sequence));
+    public void Release(SimulationEvent held) => _events.Enqueue(held, (_now, held.Key, ++_sequence));
 
     /// <summary>Runs at once, for boots and scripts.</summary>
     public void RunAs(SimulatedHost host, Action run)
@@ -189,18 +192,6 @@ internal sealed class SimulationKernel
         return job;
     }
 
-    void Run(Job job)
-    {
-        Budget = 1;
-        Run(job.Host, job.Run);
-    }
-
-    void Run(SimulationEvent due)
-    {
-        if (due.Host is { } host) Run(host, due.Run);
-        else due.Run();
-    }
-
     [SuppressMessage("Design", "CA1031",
         Justification = "What a job throws past its actor is a fault of the simulation, and ends the run with a "
             + "report.")]
@@ -231,22 +222,12 @@ internal sealed class SimulationKernel
         (ThreadPool.CompletedWorkItemCount + ThreadPool.PendingWorkItemCount, Timer.ActiveCount);
 
     /// <summary>False for work from another thread, which must not be taken.</summary>
-    public bool RequireDriver([InterpolatedStringHandlerArgument("")] ref ForeignWork what)
+    public bool RequireDriver([InterpolatedStringHandlerArgument("")] ref FailureText what)
     {
         if (IsDriverThread) return true;
         ReportLeak($"{what.ToStringAndClear()} came from a foreign thread: something escaped from the simulation to "
             + $"the thread pool. {Environment.StackTrace}");
         return false;
-    }
-
-    readonly record struct EventOrder(long At, ulong Key, long Sequence) : IComparable<EventOrder>
-    {
-        public int CompareTo(EventOrder other)
-        {
-            var order = At.CompareTo(other.At);
-            if (order == 0) order = Key.CompareTo(other.Key);
-            return order != 0 ? order : Sequence.CompareTo(other.Sequence);
-        }
     }
 }
 
@@ -263,24 +244,4 @@ internal sealed class SimulationEvent(SimulatedHost? host, Action run, ulong key
     public bool IsCancelled { get; private set; }
 
     public void Cancel() => IsCancelled = true;
-}
-
-[InterpolatedStringHandler]
-internal ref struct ForeignWork
-{
-    DefaultInterpolatedStringHandler _text;
-
-    public ForeignWork(int literalLength, int formattedCount, SimulationKernel kernel, out bool isForeign)
-    {
-        isForeign = !kernel.IsDriverThread;
-        _text = isForeign
-            ? new DefaultInterpolatedStringHandler(literalLength, formattedCount, CultureInfo.InvariantCulture)
-            : default;
-    }
-
-    public void AppendLiteral(string value) => _text.AppendLiteral(value);
-
-    public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
-
-    public string ToStringAndClear() => _text.ToStringAndClear();
 }

@@ -8,34 +8,25 @@ using AkkaSettings = Akka.Actor.Settings;
 namespace AkkaRaft.TestKit.Kernel;
 
 /// <summary>The mailbox type of all simulated actors.</summary>
-internal sealed class SimulationMailbox : MailboxType, IProducesMessageQueue<SimulationQueue>
+internal sealed class SimulationMailbox(AkkaSettings settings, Config config)
+    : MailboxType(settings, config), IProducesMessageQueue<SimulationQueue>
 {
-    readonly SimulatedHost _host;
+    readonly SimulatedHost _host = SimulationSetup.HostOf(settings);
 
-    public SimulationMailbox(AkkaSettings settings, Config config) : base(settings, config) =>
-        _host = SimulationSetup.HostOf(settings);
-
-    public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new SimulationQueue(_host, owner);
+    public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
+        new SimulationQueue(_host, ActorNames.Stable(owner));
 }
 
 /// <summary>A mailbox queue that yields one message per run, after which the kernel picks the next actor.</summary>
-internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics
+internal sealed class SimulationQueue(SimulatedHost host, string actor)
+    : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics
 {
-    readonly SimulatedHost _host;
     readonly LinkedList<Envelope> _waiting = [];
-    readonly string _actor;
-
-    public SimulationQueue(SimulatedHost host, IActorRef owner)
-    {
-        _host = host;
-        _actor = ActorNames.Stable(owner);
-        Key = StableHash.Of(host.Key, _actor);
-    }
 
     /// <summary>The same in every process.</summary>
-    public ulong Key { get; }
+    public ulong Key { get; } = StableHash.Of(host.Key, actor);
 
-    public string Actor => _actor;
+    public string Actor => actor;
 
     public bool HasMessages => _waiting.Count > 0;
 
@@ -43,9 +34,9 @@ internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessa
 
     public void Enqueue(IActorRef receiver, Envelope envelope)
     {
-        if (!_host.Kernel.RequireDriver($"a message for {_host.Name}{_actor}")) return;
-        if (_host.Kernel.Running is { } running && running != _host)
-            _host.Kernel.ReportLeak($"{running.Name} told {_host.Name}{_actor} {envelope.Message.GetType()} without "
+        if (!host.Kernel.RequireDriver($"a message for {host.Name}{actor}")) return;
+        if (host.Kernel.Running is { } running && running != host)
+            host.Kernel.ReportLeak($"{running.Name} told {host.Name}{actor} {envelope.Message.GetType()} without "
                 + "the network between them");
         _waiting.AddLast(envelope);
     }
@@ -54,7 +45,7 @@ internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessa
 
     public bool TryDequeue([MaybeNullWhen(false)] out Envelope envelope)
     {
-        var kernel = _host.Kernel;
+        var kernel = host.Kernel;
         if (kernel.Budget == 0 || _waiting.First is not { } first)
         {
             envelope = default;
@@ -64,11 +55,11 @@ internal sealed class SimulationQueue : IMessageQueue, IUnboundedDequeBasedMessa
         kernel.Budget--;
         _waiting.RemoveFirst();
         envelope = first.Value;
-        var line = new TraceLine(kernel.Now, _host.Name, _actor, envelope.Message, envelope.Sender);
+        var line = new TraceLine(kernel.Now, host.Name, actor, envelope.Message, envelope.Sender);
         kernel.OnDelivered(line);
         kernel.Mix((ulong)kernel.Now.Ticks ^ Key);
         kernel.Mix(TypeHash.Of(envelope.Message.GetType()));
-        _host.Trace?.Invoke(line);
+        host.Trace?.Invoke(line);
         return true;
     }
 

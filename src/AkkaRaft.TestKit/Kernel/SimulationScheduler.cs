@@ -9,11 +9,9 @@ namespace AkkaRaft.TestKit.Kernel;
 /// Akka's scheduler in virtual time. It must not implement IDateTimeOffsetNowTimeProvider: Cancelable.CancelAfter would
 /// use real time.
 /// </summary>
-internal sealed class SimulationScheduler : SchedulerBase
+internal sealed class SimulationScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)
 {
-    readonly SimulatedHost _host;
-
-    public SimulationScheduler(Config config, ILoggingAdapter log) : base(config, log) => _host = SimulatedHost.Booting;
+    readonly SimulatedHost _host = SimulatedHost.Booting;
 
     protected override DateTimeOffset TimeNow => _host.Clock.Utc;
 

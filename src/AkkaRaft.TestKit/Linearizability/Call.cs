@@ -65,6 +65,4 @@ internal sealed class Problem
 
     /// <summary>By input, then by invocation: of equal calls the earlier one can replace the later.</summary>
     public Call[][] Optional { get; }
-
-    public IEnumerable<Call> Calls => Required.Concat(Optional.SelectMany(alike => alike));
 }

@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Checking;
 
 /// <summary>Finds a <see cref="Counterexample"/> in a history without an order.</summary>
-internal sealed class CounterexampleShrinking
+internal sealed class CounterexampleShrinking(StateSpace space, IReadOnlyList<Call> calls, int limit)
 {
     // Shrinking must not take longer than the check itself.
     const int LimitOfOneQuestion = 20_000;
@@ -13,19 +13,8 @@ internal sealed class CounterexampleShrinking
     const int AnswersTried = 32;
     const int AnswersKept = 6;
 
-    readonly StateSpace _space;
-    readonly IReadOnlyList<Call> _calls;
-    readonly List<Call> _byReturn;
-    readonly int _limit;
-
-    CounterexampleShrinking(StateSpace space, IReadOnlyList<Call> calls, int limit)
-    {
-        _space = space;
-        _calls = calls;
-        _limit = limit;
-        _byReturn = [.. calls.Where(call => !call.IsOptional).OrderBy(call => call.Returned)
-            .ThenBy(call => call.Operation.Number)];
-    }
+    readonly List<Call> _byReturn = [.. calls.Where(call => !call.IsOptional).OrderBy(call => call.Returned)
+        .ThenBy(call => call.Operation.Number)];
 
     /// <summary>Searches for the first <paramref name="offender"/> if it is null.</summary>
     public static Counterexample Of(StateSpace space, object? key, IReadOnlyList<Call> calls, int limit,
@@ -49,13 +38,13 @@ internal sealed class CounterexampleShrinking
     {
         var offender = found ?? FirstOffender();
         var prefix = PrefixTo(offender);
-        var result = Search.Run(new Problem(_space, StateSpace.Initial, prefix),
-            found is null ? _limit : LimitOfOneQuestion, offender.Operation);
+        var result = Search.Run(new Problem(space, StateSpace.Initial, prefix),
+            found is null ? limit : LimitOfOneQuestion, offender.Operation);
         var (part, before) = Fewest(prefix, offender, result.Bottleneck);
-        var tooLate = part.TooLate(_calls.Where(call => call.Invoked > offender.Returned));
+        var tooLate = part.TooLate(calls.Where(call => call.Invoked > offender.Returned));
         return new Counterexample
         {
-            Space = _space,
+            Space = space,
             Key = key,
             Offender = offender.Operation,
             PossibleAnswers = PossibleAnswers(prefix, offender, result.Answers),
@@ -68,7 +57,7 @@ internal sealed class CounterexampleShrinking
             LongestOrder = result.Longest.Order(),
             LongestOrderState = result.Longest.State,
             IsMinimal = part.IsMinimal,
-            Operations = _calls.Count,
+            Operations = calls.Count,
         };
     }
 
@@ -76,7 +65,7 @@ internal sealed class CounterexampleShrinking
     // every attempt passed.
     (Part Part, List<Call> Before) Fewest(List<Call> prefix, Call offender, Configuration? gate)
     {
-        var whole = new Part(_space, StateSpace.Initial, prefix, offender);
+        var whole = new Part(space, StateSpace.Initial, prefix, offender);
         if (gate is null || prefix.Count <= LongHistory)
         {
             whole.Shrink();
@@ -85,7 +74,7 @@ internal sealed class CounterexampleShrinking
 
         var before = gate.Order();
         var placed = before.ToHashSet();
-        var window = new Part(_space, gate.State, [.. prefix.Where(call => !placed.Contains(call))], offender);
+        var window = new Part(space, gate.State, [.. prefix.Where(call => !placed.Contains(call))], offender);
         window.Shrink();
         return whole.Kept.Count > 0 && whole.Kept.Count <= window.Kept.Count ? (whole, []) : (window, before);
     }
@@ -100,8 +89,8 @@ internal sealed class CounterexampleShrinking
         while (unexplained - explained > 1)
         {
             var middle = (explained + unexplained) / 2;
-            if (Search.Run(new Problem(_space, StateSpace.Initial, PrefixTo(_byReturn[middle])),
-                _limit).End == SearchEnd.None) unexplained = middle;
+            if (Search.Run(new Problem(space, StateSpace.Initial, PrefixTo(_byReturn[middle])),
+                limit).End == SearchEnd.None) unexplained = middle;
             else explained = middle;
         }
 
@@ -112,7 +101,7 @@ internal sealed class CounterexampleShrinking
     List<Call> PrefixTo(Call last)
     {
         var ended = _byReturn.Take(_byReturn.IndexOf(last) + 1).ToHashSet();
-        return [.. _calls.Where(call => call.Invoked <= last.Returned)
+        return [.. calls.Where(call => call.Invoked <= last.Returned)
             .Select(call => call.IsOptional || ended.Contains(call) ? call : call.Forgotten())];
     }
 
@@ -122,7 +111,7 @@ internal sealed class CounterexampleShrinking
         foreach (var answer in answers.Take(AnswersTried))
         {
             var otherwise = prefix.Select(call => call == offender ? call with { Instead = new Answer(answer) } : call);
-            if (Search.Run(new Problem(_space, StateSpace.Initial, otherwise),
+            if (Search.Run(new Problem(space, StateSpace.Initial, otherwise),
                 LimitOfOneQuestion).End != SearchEnd.Found) continue;
             possible.Add(answer);
             if (possible.Count == AnswersKept) break;

@@ -19,9 +19,10 @@ internal static class CounterexampleText
         AppendOthers(text, counterexample, shown);
         AppendStart(text, counterexample);
         text.AppendLine();
-        text.AppendLine($"#{counterexample.Offender.Number} cannot be placed: it {Told(counterexample)}, "
+        text.AppendLine($"#{counterexample.Offender.Number} cannot be placed: it answered "
+            + $"{counterexample.Space.Model.DescribeOutput(counterexample.Offender.Output)}, "
             + $"and would have had to answer {ShownOperations.RightAnswers(counterexample)}.");
-        AppendOrder(text, counterexample);
+        text.AppendLine(Order(counterexample.Space, counterexample.LongestOrder, counterexample.LongestOrderState));
         if (!counterexample.IsMinimal)
             text.AppendLine("A smaller example may exist: the search stopped early.");
         if (shown.Count <= LanesAtMost) AppendLanes(text, shown);
@@ -45,9 +46,6 @@ internal static class CounterexampleText
 
     static string Subject(StateSpace space, object? key) =>
         space.Model.GetType().Name + (key is null ? "" : $", key {Plain.Text(key)}");
-
-    static string Told(Counterexample counterexample) =>
-        $"answered {counterexample.Space.Model.DescribeOutput(counterexample.Offender.Output)}";
 
     static void AppendTable(StringBuilder text, List<ShownOperation> shown, Predicate<ShownOperation> which)
     {
@@ -93,9 +91,6 @@ internal static class CounterexampleText
             + $"#{counterexample.Before[^1].Operation.Number}. Whatever their order, if it explains their answers, "
             + $"the state is {counterexample.Space.Describe(counterexample.Start)} after them.");
     }
-
-    static void AppendOrder(StringBuilder text, Counterexample counterexample) =>
-        text.AppendLine(Order(counterexample.Space, counterexample.LongestOrder, counterexample.LongestOrderState));
 
     static string Order(StateSpace space, IReadOnlyList<Call> order, int state)
     {

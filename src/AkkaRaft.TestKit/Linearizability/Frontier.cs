@@ -3,23 +3,14 @@ using System.Numerics;
 namespace AkkaRaft.TestKit.Checking;
 
 /// <summary>The set of linearized required calls, from which the search tries its next steps.</summary>
-internal sealed class Frontier
+internal sealed class Frontier(Call[] required)
 {
-    readonly Call[] _required;
-    readonly bool[] _placed;
-    readonly ulong[] _codes;
+    readonly bool[] _placed = new bool[required.Length];
+    readonly ulong[] _codes = [.. Enumerable.Range(1, required.Length).Select(call => StableHash.Mix(0, (ulong)call))];
     readonly List<int> _marked = [];
 
     int _first;
     int _last;
-
-    public Frontier(Call[] required)
-    {
-        _required = required;
-        _placed = new bool[required.Length];
-        _codes = new ulong[required.Length];
-        for (var i = 0; i < _codes.Length; i++) _codes[i] = StableHash.Mix(0, (ulong)i + 1);
-    }
 
     /// <summary>Of the placed calls.</summary>
     public ulong Hash { get; private set; }
@@ -33,9 +24,9 @@ internal sealed class Frontier
         get
         {
             var earliest = TimeSpan.MaxValue;
-            for (var i = _first; i < _required.Length && _required[i].Invoked <= earliest; i++)
+            for (var i = _first; i < required.Length && required[i].Invoked <= earliest; i++)
             {
-                if (!_placed[i] && _required[i].Returned < earliest) earliest = _required[i].Returned;
+                if (!_placed[i] && required[i].Returned < earliest) earliest = required[i].Returned;
             }
 
             return earliest;
@@ -65,7 +56,7 @@ internal sealed class Frontier
     {
         candidates.Clear();
         var deadline = Deadline;
-        for (var i = _first; i < _required.Length && _required[i].Invoked <= deadline; i++)
+        for (var i = _first; i < required.Length && required[i].Invoked <= deadline; i++)
         {
             if (!_placed[i]) candidates.Add(i);
         }
@@ -97,7 +88,7 @@ internal sealed class Frontier
     {
         var (first, last) = (_first, _last);
         foreach (var call in _marked) last = Math.Max(last, call);
-        while (first < _required.Length && _placed[first]) first++;
+        while (first < required.Length && _placed[first]) first++;
         if (last <= first) return (first, []);
         var window = new ulong[(last - first) / 64 + 1];
         for (var i = first; i <= last; i++)

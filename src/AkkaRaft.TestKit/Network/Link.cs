@@ -26,24 +26,10 @@ internal sealed class Link(string from, string to, SimulationRandom random)
 }
 
 /// <summary>A serialized message on a link. Its duplicates share this object.</summary>
-internal sealed class Packet(long number, Link link, ActorPath? sender, ActorPath receiver, object message,
-    byte[] bytes, TimeSpan sentAt)
+/// <remarks><c>Message</c> is for display; the receiver reads <c>Bytes</c>.</remarks>
+internal sealed record Packet(long Number, Link Link, ActorPath? Sender, ActorPath Receiver, object Message,
+    byte[] Bytes, TimeSpan SentAt)
 {
-    public long Number => number;
-
-    public Link Link => link;
-
-    public ActorPath? Sender => sender;
-
-    public ActorPath Receiver => receiver;
-
-    /// <summary>For display; the receiver reads <see cref="Bytes"/>.</summary>
-    public object Message => message;
-
-    public byte[] Bytes => bytes;
-
-    public TimeSpan SentAt => sentAt;
-
     public int Copies { get; set; } = 1;
 }
 

@@ -116,7 +116,8 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
             return;
         }
 
-        var deliver = () => Deliver(packet, from, to, serializer.Identifier, manifest, senderPath);
+        var deliver = () =>
+            Deliver(packet, from, host => Receive(host, bytes, to, serializer.Identifier, manifest, senderPath));
         Dispatch(link, deliver);
         if (!link.Random.Chance(Faults.Duplication)) return;
         var contents = message is MessageBundle bundle ? bundle.Messages.Select(one => (object)one.Message) : [message];
@@ -147,8 +148,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         kernel.At(arrival, link.Key, null, deliver);
     }
 
-    void Deliver(Packet packet, SimulatedHost from, ActorPath to, int serializerId, string manifest, string? senderPath,
-        bool wasInSocket = false)
+    void Deliver(Packet packet, SimulatedHost from, Action<SimulatedHost> receive, bool wasInSocket = false)
     {
         if (packet.Link.IsCut || packet.SentAt < _droppedBefore.GetValueOrDefault(packet.Link.To))
         {
@@ -160,14 +160,14 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         if (kernel.Now < packet.Link.StalledUntil)
         {
             counters.MessagesHeldUp++;
-            packet.Link.Waiting.Add(() => Deliver(packet, from, to, serializerId, manifest, senderPath));
+            packet.Link.Waiting.Add(() => Deliver(packet, from, receive));
             return;
         }
 
         if (!_hosts.TryGetValue(packet.Link.To, out var host))
         {
             Observer?.Ended(packet, MessageFate.ReceiverDown);
-            ReturnAsDeadLetter(packet, from, to);
+            ReturnAsDeadLetter(packet, from);
             return;
         }
 
@@ -175,14 +175,13 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         if (host.IsPaused)
         {
             // It waits in the socket.
-            kernel.At(kernel.Now, packet.Link.Key, host,
-                () => Deliver(packet, from, to, serializerId, manifest, senderPath, wasInSocket: true));
+            kernel.At(kernel.Now, packet.Link.Key, host, () => Deliver(packet, from, receive, wasInSocket: true));
             return;
         }
 
         kernel.Mix((ulong)packet.Bytes.Length);
         Observer?.Ended(packet, MessageFate.Delivered);
-        kernel.RunAs(host, () => Receive(host, packet.Bytes, to, serializerId, manifest, senderPath));
+        kernel.RunAs(host, () => receive(host));
     }
 
     static void Receive(SimulatedHost host, byte[] bytes, ActorPath to, int serializerId, string manifest,
@@ -207,7 +206,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
     }
 
     /// <summary>Akka reports an undelivered message as a dead letter if it notices the failure.</summary>
-    void ReturnAsDeadLetter(Packet packet, SimulatedHost from, ActorPath to)
+    void ReturnAsDeadLetter(Packet packet, SimulatedHost from)
     {
         if (packet.Copies > 1 || !from.IsUp || !_random.Chance(0.5)) return;
         kernel.At(kernel.Now, packet.Link.Key, from, () =>

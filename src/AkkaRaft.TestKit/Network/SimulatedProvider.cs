@@ -11,19 +11,14 @@ namespace AkkaRaft.TestKit.Network;
 /// <summary>
 /// Akka's local provider, with the simulated network for other hosts. Paths and addresses are those of production.
 /// </summary>
-internal sealed class SimulatedProvider : IRemoteActorRefProvider
+internal sealed class SimulatedProvider(string systemName, AkkaSettings settings, EventStream eventStream)
+    : IRemoteActorRefProvider
 {
-    readonly LocalActorRefProvider _local;
-    readonly SimulatedHost _host;
+    readonly SimulatedHost _host = SimulatedHost.Booting;
+    readonly LocalActorRefProvider _local = new(systemName, settings, eventStream);
     readonly Dictionary<string, IActorRef> _resolved = [];
 
     ActorSystemImpl? _system;
-
-    public SimulatedProvider(string systemName, AkkaSettings settings, EventStream eventStream)
-    {
-        _host = SimulatedHost.Booting;
-        _local = new LocalActorRefProvider(systemName, settings, eventStream);
-    }
 
     public SimulatedHost Host => _host;
 

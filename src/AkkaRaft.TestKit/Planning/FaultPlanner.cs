@@ -69,12 +69,8 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
     {
         const FaultKinds OfMessages = FaultKinds.Delay | FaultKinds.Loss | FaultKinds.Duplication
             | FaultKinds.Reordering | FaultKinds.Stragglers;
-        if ((_kinds & OfMessages) == 0) return;
-        for (var at = TimeSpan.Zero; at < Duration; at += LogUniform(1.Seconds(), 8.Seconds()))
-        {
-            _episodes++;
+        foreach (var at in EpisodesFromStart(OfMessages, 1.Seconds(), 8.Seconds()))
             Add(PlannedAction.Network(at, DrawNetwork()));
-        }
     }
 
     NetworkFaults DrawNetwork()
@@ -110,8 +106,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
                     PlanOneWayCuts(at);
                     break;
                 case FaultKinds.Isolation:
-                    var alone = AnyNode();
-                    Add(Isolate(at, alone));
+                    Add(Isolate(at, AnyNode()));
                     break;
                 default:
                     PlanFlapping(at, end);
@@ -158,8 +153,8 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
 
     void PlanStalledLinks()
     {
-        if (!Has(FaultKinds.StalledLinks) || Nodes == 1) return;
-        foreach (var at in Episodes())
+        if (Nodes == 1) return;
+        foreach (var at in Episodes(FaultKinds.StalledLinks))
         {
             // Mostly the leader's links, for about the time of an election: it then leads a little longer.
             var hang = Random.Chance(0.5)
@@ -194,18 +189,10 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
 
     void PlanProcesses()
     {
-        if (Has(FaultKinds.Crash))
-        {
-            foreach (var at in Episodes()) PlanCrash(at);
-        }
-
-        if (Has(FaultKinds.ClientRestart))
-        {
-            foreach (var at in Episodes()) Add(PlannedAction.ClientRestart(at, Random.Between(1, clients)));
-        }
-
-        if (!Has(FaultKinds.Pause)) return;
-        foreach (var at in Episodes())
+        foreach (var at in Episodes(FaultKinds.Crash)) PlanCrash(at);
+        foreach (var at in Episodes(FaultKinds.ClientRestart))
+            Add(PlannedAction.ClientRestart(at, Random.Between(1, clients)));
+        foreach (var at in Episodes(FaultKinds.Pause))
         {
             var node = AnyNode();
             Add(Pause(at, node));
@@ -244,21 +231,15 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
 
     void PlanClocks()
     {
-        if (Has(FaultKinds.ClockRate))
+        foreach (var at in EpisodesFromStart(FaultKinds.ClockRate, 2.Seconds(), 10.Seconds()))
         {
-            for (var at = TimeSpan.Zero; at < Duration; at += LogUniform(2.Seconds(), 10.Seconds()))
-            {
-                _episodes++;
-                var (node, rate) = (AnyNode(), Random.Pick(0.8, 0.95, 1.0, 1.05, 1.25));
-                Add(at, string.Create(CultureInfo.InvariantCulture, $"SetClockRate({node}, {rate})"),
-                    cluster => cluster.SetClockRate(node, rate), node);
-            }
+            var (node, rate) = (AnyNode(), Random.Pick(0.8, 0.95, 1.0, 1.05, 1.25));
+            Add(at, string.Create(CultureInfo.InvariantCulture, $"SetClockRate({node}, {rate})"),
+                cluster => cluster.SetClockRate(node, rate), node);
         }
 
-        if (!Has(FaultKinds.ClockSkew)) return;
-        for (var at = TimeSpan.Zero; at < Duration; at += LogUniform(1.Seconds(), 10.Seconds()))
+        foreach (var at in EpisodesFromStart(FaultKinds.ClockSkew, 1.Seconds(), 10.Seconds()))
         {
-            _episodes++;
             var (node, skew) = (AnyNode(),
                 Random.Pick(-3600.Seconds(), -1.Seconds(), TimeSpan.Zero, 1.Seconds(), 3600.Seconds()));
             Add(at, $"SetClockSkew({node}, {CodeText.Of(skew)})", cluster => cluster.SetClockSkew(node, skew), node);
@@ -273,10 +254,8 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             Add(PlannedAction.Disk(TimeSpan.Zero, each, healthy[each]));
         }
 
-        if ((_kinds & FaultKinds.Disk) == 0) return;
-        for (var at = TimeSpan.Zero; at < Duration; at += Interval())
+        foreach (var at in Episodes(FaultKinds.Disk, () => TimeSpan.Zero, Interval))
         {
-            _episodes++;
             var node = AnyNode();
             var end = at + LogUniform(100.Milliseconds(), 6.Seconds());
             if (Has(FaultKinds.StalledDisk) && Random.Chance(0.3))
@@ -333,8 +312,8 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
 
     void PlanTransfers()
     {
-        if (!Has(FaultKinds.Transfers) || Nodes == 1) return;
-        foreach (var at in Episodes())
+        if (Nodes == 1) return;
+        foreach (var at in Episodes(FaultKinds.Transfers))
         {
             var client = Random.Between(1, clients);
             int? to = Random.Chance(0.5) ? AnyNode() : null;
@@ -364,10 +343,16 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         return nodes;
     }
 
-    /// <summary>Begins an episode at each of the times that it returns.</summary>
-    IEnumerable<TimeSpan> Episodes()
+    IEnumerable<TimeSpan> Episodes(FaultKinds kinds) => Episodes(kinds, Interval, Interval);
+
+    IEnumerable<TimeSpan> EpisodesFromStart(FaultKinds kinds, TimeSpan minInterval, TimeSpan maxInterval) =>
+        Episodes(kinds, () => TimeSpan.Zero, () => LogUniform(minInterval, maxInterval));
+
+    /// <summary>Begins an episode at each time that it returns. Draws nothing unless a kind is enabled.</summary>
+    IEnumerable<TimeSpan> Episodes(FaultKinds kinds, Func<TimeSpan> first, Func<TimeSpan> interval)
     {
-        for (var at = Interval(); at < Duration; at += Interval())
+        if (!Has(kinds)) yield break;
+        for (var at = first(); at < Duration; at += interval())
         {
             _episodes++;
             yield return at;

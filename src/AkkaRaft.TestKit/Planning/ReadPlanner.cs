@@ -1,31 +1,20 @@
 namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>Draws each query's consistency and target node. Reads are local only if the scenario allows it.</summary>
-internal sealed class ReadPlanner
+internal sealed class ReadPlanner(SimulationRandom random, int nodes, double localShare)
 {
-    readonly SimulationRandom _random;
-    readonly int _nodes;
-    readonly double _local;
-    readonly bool _plain;
-
-    public ReadPlanner(ulong seed, int nodes, double local)
-    {
-        _random = new SimulationRandom(seed, "reads");
-        _nodes = nodes;
-        _local = local;
-        _plain = _random.Chance(0.3);
-    }
+    readonly bool _plain = random.Chance(0.3);
 
     /// <summary>Null for linearizable at the leader.</summary>
     public SimulatedRead? Next()
     {
-        var (kind, local, node, bound) = (_random.Fraction(), _random.Fraction(), _random.Between(0, _nodes),
-            _random.Fraction());
-        if (local < _local)
+        var (kind, local, node, bound) = (random.Fraction(), random.Fraction(), random.Between(0, nodes),
+            random.Fraction());
+        if (local < localShare)
         {
             return new SimulatedRead(
                 ReadConsistency.Local, node, SeesOwn: bound < 0.6, bound > 0.8
-                    ? _random.Pick(20.Milliseconds(), 150.Milliseconds(), 1.Seconds())
+                    ? random.Pick(20.Milliseconds(), 150.Milliseconds(), 1.Seconds())
                     : null);
         }
 

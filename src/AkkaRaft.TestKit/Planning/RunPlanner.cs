@@ -70,7 +70,7 @@ internal static class RunPlanner
     {
         var random = new SimulationRandom(seed, "operations");
         var workload = new SimulationRandom(seed, "workload");
-        var reads = new ReadPlanner(seed, nodes, scenario.LocalReadShare);
+        var reads = new ReadPlanner(new SimulationRandom(seed, "reads"), nodes, scenario.LocalReadShare);
         var at = TimeSpan.Zero;
         while (true)
         {

@@ -49,11 +49,6 @@ internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
     public void ClockChanged(SimulatedNode node) =>
         Change($"clock {node.Number}", FaultKind.Clock, node, FaultText.Of(node.Clock));
 
-    public void DiskHangs(SimulatedNode node, TimeSpan duration) => Hang(node, duration, FaultKind.Disk, "disk hangs");
-
-    public void LinksHang(SimulatedNode node, TimeSpan duration, string what) =>
-        Hang(node, duration, FaultKind.Network, what);
-
     /// <summary>A crash ends the hang of its disk.</summary>
     public void DiskFree(SimulatedNode node)
     {
@@ -72,7 +67,7 @@ internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
         _hangs.Clear();
     }
 
-    void Hang(SimulatedNode node, TimeSpan duration, FaultKind kind, string what) =>
+    public void Hang(SimulatedNode node, TimeSpan duration, FaultKind kind, string what) =>
         _hangs.Add((node, kind, Now + duration,
             record.Begin(Now, kind, record.NodeLane(node.Id), $"{what} for {FaultText.Of(duration)}")));
 

@@ -3,22 +3,14 @@ using AkkaRaft.TestKit.Scenarios;
 namespace AkkaRaft.TestKit.Reports;
 
 /// <summary>The page and the trace of one run.</summary>
-internal sealed class RunFiles : IDisposable
+/// <exception cref="IOException">A file cannot be created: better now than after the run.</exception>
+internal sealed class RunFiles(string title, string? html, string? trace) : IDisposable
 {
-    readonly string _title;
-    readonly FileStream? _html;
-    readonly FileStream? _trace;
+    readonly FileStream? _html = html is null ? null : Create(html);
+    readonly FileStream? _trace = trace is null ? null : Create(trace);
 
     RunRecorder? _recorder;
     SimulationTrace? _events;
-
-    /// <exception cref="IOException">A file cannot be created: better now than after the run.</exception>
-    public RunFiles(string title, string? html, string? trace)
-    {
-        _title = title;
-        _html = html is null ? null : Create(html);
-        _trace = trace is null ? null : Create(trace);
-    }
 
     /// <summary>From AKKARAFT_HTML and AKKARAFT_TRACE.</summary>
     public static RunFiles? Asked(string title) =>
@@ -42,7 +34,7 @@ internal sealed class RunFiles : IDisposable
     {
         if (_html is not null)
             _recorder = new RunRecorder(cluster,
-                $"{_title}: {cluster.Nodes} nodes, {cluster.World.Clients.Length} clients");
+                $"{title}: {cluster.Nodes} nodes, {cluster.World.Clients.Length} clients");
         if (_trace is not null) _events = SimulationTrace.Of(cluster);
     }
 

@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Reports;
 /// JSON for Page/record.js, small: one array per column, time differences in microseconds, indexes for names and texts.
 /// Escapes all that a script element cannot hold.
 /// </summary>
-internal sealed class RunJson
+internal sealed class RunJson(RunRecord record, Utf8JsonWriter json)
 {
     /// <summary>Per kind, the newest: a browser must hold the page.</summary>
     public const int MaxRows = 400_000;
@@ -19,15 +19,9 @@ internal sealed class RunJson
 
     const long Never = -1;
 
-    readonly RunRecord _record;
-    readonly Utf8JsonWriter _json;
-    readonly List<string> _texts = [];
-    readonly Dictionary<string, int> _textNumbers = new(StringComparer.Ordinal);
-    readonly List<string> _kinds = [];
-    readonly Dictionary<string, int> _kindNumbers = new(StringComparer.Ordinal);
+    readonly OrderedDictionary<string, int> _texts = [];
+    readonly OrderedDictionary<string, int> _kinds = [];
     long _omitted;
-
-    RunJson(RunRecord record, Utf8JsonWriter json) => (_record, _json) = (record, json);
 
     public static void Write(RunRecord record, Stream stream)
     {
@@ -37,7 +31,7 @@ internal sealed class RunJson
 
     void Write()
     {
-        _json.WriteStartObject();
+        json.WriteStartObject();
         WriteHead();
         WriteNames<NodeCondition>("conditions");
         WriteNames<MessageFate>("fates");
@@ -50,40 +44,40 @@ internal sealed class RunJson
         WriteWrites();
         WriteOperations();
         WriteNotes();
-        WriteStrings("kinds", _kinds);     // last: all others add to them
-        WriteStrings("texts", _texts);
-        _json.WriteNumber("omitted", _omitted);
-        _json.WriteEndObject();
+        WriteStrings("kinds", _kinds.Keys);     // last: all others add to them
+        WriteStrings("texts", _texts.Keys);
+        json.WriteNumber("omitted", _omitted);
+        json.WriteEndObject();
     }
 
     void WriteHead()
     {
-        _json.WriteString("seed", _record.Seed.ToString(CultureInfo.InvariantCulture));   // too large for JavaScript
-        _json.WriteString("title", Clipped(_record.Title, MaxText));
-        _json.WriteString("replay", Clipped(_record.Replay, MaxFailure));
-        _json.WriteString("failure", Clipped(_record.Failure, MaxFailure));
-        _json.WriteNumber("failedAt", Micros(_record.FailedAt));
-        _json.WriteString("picture", _record.Picture);
-        _json.WriteNumber("end", Micros(_record.End));
-        WriteStrings("nodes", _record.Nodes.Select(node => node.Value));
-        _json.WriteNumber("clients", _record.Clients);
+        json.WriteString("seed", record.Seed.ToString(CultureInfo.InvariantCulture));   // too large for JavaScript
+        json.WriteString("title", Clipped(record.Title, MaxText));
+        json.WriteString("replay", Clipped(record.Replay, MaxFailure));
+        json.WriteString("failure", Clipped(record.Failure, MaxFailure));
+        json.WriteNumber("failedAt", Micros(record.FailedAt));
+        json.WriteString("picture", record.Picture);
+        json.WriteNumber("end", Micros(record.End));
+        WriteStrings("nodes", record.Nodes.Select(node => node.Value));
+        json.WriteNumber("clients", record.Clients);
 
-        _json.WriteStartArray("phases");
-        foreach (var phase in _record.Phases)
+        json.WriteStartArray("phases");
+        foreach (var phase in record.Phases)
         {
-            _json.WriteStartArray();
-            _json.WriteNumberValue(Micros(phase.At));
-            _json.WriteStringValue(Clipped(phase.Name, MaxText));
-            _json.WriteEndArray();
+            json.WriteStartArray();
+            json.WriteNumberValue(Micros(phase.At));
+            json.WriteStringValue(Clipped(phase.Name, MaxText));
+            json.WriteEndArray();
         }
 
-        _json.WriteEndArray();
+        json.WriteEndArray();
     }
 
     void WriteSamples()
     {
-        var rows = Newest(_record.Samples);
-        _json.WriteStartObject("samples");
+        var rows = Newest(record.Samples);
+        json.WriteStartObject("samples");
         WriteTimes("at", rows, row => row.At);
         WriteColumn("node", rows, row => row.Node.Value);
         WriteColumn("condition", rows, row => (long)row.Sample.Condition);
@@ -94,89 +88,89 @@ internal sealed class RunJson
         WriteColumn("durable", rows, row => row.Sample.Durable.Value);
         WriteColumn("commit", rows, row => row.Sample.Commit.Value);
         WriteColumn("applied", rows, row => row.Sample.Applied.Value);
-        _json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     void WriteMessages()
     {
         // Copies are recorded late; the page searches by sending time.
-        MessageRow[] rows = [.. Newest(_record.Messages).OrderBy(row => row.Sent)];
-        _json.WriteStartObject("messages");
+        MessageRow[] rows = [.. Newest(record.Messages).OrderBy(row => row.Sent)];
+        json.WriteStartObject("messages");
         WriteTimes("sent", rows, row => row.Sent);
         WriteColumn("took", rows, row => Lasted(row.Sent, row.End));
         WriteColumn("from", rows, row => row.From.Value);
         WriteColumn("to", rows, row => row.To.Value);
         WriteColumn("fate", rows, row => (long)row.Fate);
         WriteColumn("copy", rows, row => row.IsCopy ? 1 : 0);
-        WriteColumn("kind", rows, row => NumberOf(row.Kind, _kinds, _kindNumbers));
+        WriteColumn("kind", rows, row => NumberOf(row.Kind, _kinds));
         WriteColumn("text", rows, row => Text(row.Text));
-        _json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     void WriteFaults()
     {
-        var rows = Newest(_record.Faults);
-        _json.WriteStartObject("faults");
+        var rows = Newest(record.Faults);
+        json.WriteStartObject("faults");
         WriteTimes("at", rows, row => row.Begin);
         WriteColumn("took", rows, row => Lasted(row.Begin, row.End));
         WriteColumn("kind", rows, row => (long)row.Kind);
         WriteColumn("node", rows, row => row.Node?.Value ?? Never);
         WriteColumn("text", rows, row => Text(row.Text));
-        _json.WriteStartArray("cut");   // per fault: from, to, from, to ...
+        json.WriteStartArray("cut");   // per fault: from, to, from, to ...
         foreach (var row in rows)
         {
-            _json.WriteStartArray();
+            json.WriteStartArray();
             foreach (var link in row.Cut)
             {
-                _json.WriteNumberValue(link.From.Value);
-                _json.WriteNumberValue(link.To.Value);
+                json.WriteNumberValue(link.From.Value);
+                json.WriteNumberValue(link.To.Value);
             }
 
-            _json.WriteEndArray();
+            json.WriteEndArray();
         }
 
-        _json.WriteEndArray();
-        _json.WriteEndObject();
+        json.WriteEndArray();
+        json.WriteEndObject();
     }
 
     void WriteWrites()
     {
-        var rows = Newest(_record.Writes);
-        _json.WriteStartObject("writes");
+        var rows = Newest(record.Writes);
+        json.WriteStartObject("writes");
         WriteTimes("at", rows, row => row.Begin);
         WriteColumn("took", rows, row => Lasted(row.Begin, row.End));
         WriteColumn("node", rows, row => row.Node.Value);
         WriteColumn("outcome", rows, row => (long)row.Outcome);
         WriteColumn("text", rows, row => Text(row.Text));
-        _json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     void WriteOperations()
     {
         // Recorded at their end; the page searches by invocation.
-        Operation[] rows = [.. Newest(_record.Operations).OrderBy(row => row.Invoked)];
-        _json.WriteStartObject("operations");
+        Operation[] rows = [.. Newest(record.Operations).OrderBy(row => row.Invoked)];
+        json.WriteStartObject("operations");
         WriteTimes("at", rows, row => row.Invoked);
         WriteColumn("took", rows, row => Lasted(row.Invoked, row.Returned));
         WriteColumn("number", rows, row => row.Number);
-        WriteColumn("lane", rows, row => _record.ClientLane(row.Client).Value);
+        WriteColumn("lane", rows, row => record.ClientLane(row.Client).Value);
         WriteColumn("query", rows, row => row.IsQuery ? 1 : 0);
         WriteColumn("outcome", rows, row => (long)row.Outcome);
         WriteColumn("index", rows, row => row.Index.Value);
         WriteColumn("input", rows, row => Text(Shown(row.Input)));
         WriteColumn("output", rows,
             row => Text(row.Outcome == OperationOutcome.Done ? Shown(row.Output) : row.Error ?? ""));
-        _json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     void WriteNotes()
     {
-        var rows = Newest(_record.Notes);
-        _json.WriteStartObject("notes");
+        var rows = Newest(record.Notes);
+        json.WriteStartObject("notes");
         WriteTimes("at", rows, row => row.At);
         WriteColumn("lane", rows, row => row.Lane?.Value ?? Never);
         WriteColumn("text", rows, row => Text(row.Text));
-        _json.WriteEndObject();
+        json.WriteEndObject();
     }
 
     T[] Newest<T>(ReadOnlySpan<T> rows)
@@ -200,9 +194,9 @@ internal sealed class RunJson
 
     void WriteColumn<T>(string name, T[] rows, Func<T, long> value)
     {
-        _json.WriteStartArray(name);
-        foreach (var row in rows) _json.WriteNumberValue(value(row));
-        _json.WriteEndArray();
+        json.WriteStartArray(name);
+        foreach (var row in rows) json.WriteNumberValue(value(row));
+        json.WriteEndArray();
     }
 
     void WriteNames<T>(string name)
@@ -210,25 +204,21 @@ internal sealed class RunJson
 
     void WriteStrings(string name, IEnumerable<string> values)
     {
-        _json.WriteStartArray(name);
-        foreach (var value in values) _json.WriteStringValue(value);
-        _json.WriteEndArray();
+        json.WriteStartArray(name);
+        foreach (var value in values) json.WriteStringValue(value);
+        json.WriteEndArray();
     }
 
-    long Text(string text) => NumberOf(text, _texts, _textNumbers);
+    long Text(string text) => NumberOf(text, _texts);
 
-    static long NumberOf(string text, List<string> table, Dictionary<string, int> numbers)
+    static long NumberOf(string text, OrderedDictionary<string, int> numbers)
     {
         var clipped = Clipped(text, MaxText)!;
-        if (numbers.TryGetValue(clipped, out var number)) return number;
-
-        numbers.Add(clipped, table.Count);
-        table.Add(clipped);
-        return table.Count - 1;
+        numbers.TryAdd(clipped, numbers.Count);
+        return numbers[clipped];
     }
 
-    static string? Clipped(string? text, int length) =>
-        text is null || text.Length <= length ? text : text[..(length - 1)] + "…";
+    static string? Clipped(string? text, int length) => text is null ? null : Checking.Plain.Shortened(text, length);
 
     /// <summary>A user's ToString may throw.</summary>
     static string Shown(object? value)

@@ -18,7 +18,6 @@ internal sealed class RunRecord
     readonly List<NoteRow> _notes = [];
     readonly List<PhaseRow> _phases = [];
     readonly List<Operation> _operations = [];
-    TimeSpan _end;
 
     public RunRecord(ulong seed, string title, IReadOnlyList<NodeId> nodes, int clients)
     {
@@ -52,7 +51,7 @@ internal sealed class RunRecord
     public string? Picture { get; private set; }
 
     /// <summary>The latest recorded time.</summary>
-    public TimeSpan End => _end;
+    public TimeSpan End { get; private set; }
 
     public ReadOnlySpan<SampleRow> Samples => CollectionsMarshal.AsSpan(_samples);
 
@@ -81,7 +80,7 @@ internal sealed class RunRecord
     /// <summary>Extends <see cref="End"/>, as each append does.</summary>
     public void Reach(TimeSpan at)
     {
-        if (at > _end) _end = at;
+        if (at > End) End = at;
     }
 
     /// <summary>Keeps only changes.</summary>
@@ -112,12 +111,8 @@ internal sealed class RunRecord
         return _messages.Count - 1;
     }
 
-    public void Delivered(int message, TimeSpan at) => EndMessage(message, at, MessageFate.Delivered);
-
-    /// <summary>The picture has a cross at this time.</summary>
-    public void Lost(int message, TimeSpan at, MessageFate fate) => EndMessage(message, at, fate);
-
-    void EndMessage(int message, TimeSpan at, MessageFate fate)
+    /// <summary>For a message that was not delivered, the picture has a cross at this time.</summary>
+    public void MessageEnded(int message, TimeSpan at, MessageFate fate)
     {
         Reach(at);
         ref var row = ref CollectionsMarshal.AsSpan(_messages)[message];

@@ -68,8 +68,7 @@ internal sealed class RunRecorder : IClusterObserver
         var copies = _inFlight[packet.Number];
         var message = copies.Dequeue();
         if (copies.Count == 0) _inFlight.Remove(packet.Number);
-        if (fate == MessageFate.Delivered) Record.Delivered(message, _cluster.Now);
-        else Record.Lost(message, _cluster.Now, fate);
+        Record.MessageEnded(message, _cluster.Now, fate);
     }
 
     public void Stepped(SimulatedNode node)
@@ -100,10 +99,11 @@ internal sealed class RunRecorder : IClusterObserver
 
     public void DiskChanged(SimulatedNode node) => _faults.DiskChanged(node);
 
-    public void DiskHangs(SimulatedNode node, TimeSpan duration) => _faults.DiskHangs(node, duration);
+    public void DiskHangs(SimulatedNode node, TimeSpan duration) =>
+        _faults.Hang(node, duration, FaultKind.Disk, "disk hangs");
 
     public void LinksHang(SimulatedNode node, TimeSpan duration, string what) =>
-        _faults.LinksHang(node, duration, what);
+        _faults.Hang(node, duration, FaultKind.Network, what);
 
     public void ClockChanged(SimulatedNode node) => _faults.ClockChanged(node);
 

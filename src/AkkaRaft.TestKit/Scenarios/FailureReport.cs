@@ -8,24 +8,13 @@ namespace AkkaRaft.TestKit.Scenarios;
 /// Reports a failure: the problem, how to repeat it, a small script that fails the same way, and the last events. Files
 /// have the rest.
 /// </summary>
-internal sealed class FailureReport
+internal sealed class FailureReport(Scenario scenario, RunResult original, string test, string folder)
 {
     const int TraceLines = 200;
     const int AllTraceLines = 4096;
 
-    readonly Scenario _scenario;
-    readonly RunResult _original;
-    readonly string _test;
-    readonly FailureFiles _files;
+    readonly FailureFiles _files = new(folder, test, original.Plan.Seed);
     readonly StringBuilder _text = new();
-
-    FailureReport(Scenario scenario, RunResult original, string test, string folder)
-    {
-        _scenario = scenario;
-        _original = original;
-        _test = test;
-        _files = new FailureFiles(folder, test, original.Plan.Seed);
-    }
 
     /// <summary>Shrinks the run, unless <c>AKKARAFT_SHRINK=0</c>.</summary>
     public static SimulationFailedException Of(Scenario scenario, RunResult failed, string test) =>
@@ -70,12 +59,12 @@ internal sealed class FailureReport
 
     SimulationFailedException Make(ShrinkResult? shrunk)
     {
-        var seed = _original.Plan.Seed;
-        var facts = _original.Failure!.Facts!;
-        Line($"Seed {seed}: {Sentence(_original.Failure.Problem, facts)}");
+        var seed = original.Plan.Seed;
+        var facts = original.Failure!.Facts!;
+        Line($"Seed {seed}: {Sentence(original.Failure.Problem, facts)}");
         Line($"Repeat it: {facts.ReplayCommand}");
         Line();
-        var reported = _original;
+        var reported = original;
         if (shrunk is { Plan: { } plan, Run: { } run })
         {
             reported = run;
@@ -86,22 +75,21 @@ internal sealed class FailureReport
             WriteNotRepeated(shrunk);
         }
 
-        WriteDetails(reported, isOriginal: ReferenceEquals(reported, _original));
+        WriteDetails(reported, isOriginal: ReferenceEquals(reported, original));
         WriteFiles(reported);
-        return new SimulationFailedException(seed, _original.Failure.Problem, _text.ToString())
+        return new SimulationFailedException(seed, original.Failure.Problem, _text.ToString())
             { Facts = reported.Failure!.Facts };
     }
 
     void WriteScript(RunPlan plan, ShrinkResult shrunk)
     {
-        var from = _original.Plan;
+        var from = original.Plan;
         Line($"Made smaller, from {from.Actions.Count} actions to {plan.Actions.Count}: {from.Faults()} faults to "
             + $"{plan.Faults()}, {from.Operations()} operations to {plan.Operations()}, {from.Nodes} nodes to "
             + $"{plan.Nodes}, {from.Clients} clients to {plan.Clients}, {Seconds(from.Duration)} to "
             + $"{Seconds(plan.Duration)}. This script fails with the same problem:");
         Line();
-        foreach (var line in ScriptText.Test(_scenario, plan, _test).TrimEnd('\n').Split('\n'))
-            Line(line.Length > 0 ? "    " + line : "");
+        foreach (var line in ScriptText.Indented(ScriptText.Test(scenario, plan, test))) Line(line);
         Line();
         var took = string.Create(CultureInfo.InvariantCulture,
             $"{shrunk.Budget.Runs} runs, {shrunk.Budget.Passed.TotalSeconds:0.0} s");
@@ -141,8 +129,8 @@ internal sealed class FailureReport
     void WriteFiles(RunResult reported)
     {
         _files.Write(".txt", OriginalReport());
-        if (!ReferenceEquals(reported, _original)) _files.Write(".cs", ScriptText.File(_scenario, reported, _test));
-        if ((reported.Verdict?.Picture ?? _original.Verdict?.Picture) is { } picture) _files.Write(".svg", picture);
+        if (!ReferenceEquals(reported, original)) _files.Write(".cs", ScriptText.File(scenario, reported, test));
+        if ((reported.Verdict?.Picture ?? original.Verdict?.Picture) is { } picture) _files.Write(".svg", picture);
         Line("Files: the full report of the original run, with its trace (.txt); the script (.cs); the picture of the "
             + "history (.svg); those that there are:");
         foreach (var path in _files.Written) Line($"  {path}");
@@ -151,14 +139,14 @@ internal sealed class FailureReport
 
     string OriginalReport()
     {
-        var facts = _original.Failure!.Facts!;
-        var report = new StringBuilder(facts.Heading(_original.Plan.Seed, _original.Failure.Problem)).AppendLine();
-        report.AppendLine(CultureInfo.InvariantCulture, $"What really happened: {_original.Counters}").AppendLine();
+        var facts = original.Failure!.Facts!;
+        var report = new StringBuilder(facts.Heading(original.Plan.Seed, original.Failure.Problem)).AppendLine();
+        report.AppendLine(CultureInfo.InvariantCulture, $"What really happened: {original.Counters}").AppendLine();
         report.AppendLine("The full plan as a script; an operation of a client that was far behind was left out, and "
             + "the script does not do that:").AppendLine();
-        report.AppendLine(ScriptText.Test(_scenario, _original.Plan, _test));
+        report.AppendLine(ScriptText.Test(scenario, original.Plan, test));
         report.AppendLine("What the clients saw (virtual seconds):");
-        foreach (var operation in _original.History.Operations) report.AppendLine(OperationLine(operation));
+        foreach (var operation in original.History.Operations) report.AppendLine(OperationLine(operation));
         report.AppendLine().AppendLine(facts.Details(AllTraceLines));
         return report.ToString();
     }
@@ -175,8 +163,6 @@ internal sealed class FailureReport
 
     static string Seconds(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.######} s");
-
-    void Line(FormattableString line) => _text.AppendLine(line.ToString(CultureInfo.InvariantCulture));
 
     void Line(string line = "") => _text.AppendLine(line);
 }

@@ -7,28 +7,18 @@ namespace AkkaRaft.TestKit.Shrinking;
 internal static class ScriptText
 {
     /// <summary>A test method.</summary>
-    public static string Test(Scenario scenario, RunPlan plan, string test)
-    {
-        var text = new StringBuilder();
-        text.Append("[Fact]\n").Append(CultureInfo.InvariantCulture,
-            $"public void {Identifier(test)}_seed_{plan.Seed}()\n").Append("{\n");
-        foreach (var line in Body(scenario, plan).TrimEnd('\n').Split('\n'))
-            text.Append(line.Length > 0 ? "    " : "").Append(line).Append('\n');
-        return text.Append("}\n").ToString();
-    }
+    public static string Test(Scenario scenario, RunPlan plan, string test) =>
+        $"[Fact]\npublic void {Identifier(test)}_seed_{plan.Seed}()\n{Block(Body(scenario, plan))}";
 
-    public static string File(Scenario scenario, RunResult run, string test)
-    {
-        var plan = run.Plan;
-        var text = new StringBuilder();
-        foreach (var name in Namespaces(run, scenario.KnownTypes))
-            text.Append(CultureInfo.InvariantCulture, $"using {name};\n");
-        text.Append(CultureInfo.InvariantCulture, $"\npublic sealed class {Identifier(test)}_seed_{plan.Seed}_script\n")
-            .Append("{\n");
-        foreach (var line in Test(scenario, plan, test).TrimEnd('\n').Split('\n'))
-            text.Append(line.Length > 0 ? "    " : "").Append(line).Append('\n');
-        return text.Append("}\n").ToString();
-    }
+    public static string File(Scenario scenario, RunResult run, string test) =>
+        string.Concat(Namespaces(run, scenario.KnownTypes).Select(name => $"using {name};\n"))
+        + $"\npublic sealed class {Identifier(test)}_seed_{run.Plan.Seed}_script\n"
+        + Block(Test(scenario, run.Plan, test));
+
+    public static IEnumerable<string> Indented(string code) =>
+        code.TrimEnd('\n').Split('\n').Select(line => line.Length > 0 ? "    " + line : "");
+
+    static string Block(string code) => $"{{\n{string.Join('\n', Indented(code))}\n}}\n";
 
     public static string Body(Scenario scenario, RunPlan plan)
     {

@@ -4,25 +4,15 @@ using AkkaRaft.TestKit.Scenarios;
 namespace AkkaRaft.TestKit.Shrinking;
 
 /// <summary>Shrinks a run as long as it fails with the same problem and seed.</summary>
-internal sealed class Shrinker
+internal sealed class Shrinker(Scenario scenario, RunResult original, ShrinkBudget budget)
 {
     static readonly TimeSpan[] RoundTimes = [1.Milliseconds(), 10.Milliseconds(), 100.Milliseconds(), 1.Seconds()];
 
-    readonly Scenario _scenario;
-    readonly RunResult _original;
-    readonly ShrinkBudget _budget;
+    readonly string _problem = original.Failure!.Problem;
     readonly HashSet<string> _tried = [];
 
-    RunPlan _plan;
-    RunResult _failed;
-
-    Shrinker(Scenario scenario, RunResult failed, ShrinkBudget budget)
-    {
-        _scenario = scenario;
-        _original = _failed = failed;
-        _plan = failed.Plan;
-        _budget = budget;
-    }
+    RunPlan _plan = original.Plan;
+    RunResult _failed = original;
 
     public static ShrinkResult Shrink(Scenario scenario, RunResult failed, ShrinkBudget budget) =>
         new Shrinker(scenario, failed, budget).Go();
@@ -43,11 +33,11 @@ internal sealed class Shrinker
                 before = _plan;
                 Round();
             }
-            while (!ReferenceEquals(before, _plan) && _budget.Reached is null);
-            return new ShrinkResult(_plan, _failed with { Plan = _plan }, _budget);
+            while (!ReferenceEquals(before, _plan) && budget.Reached is null);
+            return new ShrinkResult(_plan, _failed with { Plan = _plan }, budget);
         }
 
-        return new ShrinkResult(null, repeated, _budget);
+        return new ShrinkResult(null, repeated, budget);
     }
 
     void Round()
@@ -155,17 +145,17 @@ internal sealed class Shrinker
         return true;
     }
 
-    bool Fails(RunResult result) => result.Failure?.Problem == _original.Failure!.Problem;
+    bool Fails(RunResult result) => result.Failure?.Problem == _problem;
 
     void Keep(RunPlan plan, RunResult failed)
     {
-        _tried.Add(ScriptText.Body(_scenario, plan));
+        _tried.Add(ScriptText.Body(scenario, plan));
         (_plan, _failed) = (plan, failed);
     }
 
     /// <returns>Null if it was tried before, or the budget is used up.</returns>
     RunResult? Run(RunPlan plan) =>
-        _tried.Add(ScriptText.Body(_scenario, plan)) && _budget.Take() ? new ScenarioRun(_scenario, plan).Go() : null;
+        _tried.Add(ScriptText.Body(scenario, plan)) && budget.Take() ? new ScenarioRun(scenario, plan).Go() : null;
 }
 
 /// <summary>The result of shrinking.</summary>

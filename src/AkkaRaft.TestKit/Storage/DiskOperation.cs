@@ -5,8 +5,6 @@ namespace AkkaRaft.TestKit.Storage;
 /// </summary>
 internal abstract class DiskOperation(DiskSession session, string lane)
 {
-    public DiskSession Session { get; } = session;
-
     /// <summary>Within a lane, operations take effect in order.</summary>
     public string Lane { get; } = lane;
 
@@ -17,13 +15,13 @@ internal abstract class DiskOperation(DiskSession session, string lane)
 
     public bool IsAnswered { get; private set; }
 
-    protected SimulatedDisk Disk => Session.Disk;
+    protected SimulatedDisk Disk => session.Disk;
 
     /// <summary>Answers unless the time-out has.</summary>
     public void End()
     {
         var answer = TakeEffect();
-        if (IsAnswered || Session.IsDead) return;
+        if (IsAnswered || session.IsDead) return;
         IsAnswered = true;
         answer();
     }

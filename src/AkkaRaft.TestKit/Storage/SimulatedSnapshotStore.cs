@@ -31,15 +31,12 @@ internal sealed class SimulatedSnapshotStore : UntypedActor
                 Save(request);
                 break;
             case DeleteSnapshot { Metadata: var metadata }:
-                var self = Self;
-                var sender = Sender;
-                _session.DeleteSnapshots(metadata.PersistenceId, Is(metadata), failure => self.Tell(
-                    new Ended(sender, failure is null
-                        ? new DeleteSnapshotSuccess(metadata)
-                        : new DeleteSnapshotFailure(metadata, failure)), ActorRefs.NoSender));
+                _session.DeleteSnapshots(metadata.PersistenceId, Is(metadata),
+                    Reply(new DeleteSnapshotSuccess(metadata), cause => new DeleteSnapshotFailure(metadata, cause)));
                 break;
-            case DeleteSnapshots request:
-                Delete(request);
+            case DeleteSnapshots { Criteria: var criteria } request:
+                _session.DeleteSnapshots(request.PersistenceId, Fits(criteria),
+                    Reply(new DeleteSnapshotsSuccess(criteria), cause => new DeleteSnapshotsFailure(criteria, cause)));
                 break;
             case Ended { To: var receiver, Answer: var answer }:
                 // It may be on disk. Akka's store deletes it too.
@@ -92,12 +89,11 @@ internal sealed class SimulatedSnapshotStore : UntypedActor
 
     void Save(SaveSnapshot request)
     {
-        var self = Self;
-        var sender = Sender;
         var asked = request.Metadata;
         var metadata = asked.Timestamp == DateTime.MinValue
             ? new SnapshotMetadata(asked.PersistenceId, asked.SequenceNr, Context.System.Scheduler.Now.UtcDateTime)
             : asked;
+        var reply = Reply(new SaveSnapshotSuccess(metadata), cause => new SaveSnapshotFailure(asked, cause));
         StoredPayload payload;
         try
         {
@@ -107,25 +103,18 @@ internal sealed class SimulatedSnapshotStore : UntypedActor
         }
         catch (Exception unwritable)
         {
-            self.Tell(new Ended(sender, new SaveSnapshotFailure(asked, unwritable)), ActorRefs.NoSender);
+            reply(unwritable);
             return;
         }
 
-        _session.Save(new StoredSnapshot(metadata, payload), request.Snapshot, failure => self.Tell(
-            new Ended(sender, failure is null
-                ? new SaveSnapshotSuccess(metadata)
-                : new SaveSnapshotFailure(asked, failure)), ActorRefs.NoSender));
+        _session.Save(new StoredSnapshot(metadata, payload), request.Snapshot, reply);
     }
 
-    void Delete(DeleteSnapshots request)
+    /// <summary>A callback that answers the current sender through this actor's mailbox.</summary>
+    Action<Exception?> Reply(ISnapshotResponse success, Func<Exception, ISnapshotResponse> failure)
     {
-        var self = Self;
-        var sender = Sender;
-        var criteria = request.Criteria;
-        _session.DeleteSnapshots(request.PersistenceId, Fits(criteria), failure => self.Tell(
-            new Ended(sender, failure is null
-                ? new DeleteSnapshotsSuccess(criteria)
-                : new DeleteSnapshotsFailure(criteria, failure)), ActorRefs.NoSender));
+        var (self, sender) = (Self, Sender);
+        return cause => self.Tell(new Ended(sender, cause is null ? success : failure(cause)), ActorRefs.NoSender);
     }
 
     // As in Akka's stores only upper bounds count: callers must check what they got.

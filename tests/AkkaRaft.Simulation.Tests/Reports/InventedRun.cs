@@ -91,7 +91,7 @@ sealed class InventedRun
         var message = _record.Sent(_now, from, to, kind, $"{kind} {text}");
         if (_random.Chance(0.02))
         {
-            _record.Lost(message, _now, MessageFate.Lost);
+            _record.MessageEnded(message, _now, MessageFate.Lost);
             return;
         }
 
@@ -104,12 +104,12 @@ sealed class InventedRun
         var life = to.Value < _lives.Length ? _lives[to.Value] : 0;
         After(_random.Chance(0.01) ? Soon(50_000, 400_000) : Soon(300, 6000), () =>
         {
-            if (_cut.Contains(new LaneLink(from, to))) _record.Lost(message, _now, MessageFate.Cut);
+            if (_cut.Contains(new LaneLink(from, to))) _record.MessageEnded(message, _now, MessageFate.Cut);
             else if (to.Value < _lives.Length && (!IsUp(to) || life != _lives[to.Value]))
-                _record.Lost(message, _now, MessageFate.ReceiverDown);
+                _record.MessageEnded(message, _now, MessageFate.ReceiverDown);
             else
             {
-                _record.Delivered(message, _now);
+                _record.MessageEnded(message, _now, MessageFate.Delivered);
                 arrive?.Invoke();
             }
         });

@@ -37,8 +37,8 @@ public sealed class RunRecordTests
     {
         var message = _record.Sent(At(1), A, B, "Greeting", "Greeting from a");
         var copy = _record.Duplicated(message);
-        _record.Delivered(copy, At(3));
-        _record.Lost(message, At(2), MessageFate.Cut);
+        _record.MessageEnded(copy, At(3), MessageFate.Delivered);
+        _record.MessageEnded(message, At(2), MessageFate.Cut);
 
         _record.Messages.ToArray().ShouldBe(
         [
