@@ -18,7 +18,7 @@ internal sealed class GroupShutdown : UntypedActor
     public static void Register(ExtendedActorSystem system, RaftGroup group)
     {
         var (shutdown, name) = (CoordinatedShutdown.Get(system), NodePath.GroupName(group.Settings.GroupId));
-        // Another node leads already while the application answers its last requests.
+        // Transfer early, so that another node leads while the application answers its last requests.
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, $"hand-over-{name}", () => Transfer(group));
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, $"stop-{name}", async () =>
         {

@@ -43,8 +43,7 @@ public sealed class Raft : IExtension
     /// <summary>The reference configuration: every key of <c>akka.raft</c> with its default.</summary>
     public static Config DefaultConfig() => RaftSettings.ReferenceConfig;
 
-    /// <summary>What Akka.Remote needs on every node and client (hocon/remoting.conf): the fallback of an application's
-    /// own configuration.</summary>
+    /// <summary>The Akka.Remote settings for nodes and clients (hocon/remoting.conf). Use them as a fallback.</summary>
     public static Config RemotingConfig() => ConfigurationFactory.FromResource<Raft>("AkkaRaft.remoting.conf");
 
     /// <summary>Starts this process's node of a group and returns at once.</summary>

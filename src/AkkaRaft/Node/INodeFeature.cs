@@ -16,13 +16,13 @@ internal interface INodeFeature
     /// <summary>The node has recovered, and begins to take part in its group.</summary>
     void Start() { }
 
-    /// <summary>Returns false, without side effects, for another feature's message. No two accept the same.</summary>
+    /// <summary>Handles a message. Only one feature may; the others return false, without side effects.</summary>
     bool OnMessage(object message, IActorRef sender) => false;
 
     /// <summary>The core has handled an input, and its effects are about to be executed.</summary>
     void BeforeEffects(Input input, IReadOnlyList<Effect> effects) { }
 
-    /// <summary>Returns false, without side effects, for another feature's effect. No two accept the same.</summary>
+    /// <summary>Executes an effect. Only one feature may; the others return false, without side effects.</summary>
     bool OnEffect(Effect effect) => false;
 
     /// <summary>All effects of a step have been executed.</summary>

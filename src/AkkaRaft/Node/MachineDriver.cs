@@ -12,9 +12,7 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>Queries of a batch are answered together: each waits for the slowest.</summary>
     const int MaxQueriesAtOnce = 64;
 
-    /// <summary>
-    /// Half of the default window: the node decodes the next part while the machine applies this one.
-    /// </summary>
+    /// <summary>Half the default MaxApplyEntries, so the node decodes one part while another is applied.</summary>
     const int MaxEntriesAtOnce = 2048;
 
     readonly List<RunQuery> _queries = [];
@@ -25,13 +23,13 @@ internal sealed class MachineDriver(NodeContext context)
 
     public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
 
-    /// <summary>Survives an internal restart. Metrics read it on other threads.</summary>
+    /// <summary>The machine's health. It survives an internal restart; metrics read it on other threads.</summary>
     public RaftMachineStatus Status { get; set; } = RaftMachineStatus.Healthy;
 
     /// <summary>The newest version that the machine has; 0 until the node has joined its group.</summary>
     public int Version { get; set; }
 
-    /// <summary>As of the last applied entry. Metrics read it on other threads.</summary>
+    /// <summary>The value as of the last applied entry. Metrics read it on other threads.</summary>
     public RaftStateCheckStatus Check { get; set; } = RaftStateCheckStatus.None;
 
     /// <inheritdoc cref="Check" />
@@ -105,7 +103,7 @@ internal sealed class MachineDriver(NodeContext context)
         else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Send(new ApplyEntries(some));
     }
 
-    /// <summary>The query waits for <see cref="RunQueries"/>.</summary>
+    /// <summary>Queues a query until <see cref="RunQueries"/>.</summary>
     public void Add(RunQuery query) => _queries.Add(query);
 
     public void RunQueries()

@@ -35,7 +35,7 @@ internal sealed record StopNode : INoSerializationVerificationNeeded
     public bool MayTransfer { get; init; } = true;
 }
 
-/// <summary>Application to group to node. <c>Done</c> completes after the transfer or its timeout.</summary>
+/// <summary>Asks a leader to transfer leadership. <c>Done</c> completes after that or its timeout.</summary>
 internal sealed record TransferBeforeStop(TaskCompletionSource Done) : INoSerializationVerificationNeeded;
 
 /// <summary>Application to group to node: requests the node's progress. Answered in every state.</summary>

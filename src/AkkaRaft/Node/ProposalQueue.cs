@@ -50,7 +50,7 @@ internal sealed class ProposalQueue(ActiveNode node) : INodeFeature
         node.Step(batch);
     }
 
-    /// <summary>Submits notes. No limit applies to them, so the core appends either all or none.</summary>
+    /// <summary>Submits notes, the leader's own entries. No limit applies, so all or none are appended.</summary>
     /// <param name="notes">At least one.</param>
     /// <param name="onDecided">Gets the last appended entry, or null after a refusal.</param>
     public void Propose(IReadOnlyList<MachineNote> notes, Action<EntryId?>? onDecided = null)

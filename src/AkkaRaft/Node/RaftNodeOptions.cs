@@ -56,7 +56,7 @@ internal sealed record RaftNodeOptions
     /// <summary>Stores address changes that an operator made while there was no leader.</summary>
     public AddressFile? Addresses { get; init; }
 
-    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    /// <summary>Begins a pass that verifies the write-ahead log; null if the journals are elsewhere.</summary>
     public Func<LogScrub>? BeginScrub { get; init; }
 
     /// <summary>Corruption that was found, and is being rewritten, when the folder was opened.</summary>
@@ -69,7 +69,7 @@ internal sealed record RaftNodeOptions
 
     public JournalClaim Claim { get; init; } = new();
 
-    /// <summary>Null for a node that never becomes quiescent.</summary>
+    /// <summary>Sends heartbeats for the process's idle groups; null if this node is never quiescent.</summary>
     public HeartbeatCoalescer? Heartbeats { get; init; }
 
     /// <summary>The highest format that the node announces it can read.</summary>

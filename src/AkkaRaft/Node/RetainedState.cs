@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// State of features that survives an internal restart, in which the node reopens its journals and creates its core
-/// and features anew. It lives as long as the node actor.
+/// State of features that survives an internal restart, in which the node reopens its journals and recreates its core
+/// and features. It lives as long as the node actor.
 /// </summary>
 internal sealed class RetainedState(NodeContext context)
 {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The next change and its reason. Without a step, the reason says what the policy waits for.</summary>
+/// <summary>The autopilot's next membership change and its reason; without a step, what it waits for.</summary>
 internal sealed record AutopilotDecision(AutopilotStep? Step, string Reason);
 
 /// <summary>One membership change, with its description.</summary>

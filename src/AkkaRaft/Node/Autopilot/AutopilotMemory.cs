@@ -1,7 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>Since when each member has been stable or dead, and when changes failed. It is reset in each
-/// term.</summary>
+/// <summary>The autopilot's state in one term: since when members are stable or dead, and failed changes.</summary>
 internal sealed record AutopilotMemory(
     Term Term, ImmutableSortedDictionary<NodeId, TimeSpan> StableSince,
     ImmutableSortedDictionary<NodeId, TimeSpan> DeadSince, ImmutableDictionary<string, TimeSpan> FailedAt)
@@ -17,7 +16,7 @@ internal sealed record AutopilotMemory(
     public AutopilotMemory Failed(string what, TimeSpan now) =>
         this with { FailedAt = FailedAt.SetItem(what, now) };
 
-    /// <summary>Each node keeps its earlier time; a new one gets <paramref name="now"/>.</summary>
+    /// <summary>Maps the nodes to their earlier times, and new ones to <paramref name="now"/>.</summary>
     public static ImmutableSortedDictionary<NodeId, TimeSpan> Since(ImmutableSortedDictionary<NodeId, TimeSpan> before,
         IEnumerable<NodeId> nodes, TimeSpan now) =>
         nodes.ToImmutableSortedDictionary(node => node, node => before.GetValueOrDefault(node, now));

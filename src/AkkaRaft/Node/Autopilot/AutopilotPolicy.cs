@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Decides the next membership change that needs no operator, from the claims of nodes: members of Akka.Cluster, or
-/// requests of auto-join. Pure. The leader applies the change only if the configuration is still the one seen here.
+/// Decides the next membership change that needs no operator, from claims: Akka.Cluster members or auto-join requests
+/// that say where a node runs. Pure. The leader applies it only if the configuration has not changed since.
 /// </summary>
 /// <remarks>An even number of voters survives no more failures than the odd one below it. So the autopilot promotes two
 /// learners at once where the number is odd, and replaces a dead voter in one change. Only a removal without
@@ -57,8 +57,7 @@ internal sealed class AutopilotPolicy
         };
     }
 
-    /// <summary>Whether a learner could vote: both its claim and Raft show it alive, and it has nearly the entire
-    /// log.</summary>
+    /// <summary>Whether a learner could vote: alive by both its claim and Raft, and nearly caught up.</summary>
     static bool IsHealthy(AutopilotView view, AutopilotRules rules, RaftConfigurationMember member) =>
         member is { Role: RaftMemberRole.Learner, Storage: not null, PromoteWhenCaughtUp: false }
         && view.Claims.TryGetValue(member.Id, out var claim)
@@ -97,7 +96,7 @@ internal sealed class AutopilotPolicy
         return Nothing(_waits.Count == 0 ? "the members are as they should be" : string.Join("; ", _waits));
     }
 
-    /// <summary>The most urgent first.</summary>
+    /// <summary>The possible changes, the most urgent first.</summary>
     IEnumerable<(AutopilotStep Action, string Reason)> Candidates() =>
         [.. Moves(), .. Replacements(), .. Promotions(), .. Additions(), .. LostDisks(), .. Removals()];
 
@@ -181,8 +180,8 @@ internal sealed class AutopilotPolicy
     }
 
     /// <summary>
-    /// A node with a new storage claims a member's name. The member is removed first, because one name cannot stand for
-    /// two storages. That does not weaken the group, since the member is silent anyway. Members are replaced one at a
+    /// A node with a new storage id claims a member's node id. The member is removed first, because a node id has only
+    /// one storage id. That does not weaken the group, since the member is silent anyway. Members are replaced one at a
     /// time, so that the group regains one voter before it gives up the next, unless that takes longer than
     /// <see cref="CatchUpWait"/>.
     /// </summary>
@@ -207,7 +206,7 @@ internal sealed class AutopilotPolicy
         }
     }
 
-    /// <summary>Learners first: they count for no majority.</summary>
+    /// <summary>Removals of long-dead members. Learners come first: they count for no majority.</summary>
     IEnumerable<(AutopilotStep, string)> Removals()
     {
         foreach (var dead in LongDead(RaftMemberRole.Learner).Concat(LongDead(RaftMemberRole.Voter)))
@@ -259,7 +258,7 @@ internal sealed class AutopilotPolicy
     IEnumerable<RaftConfigurationMember> Awaited() => _current.Learners.Where(learner =>
         _memory.CatchingUpSince.TryGetValue(learner.Id, out var since) && _view.Now - since < CatchUpWait);
 
-    /// <summary>The longest dead first.</summary>
+    /// <summary>The members in this role that are dead long enough to be removed, longest first.</summary>
     List<RaftConfigurationMember> LongDead(RaftMemberRole role)
     {
         if (!_rules.RemoveDead) return [];

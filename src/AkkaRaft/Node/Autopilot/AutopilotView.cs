@@ -3,16 +3,16 @@ namespace AkkaRaft.Node;
 /// <summary>The input of one decision of <see cref="AutopilotPolicy"/>.</summary>
 internal sealed record AutopilotView
 {
-    /// <summary>A leader's status has the health of its peers.</summary>
+    /// <summary>This node's status. On a leader it includes the health of the peers.</summary>
     public required RaftStatus Status { get; init; }
 
-    /// <summary>Nodes with exactly one claim.</summary>
+    /// <summary>The claim of each node id that exactly one process says it runs.</summary>
     public required ImmutableSortedDictionary<NodeId, NodeClaim> Claims { get; init; }
 
     /// <summary>Ids with several claims, all ignored.</summary>
     public ImmutableSortedSet<NodeId> Disputed { get; init; } = [];
 
-    /// <summary>Monotonic.</summary>
+    /// <summary>The monotonic time.</summary>
     public required TimeSpan Now { get; init; }
 
     /// <summary>The longest election timeout: a node that has been silent for longer is unresponsive.</summary>
@@ -35,7 +35,7 @@ internal sealed record AutopilotView
 /// <summary>A process's claim that it runs a node of the group at this address.</summary>
 internal sealed record NodeClaim(string Address)
 {
-    /// <summary>A description, for a node that is not <see cref="IsUp"/>.</summary>
+    /// <summary>Its state in the cluster, as text, to explain why it is not <see cref="IsUp"/>.</summary>
     public string State { get; init; } = "";
 
     public bool IsReachable { get; init; } = true;
@@ -49,7 +49,7 @@ internal sealed record NodeClaim(string Address)
     /// <summary>Whether it is a permanent learner.</summary>
     public bool IsLearner { get; init; }
 
-    /// <summary>Set if the node itself asks to join, with a storage that no member has.</summary>
+    /// <summary>The node's storage id if it asks to join, which no member has; otherwise null.</summary>
     public StorageId? Storage { get; init; }
 
     /// <summary>How long it has been asking to join, without interruption.</summary>

@@ -42,7 +42,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         _generation++;
     }
 
-    /// <summary>Started at the first check. On the node's dispatcher, writes would queue behind its slices.</summary>
+    /// <summary>Starts the digester on first use, off the node's dispatcher, where it would delay writes.</summary>
     public IActorRef OpenDigester() => _digester ??=
         Start(Props.Create(typeof(Digester), options.Codec, options.Time), "digester");
 
@@ -51,7 +51,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
         if (LogJournal.IsNobody() && !TermJournal.IsNobody()) LogJournal = Start(options.LogJournal, "log-journal");
     }
 
-    /// <summary>The first pass starts at a random time, to spread the disk reads of nodes and groups.</summary>
+    /// <summary>Starts the scrubber, with a random delay that spreads the disk reads of nodes and groups.</summary>
     public void StartScrub()
     {
         if (options.BeginScrub is not { } begin) return;

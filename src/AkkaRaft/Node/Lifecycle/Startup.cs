@@ -24,16 +24,16 @@ internal abstract record StartupStep
     public sealed record Ready(NodeIdentity Identity, RecoveredState Recovered, MachineTypes Admitted,
         bool TakesSnapshots) : StartupStep
     {
-        /// <summary>Null if the log journal keeps none.</summary>
+        /// <summary>The recovery epoch of the node's data; null if the log journal has stored none.</summary>
         public ulong? History { get; init; }
 
         /// <summary>The last entry that the state machine could not apply, and no longer needs.</summary>
         public LogIndex Obsolete { get; init; }
 
-        /// <summary>From the snapshot.</summary>
+        /// <summary>The capabilities that all members had agreed on, as of the snapshot.</summary>
         public Capabilities? Agreed { get; init; }
 
-        /// <summary>Null if the node cannot repair itself yet.</summary>
+        /// <summary>The stored facts that a self-repair needs; null if the node cannot repair itself yet.</summary>
         public RepairBasis? Basis { get; init; }
 
         /// <summary>See <see cref="AcceptedAttempts"/>.</summary>
@@ -46,7 +46,7 @@ internal abstract record StartupStep
     /// <summary>The repair plan is complete: the startup begins again with what is stored now.</summary>
     public sealed record Reopen : StartupStep;
 
-    /// <summary>The fault may be transient.</summary>
+    /// <summary>Starts again after a pause, because the fault may be transient.</summary>
     public sealed record Retry(NodeFault Fault) : StartupStep;
 
     /// <summary>The log does not continue the snapshot, and must restart after it.</summary>
@@ -82,7 +82,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     SnapshotUnreadable? _unreadable;
     (RepairPlan Plan, IEnumerator<(JournalKind Store, object Request)> Steps)? _repair;
 
-    /// <summary>Null if nobody will apply the stored commands.</summary>
+    /// <summary>Decodes the stored commands to check them; null if nobody will apply them.</summary>
     public IPayloadCodec? Codec { get; init; }
 
     public JournalClaim Claim { get; init; } = new();
@@ -171,7 +171,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         };
     }
 
-    /// <summary>Null if nothing is corrupt.</summary>
+    /// <summary>The first step of a repair, or a retry; null if nothing is corrupt.</summary>
     StartupStep? Repair(TermJournalRecovered term, LogJournalRecovered log)
     {
         var hasPeers = IsOffline || term.Basis is { IsOnlyVoter: false };

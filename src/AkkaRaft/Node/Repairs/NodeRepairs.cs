@@ -18,7 +18,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     /// <summary>The number of corruptions that this process has found.</summary>
     public long Faults { get; private set; } = options.FoundAtOpen is null ? 0 : 1;
 
-    /// <summary>The last of them; null also if an earlier process began the repair in progress.</summary>
+    /// <summary>The last corruption; null also if an earlier process began the repair in progress.</summary>
     public NodeFault? LastFault { get; private set; } = options.FoundAtOpen;
 
     /// <summary>The log as it was in memory when the node left the protocol over a fault.</summary>
@@ -56,7 +56,7 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     public void Remember(RaftLog held) => Remembered = new RecoveredLog(held.Base,
         held.Slice(held.Base.Index.Next, held.Last.Index, int.MaxValue, long.MaxValue), MustRestart: false);
 
-    /// <summary>False after too many repairs in a row: the storage does not keep what is written.</summary>
+    /// <summary>Counts a repair. False after too many in a row: the storage loses what is written.</summary>
     public bool MayReopen() => ++_inARow <= MaxInARow;
 
     public void OnReady(StartupStep.Ready ready)
@@ -77,8 +77,8 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     }
 
     /// <summary>
-    /// A node can repair itself once format 5 is committed and in its own log: from then on no earlier release opens
-    /// its data or leads it. During a repair its log is too old to derive the basis from.
+    /// Stores the basis (the facts that a repair needs) once format 5 is committed and in the node's own log: then no
+    /// earlier release opens its data or leads it. During a repair the log is too old to derive the basis from.
     /// </summary>
     public void UpdateBasis(NodeState state, ulong history)
     {

@@ -5,22 +5,22 @@ namespace AkkaRaft.Node;
 /// <summary>What a node does about a fault of its storage.</summary>
 internal enum Recovery
 {
-    /// <summary>It closes its journals, waits, and reads them again, as after a crash.</summary>
+    /// <summary>Close the journals, wait, and read them again, as after a crash.</summary>
     Restart,
 
-    /// <summary>It keeps running, and replaces the corrupt snapshot by a new one.</summary>
+    /// <summary>Keep running, and replace the corrupt snapshot by a new one.</summary>
     NewSnapshot,
 
     /// <summary>
-    /// It stores a vote floor (the last entry that it may have acknowledged), discards what is corrupt, and gets the
-    /// rest from its peers.
+    /// Store a vote floor (the last entry that may have been acknowledged), discard corrupt data, and get it from
+    /// peers.
     /// </summary>
     Repair,
 
-    /// <summary>It keeps running from memory, and warns that it could not restart.</summary>
+    /// <summary>Keep running from memory, and warn that the node could not restart.</summary>
     Warn,
 
-    /// <summary>It only logs and counts the fault.</summary>
+    /// <summary>Only log and count the fault.</summary>
     Report,
 
     Stop,

@@ -3,8 +3,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// The steps that make a node's stores consistent after a fault: the vote floor first, then the log, then the
-/// snapshots. After a crash at any point, the next start finds either the floor or nothing changed.
+/// The writes that repair a node's stores: first the vote floor (the last entry that it may have acknowledged), then
+/// the log, then the snapshots. After a crash at any point, the next start finds either the floor or nothing changed.
 /// </summary>
 internal sealed class RepairPlan
 {
@@ -12,7 +12,7 @@ internal sealed class RepairPlan
 
     RepairPlan(StorageId storage) => _storage = storage;
 
-    /// <summary>Null if only a crash came between the two copies of the vote.</summary>
+    /// <summary>The fault to repair; null if a crash merely came between writing the vote's two copies.</summary>
     public NodeFault? Fault { get; private init; }
 
     public VoteFloor? Floor { get; private init; }
@@ -30,7 +30,7 @@ internal sealed class RepairPlan
 
     bool DropsSnapshots { get; init; }
 
-    /// <summary>Each is answered by <see cref="Rewritten"/>, and the next one waits for that.</summary>
+    /// <summary>The requests to the stores. Each waits for the last one's <see cref="Rewritten"/>.</summary>
     public IEnumerable<(JournalKind Store, object Request)> Steps
     {
         get
@@ -41,8 +41,8 @@ internal sealed class RepairPlan
         }
     }
 
-    /// <summary>Null if all is intact.</summary>
-    /// <param name="term">Has an identity.</param>
+    /// <summary>Plans a repair from what the stores have recovered; null if all is intact.</summary>
+    /// <param name="term">What the term journal found. It must have an identity.</param>
     /// <param name="log">What the log journal found.</param>
     /// <param name="snapshot">The newest one that the directory names.</param>
     /// <param name="unreadable">What the snapshot store could not read.</param>

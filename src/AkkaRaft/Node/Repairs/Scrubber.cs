@@ -13,7 +13,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
 {
     const int StepBytes = 256 * 1024;
 
-    /// <summary>Between two steps: 4 MiB/s.</summary>
+    /// <summary>The pause between two steps, which limits reading to 4 MiB/s.</summary>
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1) / 16;
 
     public ITimerScheduler Timers { get; set; } = null!;

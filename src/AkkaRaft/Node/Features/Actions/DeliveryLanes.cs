@@ -11,17 +11,17 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
     readonly Queue<T> _exclusive = [];
     T? _runsAlone;
 
-    /// <summary>A suspect may have crashed earlier leaders. An outbox runs only one of them at a time.</summary>
+    /// <summary>Queues a message. Suspects may have crashed leaders, so an outbox runs one at a time.</summary>
     public void Add(Type outbox, T message, bool isSuspect)
     {
         if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = new Lane());
         (isSuspect ? lane.Suspects : lane.Ready).Enqueue(message);
     }
 
-    /// <summary>The message has priority over all others, and runs alone.</summary>
+    /// <summary>Queues a message that has priority over all others, and runs alone.</summary>
     public void AddExclusive(T message) => _exclusive.Enqueue(message);
 
-    /// <summary>The message holds its slot until <see cref="Release"/>.</summary>
+    /// <summary>Takes the next message that may start. It counts as running until it is released.</summary>
     public bool TryStart([NotNullWhen(true)] out T? message)
     {
         message = null;

@@ -9,7 +9,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLinks peers, ActionDeclarations declared)
 {
-    /// <summary>Replies to one request: with fewer, a reader would lose a round trip for each.</summary>
+    /// <summary>The most replies to one request. Several save the reader a round trip for each.</summary>
     const int Window = 8;
 
     const int RowOverhead = 8;
@@ -17,7 +17,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
     (Term Term, TimeSpan At) _notified;
 
-    /// <summary>A removed node still names its last leader, and would keep its readers forever.</summary>
+    /// <summary>Whether a leader is active. A removed node still names one, and would keep its readers.</summary>
     bool HasLiveLeader => node.State.Role == RaftRole.Leader
         || (node.State.Leader is not null && !node.State.IsLeaderlessAt(context.Now.Monotonic));
 
@@ -63,8 +63,8 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
         if (node.State.IsStateSuspect) return false;
         var (view, after) = (context.Machine.Actions, request.After);
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
-        // A node that replays its log may be in an earlier history. One that has applied an entry of its present term
-        // has passed its leader's first entry.
+        // A node that replays its log may be in an earlier history (before a restore or a forced recovery). One that
+        // has applied an entry of its present term has passed its leader's first entry.
         var knowsHistory = view.History != 0 && HasLiveLeader
             && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
         if (request.History != view.History)

@@ -13,7 +13,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
 {
     const string WakeTimer = "wake";
 
-    /// <summary>Anything later waits for a tick, which even a quiescent node gets each second.</summary>
+    /// <summary>The longest wake timer. Later work waits for a tick, which comes at least each second.</summary>
     static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(5);
 
     static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(1);
@@ -24,7 +24,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
     readonly FeedReaders _readers = new(context, node, peers, types.Machine.Actions);
     readonly ActionRequests _requests = new(context, node, proposals, hints);
 
-    // Null unless the node leads and has had something to do.
+    // The leader's workers. Null unless the node leads and has had something to do.
     (TimerFiring Timers, OutboxDelivery Outbox, FeedRetention Feeds)? _leading;
     TimeSpan _wakeAt = TimeSpan.MaxValue;
     TimeSpan _announcesUntil = TimeSpan.MinValue;

@@ -31,7 +31,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
     const int AloneAfter = 3;
 
-    /// <summary>Not max-attempts: with a limit of 1, any crash of a leader would make dead letters.</summary>
+    /// <summary>Lost attempts that fail a message. Not max-attempts: at 1, any crash would fail some.</summary>
     const int MaxLostAttempts = 4;
 
     readonly Throttle _warnings = new(TimeSpan.FromSeconds(10));

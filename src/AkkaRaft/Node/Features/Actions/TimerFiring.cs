@@ -12,7 +12,7 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers)
 {
-    /// <summary>Bounds the leader's memory, and leaves room for commands when many timers are due at once.</summary>
+    /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
     const int MaxInFlight = 1024;
 
     /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
@@ -36,7 +36,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         if (view.ByClock.Count + view.ByWall.Count == 0) return TimeSpan.MaxValue;
         if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
-        // The core's time is that of its last step.
+        // The core's time is that of its last step, so add what has passed since.
         var now = context.Now.Monotonic;
         var clock = (GroupClock.Next(node.State).Clock + (now - node.State.Now.Monotonic)).Ticks;
         var wall = view.ByWall.Count == 0 ? -1 : WallOfMajority(now, isEstimate: false);

@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class BackupRequests(NodeId me, int pieceBytes)
 {
-    /// <summary>One snapshot, or the next, serves all of them.</summary>
+    /// <summary>The most pending requests. One snapshot, or the next, serves all of them.</summary>
     public const int MaxRequests = 16;
 
     /// <summary>Clients time out after some seconds, so a busy node reports earlier that it is working.</summary>
@@ -104,7 +104,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
 
         public long RequestId => requestId;
 
-        /// <summary>Null if the client was answered since.</summary>
+        /// <summary>When the client's unanswered poll arrived; null if there is none.</summary>
         public TimeSpan? AskedAt { get; set; }
 
         public TimeSpan HeardAt { get; set; }

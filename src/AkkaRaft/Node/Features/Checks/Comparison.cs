@@ -15,7 +15,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
     readonly SortedDictionary<NodeId,
         DigestReply?> _round = new(members.ToDictionary(id => id, _ => (DigestReply?)null));
 
-    // After the first round.
+    // The result of the first round, in which all members hash all rows; null before.
     RaftStateCheck? _found;
 
     public DigestRange Range { get; private set; } = DigestRange.All(check);
@@ -24,7 +24,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
     public IReadOnlyList<NodeId> Awaited =>
         [.. _round.Where(member => member.Value is null).Select(member => member.Key)];
 
-    /// <summary>Null until the end.</summary>
+    /// <summary>The outcome of the check; null while it runs.</summary>
     public RaftStateCheck? Result { get; private set; }
 
     public void GiveUp(NodeId member) => Add(new DigestReply(member, Range) { WhyNone = "did not answer" });

@@ -6,14 +6,14 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Node to digester; it cancels the previous job. Answered by <see cref="DigestMade"/>.</summary>
+/// <summary>Starts a hashing job, and cancels the last. Answered by <see cref="DigestMade"/>.</summary>
 internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : INoSerializationVerificationNeeded;
 
 internal sealed record DigestMade(DigestReply Digest, TimeSpan Took) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Hashes a captured state concurrently with the state machine, in slices, because it shares its threads with other
-/// actors.
+/// Hashes a captured state for <see cref="StateChecks"/>, which compares replicas. It runs concurrently with the state
+/// machine, and in slices, because it shares its threads with other actors.
 /// </summary>
 internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : UntypedActor
 {

@@ -4,7 +4,7 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Every member's part in a state check: it keeps the captured state, and answers the leader from it.
+/// A member's part in <see cref="StateChecks"/>: it keeps the captured state, and sends its digests to the leader.
 /// </summary>
 internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INodeFeature
 {

@@ -42,7 +42,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     public bool IsInMinority => Status.Divergence is { Replicas: var sets }
         && context.Settings.StateCheck != RaftStateCheckMode.Off && IsOutnumberedIn(sets);
 
-    /// <summary>Null unless this leader's checks have long been unable to compare a member.</summary>
+    /// <summary>A warning if this leader's checks have long been unable to compare a member; else null.</summary>
     public string? Problem => _uncompared is var (replica, since) && Now - since >= LongestDeployment
         && node.State.Configuration.Find(replica.Node) is not null
         ? $"for {Phrase.Time(LongestDeployment)} state checks could not notice a divergence, since node "

@@ -32,7 +32,7 @@ internal sealed class AnswerRate
         _count = 0;
     }
 
-    /// <summary>From 10 ms to 5 s; null while the rate is unknown.</summary>
+    /// <summary>The time to answer that many requests, within 10 ms to 5 s; null if the rate is unknown.</summary>
     public TimeSpan? TimeFor(int waiting)
     {
         if (_perSecond <= 0) return null;

@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 /// <summary>The flow-control state of one client process. Only <see cref="ClientConnections"/> changes it.</summary>
 internal sealed class ClientConnection(string address)
 {
-    /// <summary>For all clients in this process: their answers cross no network.</summary>
+    /// <summary>The connection of all clients in this process, whose answers cross no network.</summary>
     public static readonly ClientConnection Local = new("this process");
 
     public string Address { get; } = address;
@@ -16,7 +16,7 @@ internal sealed class ClientConnection(string address)
     /// <summary>The highest format that the client can read, according to its last request.</summary>
     public int HighestFormat { get; set; } = Formats.First;
 
-    /// <summary>Bytes sent since the last probe.</summary>
+    /// <summary>Bytes sent since the last probe, a message whose answer acknowledges all earlier bytes.</summary>
     public long UnprobedBytes { get; set; }
 
     /// <summary>Bytes sent before a probe that is not answered yet.</summary>

@@ -14,10 +14,10 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class ClientConnections(long maxBytes, int largestAnswer, int maxDelayed)
 {
-    /// <summary>Each connection may use this much memory beyond the bound.</summary>
+    /// <summary>The bytes between two probes. Each connection may use this much beyond the bound.</summary>
     public const int ProbeEvery = 64 * 1024;
 
-    /// <summary>A broken connection may lose a probe.</summary>
+    /// <summary>When an unanswered probe is repeated: a broken connection may have lost it.</summary>
     public static readonly TimeSpan ReprobeAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>After this long without an acknowledgment, a client's delayed queries are abandoned.</summary>
@@ -38,7 +38,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
 
     public int Delayed { get; private set; }
 
-    /// <summary>The same connection while the client's queries run or wait.</summary>
+    /// <summary>The client's connection. It stays the same object while its queries run or wait.</summary>
     public ClientConnection Of(IActorRef client)
     {
         if (ReferenceEquals(client, _last.Client)) return _last.Connection;
@@ -99,12 +99,12 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return ready;
     }
 
-    /// <summary>For the result of a command, for which no memory is reserved.</summary>
+    /// <summary>Whether a command's result may be sent. Unlike an answer, it has no reserved memory.</summary>
     public bool HasRoomFor(ClientConnection connection, long bytes) =>
         connection.IsLocal || connection.UnackedBytes == 0
         || BytesOf(connection) + bytes <= maxBytes - _inFlightBytes;
 
-    /// <summary>False only for a client that keeps sending requests, and acknowledges nothing.</summary>
+    /// <summary>Whether a refusal may be sent. False only if a client sends, but acknowledges nothing.</summary>
     public bool HasRoomForRefusal(ClientConnection connection) => connection.UnackedBytes <= maxBytes;
 
     /// <returns>The probe to send now, if one is due.</returns>

@@ -17,18 +17,18 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
     /// <summary>The client's id for it.</summary>
     public long RequestId => requestId;
 
-    /// <summary>Never shared with a retry: the machine may be running the first copy when the retry arrives.</summary>
+    /// <summary>The decoded body. Never shared with a retry: the machine may be running the first copy.</summary>
     public DecodedPayload Decoded { get; set; } = decoded;
 
     /// <summary>The highest format that the client can read.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 
-    /// <summary>Null unless it is a query.</summary>
+    /// <summary>A query's consistency options; null for any other request.</summary>
     public QueryOptions? Terms { get; init; }
 
     public bool IsQuery => Terms is not null;
 
-    /// <summary>Null unless the client records traces.</summary>
+    /// <summary>The request's trace; null unless the client records traces.</summary>
     public TracedCommand? Trace { get; init; }
 
     /// <summary>Whether a delayed query has reserved memory for its answer, and only rechecks its staleness.</summary>

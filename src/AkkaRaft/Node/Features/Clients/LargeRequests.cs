@@ -11,7 +11,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
 {
     static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A safety net: normally the reply removes a request.</summary>
+    /// <summary>When a request is dropped after its last piece. Normally its reply removes it earlier.</summary>
     static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
 
     // Kept until the reply, or a retry would download and append the request again.
@@ -92,7 +92,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
     sealed record Download(IActorRef Client, IClientBatch Batch, ClientRequest Request, PayloadReference Large,
         PiecePull Pull)
     {
-        /// <summary>Null once the download is complete.</summary>
+        /// <summary>The buffer for the pieces; null once the download is complete.</summary>
         public byte[]? Bytes { get; set; } = GC.AllocateUninitializedArray<byte>(Large.Length);
 
         public bool Is(IActorRef client, long requestId) => Request.RequestId == requestId && Client.Equals(client);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>Large answers, kept while their clients pull them.</summary>
+/// <summary>Answers too large for one message. The client gets a reference, and pulls them in pieces.</summary>
 /// <param name="maxBytes">The limit for all answers together. A single one always fits.</param>
 /// <param name="first">A random first id, so that an id from before a restart matches no answer.</param>
 /// <param name="now">The monotonic time.</param>

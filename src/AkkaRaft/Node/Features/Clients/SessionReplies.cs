@@ -15,14 +15,14 @@ internal static class SessionReplies
             { Session = new SessionGrant(limits.Timeout, limits.MaxResults) };
 
     /// <summary>
-    /// Clients of release 0.2 ignore the failure field. They read Rejected as "not applied", and SessionExpired is the
-    /// only outcome that they read as "unknown" without a retry.
+    /// The reply to a command whose handler threw. Clients of release 0.2 ignore the failure field. They read Rejected
+    /// as "not applied", and only SessionExpired as "unknown" without a retry.
     /// </summary>
     public static ClientReply Failed(long requestId, LogIndex index, CommandFailure failure) => new(requestId,
         failure.Effect == FailureEffect.RolledBack ? ClientOutcome.Rejected : ClientOutcome.SessionExpired, index, null,
         $"The command's handler threw {failure.Type}: {failure.Message}") { Failure = failure };
 
-    /// <summary>For a committed entry that changed nothing.</summary>
+    /// <summary>The error for a committed entry that the session rules did not apply; otherwise null.</summary>
     public static (ClientOutcome Outcome, string Error)? Refusal(EntryResult result) => result.Verdict switch
     {
         EntryVerdict.SessionExpired => (ClientOutcome.SessionExpired,

@@ -4,7 +4,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Runs the bootstrap of auto-join: it stores accepted attempts, and passes the result to the core.</summary>
+/// <summary>Forms a new group by auto-join, under the rules of <see cref="AcceptedAttempts"/>.</summary>
 internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAdmission admission,
     HistoryTracker history, StartupStep.Ready start)
 {

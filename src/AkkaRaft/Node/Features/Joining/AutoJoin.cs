@@ -28,7 +28,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     TimeSpan _nextRound;
     long _round;
 
-    /// <summary>Null for a member.</summary>
+    /// <summary>Describes why this node is not a member yet; null for a member.</summary>
     string? Waiting => IsMember ? null
         : _verdict is var (leader, text, round) && _round - round <= RoundsPerSilentProbe
             ? $"the leader, node {leader}, does not add it: {text}"
@@ -101,8 +101,8 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     }
 
     /// <summary>
-    /// The sender may be addressing this node's lost storage. If the other initial members are empty or removed, that
-    /// sender is the only route to the leader.
+    /// Remembers the sender of a dropped message, to probe it. It may be addressing this node's former storage id, and
+    /// is the only route to the leader if the other initial members are empty or removed.
     /// </summary>
     public void OnDropped(PeerHeader header)
     {

@@ -2,8 +2,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// The peers' reports to an empty node, and the two rounds that the first initial member runs: all initial members
-/// report that they are empty, and all accept the attempt that names their storages (<see cref="AcceptedAttempts"/>).
-/// It does no I/O, and never treats a timeout as an answer.
+/// report that they are empty, and all accept a first configuration with their storage ids
+/// (<see cref="AcceptedAttempts"/>). It does no I/O, and never treats a timeout as an answer.
 /// </summary>
 internal sealed class BootstrapRounds(Configuration initial)
 {
@@ -33,7 +33,7 @@ internal sealed class BootstrapRounds(Configuration initial)
     public IEnumerable<NodeId> Missing => initial.Members.Select(member => member.Id)
         .Where(id => !_reports.TryGetValue(id, out var known) || known.Report.Data != JoinData.Empty);
 
-    /// <summary>Null until all have accepted <see cref="Attempt"/>.</summary>
+    /// <summary>The core's input once all have accepted <see cref="Attempt"/>; null before.</summary>
     public Bootstrap? Complete => Attempt is not null && _accepted.Count == initial.Members.Length
         ? new Bootstrap(Attempt, _accepted.Values.Max())
         : null;
@@ -43,7 +43,7 @@ internal sealed class BootstrapRounds(Configuration initial)
         && attempt.Members.All(member => member.Storage is not null)
         && new Configuration(attempt.Members.Select(member => new Member(member.Id, member.Address))).Equals(initial);
 
-    /// <summary>Also takes the node's own report.</summary>
+    /// <summary>Records a node's report, which may be this node's own.</summary>
     public void Hear(NodeId from, StorageId storage, JoinReport report)
     {
         if (report.Data == JoinData.Committed) _committed ??= from;
@@ -71,7 +71,7 @@ internal sealed class BootstrapRounds(Configuration initial)
         return true;
     }
 
-    /// <summary>Null unless the node has yet to accept this node's attempt.</summary>
+    /// <summary>The offer of this node's attempt; null unless that node has yet to accept it.</summary>
     public BootstrapOffer? OfferTo(NodeId node) =>
         Attempt is not null && NodeWithData is null && !_accepted.ContainsKey(node)
         && _offeredAfter.TryGetValue(node, out var after)

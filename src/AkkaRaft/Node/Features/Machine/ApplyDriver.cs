@@ -2,7 +2,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Sends committed entries and ready queries to the state machine, and tells the core its progress.</summary>
+/// <summary>Sends committed entries and ready queries to the state machine, and its progress to the core.</summary>
 internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead)
     : INodeFeature
 {

@@ -127,7 +127,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
         _answers.Add(entry.Index, []);
     }
 
-    /// <summary>Logs and counts them, whether or not they failed on other replicas.</summary>
+    /// <summary>Logs and counts commands that threw, whether or not they failed on other replicas.</summary>
     public void Report(ImmutableList<ThrownCommand> thrown)
     {
         context.Metrics.Failed(thrown.Count);

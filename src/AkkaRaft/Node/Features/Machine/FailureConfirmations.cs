@@ -16,7 +16,7 @@ namespace AkkaRaft.Node;
 internal sealed class FailureConfirmations(NodeContext context, ActiveNode node, PeerLinks peers,
     CommandFailures failures, StateDoubt doubt, ReplayHistory replays) : INodeFeature
 {
-    /// <summary>Request and reply fit the smallest frame that Akka.Remote allows.</summary>
+    /// <summary>The most commands per request, so that it and its reply fit Akka.Remote's smallest frame.</summary>
     const int MaxAsked = 2000;
 
     readonly Queue<Failure> _open = [];
@@ -36,7 +36,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
 
     public IEnumerable<LogIndex> Unconfirmed => _open.Select(failure => failure.Index);
 
-    /// <summary>Null unless a failure has waited for long.</summary>
+    /// <summary>A warning if a failure has long been unconfirmed; otherwise null.</summary>
     public string? Problem => _open.TryPeek(out var first) && Now - first.Since >= context.Settings.StallTimeout
         ? $"command {first.Thrown.Type} at index {first.Index} threw here, and the node applies nothing until other "
         + "replicas have confirmed that. Check that there is a leader, and that a majority applies its entries."
@@ -82,7 +82,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         if (_open.Count > 0 && Now >= _askAt) Ask();
     }
 
-    // Read from the log, because the gate's backpressure may keep the machine from ever reaching a record.
+    // Reads failure records from the log: OutputGate's backpressure may keep the machine from ever reaching them.
     void ReadRecords()
     {
         var state = node.State;

@@ -15,7 +15,7 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
     RecentWrites? _writes;
     LogIndex _applied = node.State.Applied;
 
-    /// <summary>Includes output that the gate holds, or replicas that wait for each other would deadlock.</summary>
+    /// <summary>Records the machine's progress, held-back output included, or replicas could deadlock.</summary>
     public void OnProgress(LogIndex upTo, RecentWrites? writes) => (_applied, _writes) = (upTo, writes);
 
     public bool OnMessage(object message, IActorRef sender)
@@ -39,7 +39,7 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
 
     int Answer(OutcomeRequest request, int answered)
     {
-        // It can answer after its replay. An abstention would let the leader decide alone.
+        // A replica whose own state is in doubt answers after its replay. Abstaining would let the leader decide alone.
         if (doubt is { IsInDoubt: true, IsPersistent: false }) return answered;
         var abstains = node.State.IsStateSuspect;
         if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;

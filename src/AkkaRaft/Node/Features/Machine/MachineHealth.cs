@@ -56,7 +56,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
 
     public void AfterMessage() => Update();
 
-    /// <summary>Tells the core of a new condition, and starts a leadership transfer if one is due.</summary>
+    /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
     {
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The failures for which a node has replayed its log. It outlives those replays.</summary>
+/// <summary>The commands that threw and made this node replay its log (<see cref="StateDoubt"/>).</summary>
 internal sealed class ReplayHistory
 {
     static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(5);

@@ -28,7 +28,7 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChec
 
     public string? Problem { get; private set; }
 
-    /// <summary>In doubt no failure is confirmed, so only a check after the last one proves anything.</summary>
+    /// <summary>The last command that threw. In doubt none is confirmed, so only a later check counts.</summary>
     public LogIndex LastThrown { get; set; }
 
     public bool HoldsOutput =>

@@ -34,7 +34,7 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
         return true;
     }
 
-    /// <summary>The outcome of pending changes is unknown here.</summary>
+    /// <summary>Answers pending changes as interrupted: their outcome is unknown here.</summary>
     public void Close(string why)
     {
         foreach (var (client, requestId) in _changes.OrderBy(pair => pair.Key).Select(pair => pair.Value))

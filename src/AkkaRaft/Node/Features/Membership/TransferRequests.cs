@@ -84,7 +84,7 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
         else if (ended.Outcome != TransferOutcome.Transferred) EndTransferBeforeStop();
     }
 
-    /// <summary>Without <paramref name="done"/> the node stops afterwards.</summary>
+    /// <summary>Transfers leadership, then completes <paramref name="done"/>, or stops if that is null.</summary>
     void OnTransferBeforeStop(TaskCompletionSource? done)
     {
         var began = !TransfersBeforeStop;

@@ -15,10 +15,10 @@ internal sealed class AddressHints
 
     public IReadOnlyList<MovedMember> Moved { get; set; } = [];
 
-    /// <summary>The address book takes precedence over an operator's move.</summary>
+    /// <summary>The node's hinted address. The address book takes precedence over an operator's move.</summary>
     public string? Of(NodeId node) => _addresses.TryGetValue(node, out var address) ? address : MovedTo(node);
 
-    /// <summary>An invalid address removes the hint.</summary>
+    /// <summary>Records an address from the address book. An invalid one removes the hint.</summary>
     public void Set(NodeId node, string? address)
     {
         if (!RaftMember.IsAddress(address)) _addresses.Remove(node);

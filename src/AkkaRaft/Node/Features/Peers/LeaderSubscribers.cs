@@ -8,10 +8,10 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class LeaderSubscribers
 {
-    /// <summary>An evicted client polls again anyway.</summary>
+    /// <summary>The most subscribers. An evicted client polls again anyway.</summary>
     const int MaxSubscribers = 1000;
 
-    /// <summary>Longer than a successful search for a leader takes.</summary>
+    /// <summary>How long a subscription lasts: longer than a successful search for a leader takes.</summary>
     static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(10);
 
     readonly List<(IActorRef Client, TimeSpan At)> _subscribers = [];

@@ -5,7 +5,7 @@ internal readonly record struct PeerVerdict(string? Dropped, string Why);
 
 /// <summary>
 /// Decides by a message's header whether this node accepts it. A node is identified by its id and its storage id (B71).
-/// It belongs to one history: that of the last bootstrap or forced recovery.
+/// It belongs to one history: the recovery epoch, a fencing number, of the last bootstrap or forced recovery.
 /// </summary>
 internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
 {
@@ -154,9 +154,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     public bool NeedsOwnHistory(PeerHeader header) =>
         IsOfGroup(header) && (IsOfOtherHistory(header) || HasOtherInitialMembers(header));
 
-    /// <summary>
-    /// The storage that the <paramref name="committed"/> configuration names instead of the sender's.
-    /// </summary>
+    /// <summary>The storage id that the committed configuration has instead of the sender's.</summary>
     public StorageId? CommittedStorageInsteadOf(PeerHeader header, LogIndex index, Configuration committed) =>
         IsOfGroup(header) && header.To == me.Node && StorageInsteadOf(header) is not null
         && header.Configuration <= index
@@ -189,7 +187,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     }
 
     /// <summary>
-    /// The error if this node's name now belongs to another storage. While this node has a leader, a peer that claims
+    /// The error if this node's id now belongs to another storage id. While this node has a leader, a peer that claims
     /// so is lagging, even with a higher index: after a start from a snapshot it reports the snapshot's.
     /// </summary>
     public RaftNodeException? WhyReplaced(IdentityRefused refused, bool hasLeader, LogIndex effective)
@@ -197,7 +195,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
         var header = refused.Header;
         var isForMe = IsOfGroup(header) && header.To == me.Node && header.ToStorage == me.Storage;
         var lags = hasLeader || refused.Index <= LogIndex.Max(effective, _replicatedUnder);
-        // In another history the name may stand for another storage.
+        // In another history the node id may have another storage id.
         if (!isForMe || lags || refused.Storage == me.Storage || IsOfOtherHistory(header)) return null;
         return new RaftNodeException(RaftNodeFailure.StorageReplaced,
             $"Node \"{me.Node}\" stops: in cluster \"{me.Cluster}\" its name has belonged to storage {refused.Storage} "
@@ -208,7 +206,10 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
             + "members and add it again with an empty folder, or give it a name of its own.");
     }
 
-    /// <summary>Null if the sender's configuration is newer: then it may know better.</summary>
+    /// <summary>
+    /// The configured storage id, if the sender has another one and no newer configuration: a sender with a newer one
+    /// may know better.
+    /// </summary>
     StorageId? StorageInsteadOf(PeerHeader header) =>
         StorageOf(header.From) is { } storage && storage != header.FromStorage
         && header.Configuration <= _configurationIndex

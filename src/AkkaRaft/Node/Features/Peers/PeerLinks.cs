@@ -20,7 +20,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// <summary>The time that a silent peer's ActorSystem has to answer a probe.</summary>
     static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between two warnings about one outage.</summary>
+    /// <summary>The time between two warnings about one outage.</summary>
     static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>The prefix of a probe's message id.</summary>
@@ -87,7 +87,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         ? moved
         : AddressOf(node);
 
-    /// <summary>A peer may be rolled back to any release that reads the group's <paramref name="format"/>.</summary>
+    /// <summary>Sends in at most the group's format: a peer may roll back to any release that reads it.</summary>
     public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self, int format)
     {
         var isReply = message is VoteReply or AppendEntriesReply or InstallSnapshotReply or ReadIndexReply;
@@ -118,7 +118,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     static TimeSpan BackoffAfter(TimeSpan silence) => silence / 3 < MaxBackoff ? silence / 3 : MaxBackoff;
 
-    /// <summary>Without them, a restarted node receives nothing until its peers' remoting ungates it.</summary>
+    /// <summary>Greets all peers; else a restarted node receives nothing until their remoting ungates it.</summary>
     public void SendHandshakes(TimeSpan now, IActorRef self)
     {
         foreach (var (id, peer) in _peers) SendHandshake(id, peer, now, self);
@@ -155,7 +155,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         if (_peers.TryGetValue(id, out var peer) && at > peer.SilentSince) Heard(id, peer, at);
     }
 
-    // The storage proves who the sender is. A message from the former address is only late.
+    // The storage id proves who the sender is. A message from the former address is only late.
     bool HasMoved(PeerHeader header, Peer peer) =>
         header.FromAddress != peer.Address && header.FromAddress != peer.FormerAddress
         && admission.StorageOf(header.From) == header.FromStorage;
@@ -206,7 +206,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
                 isReply: true) with { Confirmed = confirmed }, self);
     }
 
-    /// <summary>The process may end before anybody asks this node, so its peers keep the reason.</summary>
+    /// <summary>Sends the peers the reason for this node's stop: the process may end before anybody asks.</summary>
     public void SendStopReason(string why, IActorRef self)
     {
         why = QuotedError.Short(why);
@@ -217,7 +217,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;
 
-    /// <summary>Logs the first message of each kind.</summary>
+    /// <summary>Counts a dropped message, and logs the first of each kind.</summary>
     public void Drop(string kind, string message)
     {
         // A kind may contain text from the sender, so their number must be bounded.
@@ -342,7 +342,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self, Formats.First);
     }
 
-    /// <summary>A hint is used only after the peer has sent from it, so a wrong one breaks nothing.</summary>
+    /// <summary>The address to send to. A hint may be wrong, so it counts once the peer has sent from it.</summary>
     string RouteTo(NodeId id, Peer peer) =>
         Hints.Of(id) is { } hint && UnprovenHint(id, peer) is null ? hint : peer.Address;
 
@@ -383,7 +383,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
         public PeerStart? Start { get; set; }
 
-        /// <summary>0 until the peer has announced it.</summary>
+        /// <summary>The highest format that the peer reads; 0 until it has announced that.</summary>
         public int HighestFormat { get; set; }
 
         public string? Release { get; set; }

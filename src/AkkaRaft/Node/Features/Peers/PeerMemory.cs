@@ -9,7 +9,7 @@ internal sealed class PeerMemory
     /// <summary>Far more than a group has members.</summary>
     const int MaxNodes = 256;
 
-    /// <summary>More incarnations than can have messages in flight at once.</summary>
+    /// <summary>Incarnations (starts) kept per peer: more than can have messages in flight at once.</summary>
     const int MaxStarts = 16;
 
     readonly Dictionary<NodeId, Known> _nodes = [];

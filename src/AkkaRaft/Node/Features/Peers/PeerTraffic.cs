@@ -4,7 +4,7 @@ using Akka.Event;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Connects the core to its peers. It checks the sender's identity, storage and history before the core sees a message.
+/// Connects the core to its peers. The core sees only messages whose header <see cref="PeerAdmission"/> accepts.
 /// </summary>
 internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered)
@@ -72,7 +72,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         return null;
     }
 
-    /// <summary>A refused sender may be told why. A reply never gets a handshake back, or they would loop.</summary>
+    /// <summary>Checks a header, and may answer a refused sender, but never a reply: that would loop.</summary>
     bool Accepts(PeerHeader header, bool isReply = false)
     {
         var state = node.State;

@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Tracks which nodes are quiescent, in this process and in remote ones (<see cref="Quiescence"/>). The nodes and <see
-/// cref="HeartbeatActor"/> use it from several threads. It reads no clock.
+/// Tracks which nodes are quiescent (idle), in this process and in remote ones (<see cref="Quiescence"/>). The nodes
+/// and <see cref="HeartbeatActor"/> use it from several threads. It reads no clock.
 /// </summary>
 internal sealed class HeartbeatCoalescer(string address, ulong start)
 {

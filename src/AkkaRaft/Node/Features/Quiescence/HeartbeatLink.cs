@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The coalesced heartbeats between this process and one remote process.</summary>
+/// <summary>The heartbeats exchanged with one remote process, which list the quiescent (idle) nodes.</summary>
 internal sealed class HeartbeatLink(string address)
 {
     /// <summary>Heartbeats sent after the last node has woken. If all are lost, the peer waits for a timeout.</summary>
@@ -48,7 +48,7 @@ internal sealed class HeartbeatLink(string address)
         return _payload ??= [.. _advertised];
     }
 
-    /// <summary>A restarted process has a new clock, so its times cannot be compared.</summary>
+    /// <summary>Whether the heartbeat is the latest; always true after a restart, which resets the clock.</summary>
     public bool IsNewer(CoalescedHeartbeat heartbeat) =>
         heartbeat.Start != _start || heartbeat.SentAt > HeardSentAt;
 

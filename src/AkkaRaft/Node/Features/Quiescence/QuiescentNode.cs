@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A local node that may be quiescent. Only <see cref="HeartbeatCoalescer"/> calls it, under its lock.
+/// A local node that may be quiescent (idle). Only <see cref="HeartbeatCoalescer"/> calls it, under its lock.
 /// </summary>
 internal sealed class QuiescentNode(IActorRef node, ulong incarnation, TimeSpan timeout)
 {

@@ -16,7 +16,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
 
     TimeSpan _takingSince;
 
-    /// <summary>The application's code also runs while a snapshot is written, and may hang there.</summary>
+    /// <summary>A warning if a snapshot is overdue: the application's code may hang while it is written.</summary>
     public string? Problem => node.State.Taking is { } at && context.Now.Monotonic - _takingSince >= Overdue
         ? $"the snapshot at index {at.Last.Index} has not finished for {Phrase.Time(Overdue)}, and the log grows "
         + "meanwhile. Check the disk, and that the state machine's snapshot stream and serializers do not hang."

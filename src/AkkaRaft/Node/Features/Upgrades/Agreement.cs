@@ -4,8 +4,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// Tracks the capabilities that all members share. A node without a handler for a committed command stops, so a newer
-/// leader must not propose what other members cannot apply. An entry of the log records the shared capabilities, which
-/// hold from then on.
+/// leader must not propose what other members cannot apply. A log entry, the agreement, records the shared capabilities
+/// (command types and version), which hold from then on.
 /// </summary>
 internal sealed class Agreement(NodeId me, MachineTypes mine)
 {
@@ -100,7 +100,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             && _accepted.Add(type);
     }
 
-    /// <summary>Null if all members know the type by now: the agreement is then appended first.</summary>
+    /// <summary>Why the type is refused; null if all know it by now, so that an agreement can precede it.</summary>
     public string? WhyNot(Type type, Configuration members)
     {
         var needsAll = !IsAgreedOn(type);

@@ -3,7 +3,10 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>A leader's part in an upgrade: it proposes agreements, and only commands that all can apply.</summary>
+/// <summary>
+/// A leader's part in an upgrade: it appends what all members support to the log (<see cref="Agreement"/>), and
+/// proposes only commands that all can apply.
+/// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
     ProposalQueue proposals, TransferRequests transfers) : INodeFeature
 {

@@ -26,11 +26,11 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
 
     public bool IsQuery(Type type) => _queries.Contains(type);
 
-    /// <summary>Whether only stored commands of this type are applied.</summary>
+    /// <summary>Whether new commands of this type are refused, while stored ones are still applied.</summary>
     public bool IsRetired(Type type) => machine.Retired.Contains(type);
 
     static IEnumerable<string> Names(Type type, IPayloadCodec? codec) => codec?.NamesOf(type) ?? [TypeNames.Of(type)];
 
-    /// <summary>The group accepts the command from this version on.</summary>
+    /// <summary>The state machine version from which the group accepts the command.</summary>
     public int VersionOf(Type type) => machine.Since.GetValueOrDefault(type, 1);
 }

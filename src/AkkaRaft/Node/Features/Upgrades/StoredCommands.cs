@@ -36,7 +36,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         ? LogIndex.Zero
         : Unfit(entries.Reverse())?.Entry.Index ?? LogIndex.Zero;
 
-    // If so, members with the same types wrote the entries, and decoding one of each kind is enough.
+    // Whether the agreed types match this node's. Then decoding one entry of each kind is enough.
     bool IsAsBefore(Capabilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
